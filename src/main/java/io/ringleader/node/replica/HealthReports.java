@@ -38,12 +38,12 @@ final class HealthReports {
     }
 
     void stop(long nowNanos) {
-        set(new Health(true, own.diskFull(), own.behind(), own.diskSlow()), nowNanos);
+        set(new Health(true, own.diskFull(), own.behind(), own.syncs()), nowNanos);
     }
 
     /** Sets the health of this node. Called at least once per heartbeat interval. */
-    void set(boolean diskFull, boolean behind, boolean diskSlow, long nowNanos) {
-        set(new Health(own.stopping(), diskFull, behind, diskSlow), nowNanos);
+    void set(boolean diskFull, boolean behind, Health.Syncs syncs, long nowNanos) {
+        set(new Health(own.stopping(), diskFull, behind, syncs), nowNanos);
     }
 
     private void set(Health now, long nowNanos) {
@@ -53,10 +53,10 @@ final class HealthReports {
             sentNanos = nowNanos;
             others.announceHealth(now);
         }
-        if (!now.stopping() && (now.diskFull() != before.diskFull() || now.diskSlow() != before.diskSlow())) {
+        if (!now.stopping() && (now.diskFull() != before.diskFull() || now.syncs() != before.syncs())) {
             log.info(
                     "{}",
-                    now.fitness() == Fitness.NO_DISK
+                    now.fitness().hasDiskTrouble()
                             ? "Transfers its leaderships, because this node " + now.troubles()
                             : "This node may lead again");
         }

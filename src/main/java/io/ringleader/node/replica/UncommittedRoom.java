@@ -13,8 +13,7 @@ package io.ringleader.node.replica;
  * partitions have to wait only if the first batches of stuck partitions fill the quarter, too.
  *
  * <p>Other failures fill the room only for a short time, because the leader steps down. If it gets no answers, it does
- * so after the shortest election timeout. If its own disk is stuck, it does so after three times the longest election
- * timeout.
+ * so after the shortest election timeout. If its own disk hangs, it transfers its leadership, see {@link LeaderRule}.
  */
 public final class UncommittedRoom {
     private static final int PARTS = 4;

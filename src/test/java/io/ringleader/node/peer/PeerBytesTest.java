@@ -82,7 +82,7 @@ class PeerBytesTest {
                         out,
                         new BatchResponse(20, BatchResponse.Status.OK, 2, 2, DATA).at(50, 51, new long[] {48, 50})));
         messages.put("RelayedRequest", out -> PeerCodec.writeRelayed(out, 4, REQUEST));
-        messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, true)));
+        messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, Health.Syncs.SLOW)));
         messages.put("Clocks", out -> PeerCodec.write(out, new ClockDifferences.Reading(30, 31, true)));
         messages.put("Replica", out -> PeerCodec.write(out, 1, new ReplicaStatus(FROM, 5, true, 4, 6)));
         messages.put("NewNode", out -> PeerCodec.write(out, new ClusterBootstrap.NewNode(FROM, TO)));

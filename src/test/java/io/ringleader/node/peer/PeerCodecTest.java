@@ -291,14 +291,14 @@ class PeerCodecTest {
     @Example
     void reasonsNotToLeadAreReadAsWritten() {
         ByteWriter out = new ByteWriter();
-        PeerCodec.write(out, new Health(true, true, false, false));
+        PeerCodec.write(out, new Health(true, true, false, Health.Syncs.HANGING));
         PeerCodec.write(out, 7, new Message.TimeoutNow(FROM, SELF, 3));
         Recorder recorder = new Recorder();
         PeerCodec.read(NODE, out.array(), 0, out.length(), recorder);
         assertThat(recorder.texts)
                 .hasSize(2)
                 .first()
-                .isEqualTo("node " + NODE + " reports " + new Health(true, true, false, false));
+                .isEqualTo("node " + NODE + " reports " + new Health(true, true, false, Health.Syncs.HANGING));
     }
 
     @Example

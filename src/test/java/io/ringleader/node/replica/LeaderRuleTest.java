@@ -3,6 +3,7 @@ package io.ringleader.node.replica;
 import static io.ringleader.node.replica.LeaderRule.Fitness.BEHIND;
 import static io.ringleader.node.replica.LeaderRule.Fitness.GONE;
 import static io.ringleader.node.replica.LeaderRule.Fitness.NO_DISK;
+import static io.ringleader.node.replica.LeaderRule.Fitness.SLOW_DISK;
 import static io.ringleader.node.replica.LeaderRule.Fitness.SOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,9 +29,9 @@ class LeaderRuleTest {
     /** All states of five voters. */
     private static Stream<List<Voter>> allStates() {
         Fitness[] all = Fitness.values();
-        return IntStream.range(0, 1 << 10)
-                .mapToObj(bits -> voters(IntStream.range(0, 5)
-                        .mapToObj(i -> all[bits >> 2 * i & 3])
+        return IntStream.range(0, (int) Math.pow(all.length, 5))
+                .mapToObj(state -> voters(IntStream.range(0, 5)
+                        .mapToObj(i -> all[state / (int) Math.pow(all.length, i) % all.length])
                         .toArray(Fitness[]::new)));
     }
 
@@ -58,6 +59,12 @@ class LeaderRuleTest {
         assertThat(shouldLead(1, voters(NO_DISK, SOUND, SOUND))).isEqualTo(2);
         assertThat(shouldLead(1, voters(NO_DISK, SOUND, GONE))).isEqualTo(1);
         assertThat(shouldLead(1, voters(NO_DISK, NO_DISK, NO_DISK))).isEqualTo(1);
+    }
+
+    @Test
+    void slowDisksAreBetterThanADiskThatHangs() {
+        assertThat(shouldLead(1, voters(NO_DISK, SLOW_DISK, SLOW_DISK))).isEqualTo(2);
+        assertThat(shouldLead(1, voters(SLOW_DISK, SLOW_DISK, SOUND))).isEqualTo(1);
     }
 
     @Test

@@ -259,7 +259,7 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(statusOf(full))
                 .as("the other nodes have room, and one of them will lead")
                 .isEqualTo(BatchResponse.Status.NOT_LEADER);
-        loop.execute(() -> host.onHealth(2, new Health(false, true, false, false)));
+        loop.execute(() -> host.onHealth(2, new Health(false, true, false, Health.Syncs.FAST)));
         BatchRequest fuller = write(1);
         ask(fuller);
         assertThat(statusOf(fuller)).isEqualTo(BatchResponse.Status.DISK_FULL);
