@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -87,6 +89,11 @@ public final class Jepsen {
     private int run() throws IOException, InterruptedException {
         List<Combination> combinations = combinations();
         Optional<Path> brokenClasses = brokenClasses();
+        long fitting = Math.max(1, settings.time().dividedBy(ATTACKS_MIN.plus(AROUND)));
+        if (fitting < combinations.size()) {
+            System.out.println("The time is enough for " + fitting + " of " + combinations.size() + " pairs.");
+            combinations = combinations.subList(0, (int) fitting);
+        }
         Duration attacks = settings.time().dividedBy(combinations.size()).minus(AROUND);
         if (attacks.compareTo(ATTACKS_MIN) < 0) {
             attacks = ATTACKS_MIN;
@@ -124,14 +131,18 @@ public final class Jepsen {
         return summary();
     }
 
+    /** Returns all selected pairs. The first few of them have as many different workloads and nemeses as possible. */
     private List<Combination> combinations() {
+        List<String> workloads = new ArrayList<>(Workloads.all().keySet());
+        workloads.removeIf(settings.workloads().asMatchPredicate().negate());
+        List<Nemesis> nemeses = new ArrayList<>(Nemeses.all());
+        nemeses.removeIf(nemesis -> !settings.nemeses().matcher(nemesis.name()).matches());
+        Collections.shuffle(workloads, new Random(settings.seed()));
         List<Combination> combinations = new ArrayList<>();
-        for (Map.Entry<String, Supplier<Workload>> workload : Workloads.all().entrySet()) {
-            for (Nemesis nemesis : Nemeses.all()) {
-                if (settings.workloads().matcher(workload.getKey()).matches()
-                        && settings.nemeses().matcher(nemesis.name()).matches()) {
-                    combinations.add(new Combination(workload.getKey(), workload.getValue(), nemesis));
-                }
+        for (int shift = 0; shift < workloads.size(); shift++) {
+            for (int i = 0; i < nemeses.size(); i++) {
+                String workload = workloads.get((i + shift) % workloads.size());
+                combinations.add(new Combination(workload, Workloads.all().get(workload), nemeses.get(i)));
             }
         }
         if (combinations.isEmpty()) {

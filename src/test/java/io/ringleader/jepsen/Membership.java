@@ -48,7 +48,7 @@ final class Membership implements Nemesis.Plan {
     private static Fault.Reshaped another(NamespaceCluster cluster, Random random) {
         int replicas = replicas(cluster.replicas(), random);
         Set<Integer> members = Set.copyOf(cluster.ring().nodes());
-        Set<Integer> nodes = nodes(cluster.ids(), replicas, random);
+        Set<Integer> nodes = nodes(cluster, replicas, random);
         Set<Integer> anew = new HashSet<>(nodes);
         anew.removeAll(members); // the new nodes have no data
         if (random.nextInt(3) > 0) {
@@ -71,16 +71,18 @@ final class Membership implements Nemesis.Plan {
         return pick(choice, random);
     }
 
-    private static Set<Integer> nodes(List<Integer> ids, int replicas, Random random) {
-        List<Integer> order = new ArrayList<>(ids);
+    /** Draws other nodes than the ring has now, because a run is invalid if no replica moves. */
+    private static Set<Integer> nodes(NamespaceCluster cluster, int replicas, Random random) {
+        List<Integer> order = new ArrayList<>(cluster.ids());
         Collections.shuffle(order, random);
         int min = Math.max(RING_NODES_MIN, replicas);
-        return Set.copyOf(order.subList(0, min + random.nextInt(order.size() - min + 1)));
+        Set<Integer> nodes = Set.copyOf(order.subList(0, min + random.nextInt(order.size() - min + 1)));
+        return nodes.equals(Set.copyOf(cluster.ring().nodes())) ? nodes(cluster, replicas, random) : nodes;
     }
 
     /** The operator changes the ring again at once. */
     private static Fault changedAgain(Fault.Reshaped first, NamespaceCluster cluster, Random random) {
-        return new Fault.Reshaped(nodes(cluster.ids(), first.replicas(), random), first.replicas(), Set.of());
+        return new Fault.Reshaped(nodes(cluster, first.replicas(), random), first.replicas(), Set.of());
     }
 
     /** The ring changes while a node is dead. The new ring may leave out this node. */
