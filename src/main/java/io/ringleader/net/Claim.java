@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class Claim {
     /**
-     * A replaced process returns when the other process has been gone for this long. So it does not use the moment in
-     * which the other process restarts.
+     * A replaced process returns only when the other process has been gone for this long. Otherwise the replaced process
+     * would take over whenever the other process restarts.
      */
     static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
