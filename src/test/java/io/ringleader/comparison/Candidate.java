@@ -123,7 +123,12 @@ abstract class Candidate {
 
     /** Kills the process that was started last, like {@code kill -9}. */
     void killLast() throws InterruptedException {
-        processes.remove(processes.size() - 1).destroyForcibly().waitFor();
+        kill(processes.size() - 1);
+    }
+
+    /** Kills one process, like {@code kill -9}. The first process that was started has the place 0. */
+    void kill(int place) throws InterruptedException {
+        processes.remove(place).destroyForcibly().waitFor();
     }
 
     interface Condition {

@@ -38,6 +38,9 @@ final class Comparison implements Callable<Integer> {
     @Option(names = "--only", split = ",", description = "Only systems whose names contain one of these.")
     private List<String> only = List.of();
 
+    @Option(names = "--memory-and-fail-over", description = "Renew only these two lines of the page.")
+    private boolean onlyMemoryAndFailOver;
+
     @Option(names = "--work", defaultValue = "target/bench", description = "For data, on the disk to be measured.")
     private Path work;
 
@@ -51,6 +54,9 @@ final class Comparison implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (onlyMemoryAndFailOver) {
+            return renewMemoryAndFailOver();
+        }
         List<Row> rows;
         List<Candidate> systems;
         try {
@@ -63,6 +69,20 @@ final class Comparison implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         return compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private int renewMemoryAndFailOver() throws IOException, InterruptedException {
+        installOthers();
+        Rounds measured = new Rounds(List.of(), List.of(), seconds, work);
+        measured.memoryAndFailOver();
+        Path page = docs.resolve("benchmarks.md");
+        Files.writeString(page, Summary.intoPage(Files.readString(page), measured.figures));
+        Rounds.say("Written: " + page);
+        return measured.problems.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private static void installOthers() throws IOException, InterruptedException {
+        new ProcessBuilder("src/test/comparison/install.sh").inheritIO().start().waitFor();
     }
 
     private static void require(boolean holds, String message) {
@@ -107,10 +127,7 @@ final class Comparison implements Callable<Integer> {
     /** Returns false if all measurements have failed. */
     private boolean compare(List<Row> rows, List<Candidate> systems) throws IOException, InterruptedException {
         if (systems.stream().anyMatch(system -> !(system instanceof Ringleader))) {
-            new ProcessBuilder("src/test/comparison/install.sh")
-                    .inheritIO()
-                    .start()
-                    .waitFor();
+            installOthers();
         }
         List<Candidate> installed =
                 systems.stream().filter(system -> system.version() != null).toList();
@@ -128,7 +145,7 @@ final class Comparison implements Callable<Integer> {
         }
         boolean trial = !whole || rounds < ROUNDS_MIN || seconds < SECONDS_MIN;
         if (!trial) {
-            measured.capacity();
+            measured.memoryAndFailOver();
         }
         Path target = trial ? work : docs;
         Page page =

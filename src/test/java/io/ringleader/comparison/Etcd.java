@@ -11,10 +11,13 @@ import java.nio.file.Path;
 import java.util.StringJoiner;
 
 /** A cluster of three nodes. */
-final class Etcd extends Candidate {
+final class Etcd extends Candidate implements FailOver.Elects {
     private static final int CLIENT_PORT = 21_241;
     private static final int PEER_PORT = 22_241;
     private static final int NODES = 3;
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     Etcd() {
         super("etcd", Protocol.ETCD);
@@ -61,18 +64,36 @@ final class Etcd extends Candidate {
                     "--quota-backend-bytes",
                     Long.toString(8L << 30));
         }
-        HttpClient http = HttpClient.newHttpClient();
         for (InetSocketAddress server : servers) {
-            URI health = URI.create("http://127.0.0.1:" + server.getPort() + "/health");
-            await("it is healthy", () -> isHealthy(http, health));
+            await("it is healthy", () -> send(request(server, "/health")).contains("true"));
         }
     }
 
-    private static boolean isHealthy(HttpClient http, URI health) throws IOException {
+    @Override
+    public int leader() throws IOException {
+        for (int i = 0; i < NODES; i++) {
+            if (send(request(servers.get(i), "/metrics")).contains("\netcd_server_is_leader 1")) {
+                return i;
+            }
+        }
+        throw new IOException("etcd has no leader.");
+    }
+
+    @Override
+    public boolean write(InetSocketAddress server) throws IOException {
+        String put = "{\"key\": \"eA==\", \"value\": \"eA==\"}"; // x, in Base64
+        return send(request(server, "/v3/kv/put").POST(HttpRequest.BodyPublishers.ofString(put)))
+                .contains("revision");
+    }
+
+    private static HttpRequest.Builder request(InetSocketAddress server, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.getPort() + path));
+    }
+
+    private String send(HttpRequest.Builder request) throws IOException {
         try {
-            return http.send(HttpRequest.newBuilder(health).build(), HttpResponse.BodyHandlers.ofString())
-                    .body()
-                    .contains("true");
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

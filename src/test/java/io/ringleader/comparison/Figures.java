@@ -23,7 +23,7 @@ final class Figures {
         }
     }
 
-    private static final String NONE = "–";
+    static final String NONE = "–";
 
     private final Map<Row, Map<String, Map<Integer, Double>>> figures = new LinkedHashMap<>();
 

@@ -34,7 +34,10 @@ record Page(
         page.append(Summary.table(figures)).append("""
 
                 R=3 is three nodes with three replicas. All nodes and the clients shared [one machine](#method). Mixed writes
-                are `set`, `replace`, `append` and `touch`. See also how much [memory](configuration.md#memory) an item takes,
+                are `set`, `replace`, `append` and `touch`. Items have keys of 20 and values of 100 bytes; for their count, Redis ran
+                without replicas and disk. The last line is the median of five kills of the leader, with default settings. memcached has
+                no replica, and Redis elects no new primary by itself. `make bench ARGS=--memory-and-fail-over` renews only the last two
+                lines. See also how much [memory](configuration.md#memory) an item takes,
                 how long clients wait [when a node fails](failover.md), and [where the time goes](performance.md).
 
                 | system | version | an acknowledged write is |

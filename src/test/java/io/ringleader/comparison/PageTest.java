@@ -54,8 +54,28 @@ class PageTest {
     void everyLineOfTheSummaryIsAMeasuredRow() {
         Rows.ALL.forEach(row -> figures.add(row, CLUSTER.name, 1, 7));
         figures.add(Rows.CAPACITY, CLUSTER.name, 1, 7);
+        figures.add(Rows.FAIL_OVER, CLUSTER.name, 1, 7);
         assertThat(Summary.table(figures).lines().filter(line -> line.endsWith("7.00 |")))
-                .hasSize(11);
+                .hasSize(12);
+    }
+
+    @Test
+    void aNewLineOfTheSummaryLeavesTheOtherLinesAsTheyAre() {
+        figures.add(Rows.FAIL_OVER, "etcd", 1, 1_500);
+        assertThat(Summary.intoPage("""
+                        # Benchmarks
+                        | what | memcached | etcd |
+                        | --- | --: | --: |
+                        | items in 2 GiB | 11,200,000 | – |
+                        Text
+                        """, figures)).isEqualTo("""
+                        # Benchmarks
+                        | what                              |  memcached |  etcd |
+                        | --------------------------------- | ---------: | ----: |
+                        | items in 2 GiB                    | 11,200,000 |     – |
+                        | ms without writes after `kill -9` |          – | 1,500 |
+                        Text
+                        """);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A cluster with as many nodes as replicas and otherwise default settings. */
-final class Ringleader extends Candidate {
+final class Ringleader extends Candidate implements FailOver.Elects {
     private static final int CLIENT_PORT = 21_211;
     private static final int PEER_PORT = 22_211;
     /**
@@ -136,6 +136,17 @@ final class Ringleader extends Candidate {
                 "--node",
                 Integer.toString(id)));
         launch(directory.resolve("node" + id + ".log"), command.toArray(String[]::new));
+    }
+
+    /** On one machine, a single node leads all partitions. */
+    @Override
+    public int leader() throws IOException {
+        return awaitRest().get(0) - 1;
+    }
+
+    @Override
+    public boolean write(InetSocketAddress server) throws IOException {
+        return ask(server, "set x 0 0 1\r\nx", "").contains("STORED");
     }
 
     /** The sum for all nodes since their start, from {@code stats transactions}. */

@@ -192,13 +192,26 @@ final class Rounds {
         return result;
     }
 
-    /** Measures how many items fit into the memory of the systems. */
-    void capacity() throws InterruptedException {
+    /** Measures how many items fit into the memory of the systems, and how soon they replace a dead leader. */
+    void memoryAndFailOver() throws InterruptedException {
         try {
             Capacity.measure(Capacity.ITEMS, work)
                     .forEach((system, items) -> figures.add(Rows.CAPACITY, system, 1, items));
+            for (int round = 1; round <= FailOver.KILLS; round++) {
+                failOver(new Ringleader(3), round);
+                failOver(new Etcd(), round);
+            }
         } catch (BenchException | IOException e) {
-            problem("Filling the memory: " + e.getMessage());
+            problem("Memory and fail-over: " + e.getMessage());
+        }
+    }
+
+    private <S extends Candidate & FailOver.Elects> void failOver(S system, int round)
+            throws IOException, InterruptedException {
+        if (system.version() != null) {
+            double millis = FailOver.millis(system, work);
+            say(system.name + " has a new leader after " + Math.round(millis) + " ms");
+            figures.add(Rows.FAIL_OVER, system.name, round, millis);
         }
     }
 

@@ -23,9 +23,11 @@ final class Rows {
     /** This is like the load of three nodes that share a disk. */
     static final Row SYNC_OF_THREE = new Row("the same, of three files side by side, p50", "us", false);
 
-    /** Only a run for publication measures this row, once. */
+    /** Only a run for publication measures this row and the next, after all rounds. */
     static final Row CAPACITY =
             new Row("memory: what fits into 2 GiB (Redis without replicas and disk)", "items", true);
+
+    static final Row FAIL_OVER = new Row("fail-over: from the kill of the leader to the next write", "ms", false);
 
     private static final Load MOST_SETS =
             Load.of("set, 50 connections, pipeline 16", Kind.SETS, 50, 16, RATE, P50, P99, CPU);

@@ -6,11 +6,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The figures that users ask for first, with titles in plain words: for the top of the page, and for the README. */
 final class Summary {
     private static final String BEGIN = "<!-- benchmarks: begin -->\n";
     private static final String END = "<!-- benchmarks: end -->";
+    private static final Pattern TABLE = Pattern.compile("(?m)(^\\|.*\n)+");
 
     private static final List<String> SYSTEMS =
             List.of("Ringleader R=3", "memcached", "Redis", "Redis, WAIT 1", "etcd");
@@ -29,13 +33,46 @@ final class Summary {
             new Line("p99 µs for a set, 50 clients", "set, 50 connections, p99", false),
             new Line("median µs for a get, 50 clients", "get, 50 connections, p50", false),
             new Line("p99 µs for a get, 50 clients", "get, 50 connections, p99", false),
-            new Line("items in 2 GiB", Rows.CAPACITY.title(), false));
+            new Line("items in 2 GiB", Rows.CAPACITY.title(), false),
+            new Line("ms without writes after `kill -9`", Rows.FAIL_OVER.title(), false));
 
     private Summary() {}
 
     /** The table for the page, or nothing if none of its figures were measured. */
     static String table(Figures figures) {
         return table(figures, LINES);
+    }
+
+    /** Returns the page with new figures in its first table. Adds the other figures of this table to {@code figures}. */
+    static String intoPage(String page, Figures figures) {
+        Matcher table = TABLE.matcher(page);
+        if (!table.find()) {
+            throw new IllegalArgumentException("The page has no table. \"make bench\" writes one.");
+        }
+        List<List<String>> cells = table.group()
+                .lines()
+                .map(line ->
+                        Stream.of(line.split("\\|")).skip(1).map(String::strip).toList())
+                .toList();
+        List<String> head = cells.get(0);
+        for (Line line : LINES) {
+            Row row = new Row(line.row, "", true);
+            if (figures.rows().stream().anyMatch(measured -> measured.title().equals(line.row))) {
+                continue;
+            }
+            for (List<String> old : cells) {
+                for (int i = 1; old.get(0).equals(line.title) && i < head.size(); i++) {
+                    if (!old.get(i).equals(Figures.NONE)) {
+                        figures.add(
+                                row,
+                                head.get(i),
+                                1,
+                                Double.parseDouble(old.get(i).replace(",", "")));
+                    }
+                }
+            }
+        }
+        return page.substring(0, table.start()) + table(figures) + page.substring(table.end());
     }
 
     /** Returns the README with new figures between its two marks. */
