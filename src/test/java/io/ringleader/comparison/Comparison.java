@@ -136,7 +136,10 @@ final class Comparison implements Callable<Integer> {
                 .filter(system -> !installed.contains(system))
                 .forEach(system -> measured.problem(system.name + " is not installed and was left out."));
         boolean whole = old == null && only.isEmpty() && rows.equals(Rows.ALL) && installed.equals(systems);
-        for (int round = 1; round <= rounds; round++) {
+        if (old != null) {
+            measured.runSideBySide(rounds);
+        }
+        for (int round = 1; old == null && round <= rounds; round++) {
             measured.run(round, whole && round == 1);
         }
         if (measured.figures.rows().isEmpty()) {

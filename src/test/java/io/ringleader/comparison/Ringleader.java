@@ -12,6 +12,7 @@ import java.util.List;
 final class Ringleader extends Candidate implements FailOver.Elects {
     private static final int CLIENT_PORT = 21_211;
     private static final int PEER_PORT = 22_211;
+    private static final int OTHER_BUILD_PORT_SHIFT = 100;
     /**
      * The measurement begins when the leaders have stayed the same for this long. Five seconds after a start, nodes
      * still transfer leaderships to the preferred leaders.
@@ -30,6 +31,8 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     private final String program;
     /** Flags for the Java of each node. */
     private String javaOptions = "";
+    /** Is added to all ports, so that two builds can run at the same time. */
+    private int portShift;
 
     Ringleader(int nodes) {
         this(nodes, "");
@@ -51,7 +54,9 @@ final class Ringleader extends Candidate implements FailOver.Elects {
      * @param startedBy the script that starts the build
      */
     Ringleader of(String build, String startedBy) {
-        return new Ringleader(nodes, shape, settings, atLeader, ", " + build, startedBy);
+        Ringleader made = new Ringleader(nodes, shape, settings, atLeader, ", " + build, startedBy);
+        made.portShift = startedBy.equals(PROGRAM) ? 0 : OTHER_BUILD_PORT_SHIFT;
+        return made;
     }
 
     /** Nodes whose heaps have at most this size. */
@@ -104,8 +109,8 @@ final class Ringleader extends Candidate implements FailOver.Elects {
                     client = "127.0.0.1:%d"
                     peer = "127.0.0.1:%d"
                     data = "node%d"
-                    """.formatted(id, CLIENT_PORT + id, PEER_PORT + id, id));
-            servers.add(local(CLIENT_PORT + id));
+                    """.formatted(id, CLIENT_PORT + portShift + id, PEER_PORT + portShift + id, id));
+            servers.add(local(CLIENT_PORT + portShift + id));
         }
         Files.writeString(directory.resolve("cluster.toml"), text);
         launchNodes(directory);
@@ -114,7 +119,7 @@ final class Ringleader extends Candidate implements FailOver.Elects {
             if (leaders.size() != 1) {
                 throw new IOException("The nodes " + leaders + " lead partitions, but it should be one node.");
             }
-            servers.retainAll(List.of(local(CLIENT_PORT + leaders.get(0))));
+            servers.retainAll(List.of(local(CLIENT_PORT + portShift + leaders.get(0))));
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -61,56 +60,98 @@ final class Rounds {
         this.work = work;
     }
 
-    /** @param plotted whether the loads of the plots run, too */
+    /**
+     * Measures each system once. Only one system runs at a time.
+     *
+     * @param plotted whether the loads of the plots run, too
+     */
     void run(int round, boolean plotted) throws InterruptedException {
-        List<Candidate> turn = new ArrayList<>(candidates);
-        // Suppose the machine becomes slower and slower. Then the second of two builds would always seem slower.
+        for (Candidate candidate : inTurn(candidates, round)) {
+            run(List.of(candidate), round, round, plotted);
+        }
+    }
+
+    /**
+     * Measures builds of the same cluster, which run at the same time and get each load in turn. The speed of a machine
+     * can change by a fifth within a minute, so small differences show only if the turns are short.
+     */
+    void runSideBySide(int rounds) throws InterruptedException {
+        for (String shape : candidates.stream().map(Candidate::shape).distinct().toList()) {
+            run(candidates.stream().filter(each -> each.shape().equals(shape)).toList(), 1, rounds, false);
+        }
+    }
+
+    /** Suppose the machine becomes slower and slower. In a fixed order, the last system would always seem slower. */
+    private static List<Candidate> inTurn(List<Candidate> systems, int round) {
+        List<Candidate> turn = new ArrayList<>(systems);
         if (round % 2 == 0) {
             Collections.reverse(turn);
         }
+        return turn;
+    }
+
+    private void run(List<Candidate> together, int firstRound, int lastRound, boolean plotted)
+            throws InterruptedException {
+        String what = together.stream().map(each -> each.name).collect(Collectors.joining(" and ")) + " in round "
+                + firstRound + (lastRound > firstRound ? " to " + lastRound : "");
+        say("\n== " + what);
         peaks.clear();
-        for (Candidate candidate : turn) {
-            say(String.format(Locale.ROOT, "%n== round %d: %s", round, candidate.name));
-            try {
-                measure(candidate, round, plotted);
-            } catch (BenchException | IOException e) {
-                problem(candidate.name + " in round " + round + ": " + e.getMessage());
-            } finally {
+        try {
+            measure(together, firstRound, lastRound);
+            if (plotted && !together.get(0).hasOnlyWrites()) {
+                sweeps(together.get(0));
+            }
+        } catch (BenchException | IOException e) {
+            problem(what + ": " + e.getMessage());
+        } finally {
+            for (Candidate candidate : together) {
                 candidate.stop();
             }
         }
     }
 
-    private void measure(Candidate candidate, int round, boolean plotted)
+    private void measure(List<Candidate> together, int firstRound, int lastRound)
             throws BenchException, IOException, InterruptedException {
-        Path directory = Candidate.emptied(work.resolve("data")).toAbsolutePath();
+        Map<Kind, List<Load>> groups = Rows.loads(rows, together.get(0)).stream()
+                .collect(Collectors.groupingBy(load -> load.warmUp().kind(), LinkedHashMap::new, Collectors.toList()));
+        for (Candidate candidate : together) {
+            Path directory = Candidate.emptied(work.resolve("data" + together.indexOf(candidate)))
+                    .toAbsolutePath();
+            measureDisk(candidate, firstRound, directory);
+            if (!groups.isEmpty()) {
+                candidate.start(directory);
+                run(candidate, "store all keys", candidate.storing(Load.KEYS, Load.VALUE_BYTES, true));
+            }
+        }
+        double warmSeconds = WARM_SECONDS;
+        for (List<Load> group : groups.values()) {
+            for (Load warmUp : group.stream().map(Load::warmUp).distinct().toList()) {
+                for (Candidate candidate : together) {
+                    // the code of other systems is compiled already, so they need only a moment
+                    double needed = candidate instanceof Ringleader ? warmSeconds : warmSeconds / 8;
+                    run(
+                            candidate,
+                            warmUp.name(),
+                            warmUp.options(candidate, needed).build());
+                }
+                warmSeconds = WARM_MORE_SECONDS;
+            }
+            for (Load load : group) {
+                for (int round = firstRound; round <= lastRound; round++) {
+                    for (Candidate candidate : inTurn(together, round)) {
+                        measure(candidate, round, load);
+                    }
+                }
+            }
+        }
+    }
+
+    private void measureDisk(Candidate candidate, int round, Path directory) throws IOException, InterruptedException {
         for (Row sync : List.of(Rows.SYNC, Rows.SYNC_OF_THREE)) {
             if (rows.contains(sync)) {
                 int files = sync.equals(Rows.SYNC) ? 1 : 3;
                 figures.add(sync, candidate.name, round, DiskSync.medianNanos(directory, SYNCS, files) / 1e3);
             }
-        }
-        Map<Kind, List<Load>> groups = Rows.loads(rows, candidate).stream()
-                .collect(Collectors.groupingBy(load -> load.warmUp().kind(), LinkedHashMap::new, Collectors.toList()));
-        if (groups.isEmpty()) {
-            return;
-        }
-        candidate.start(directory);
-        run(candidate, "store all keys", candidate.storing(Load.KEYS, Load.VALUE_BYTES, true));
-        double warmSeconds = WARM_SECONDS;
-        for (List<Load> group : groups.values()) {
-            for (Load warmUp : group.stream().map(Load::warmUp).distinct().toList()) {
-                // the code of other systems is compiled already, so they need only a moment
-                double needed = candidate instanceof Ringleader ? warmSeconds : warmSeconds / 8;
-                run(candidate, warmUp.name(), warmUp.options(candidate, needed).build());
-                warmSeconds = WARM_MORE_SECONDS;
-            }
-            for (Load load : group) {
-                measure(candidate, round, load);
-            }
-        }
-        if (plotted && !candidate.hasOnlyWrites()) {
-            sweeps(candidate);
         }
     }
 

@@ -1,0 +1,127 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.raft.Durable;
+import io.ringleader.raft.Effects;
+import io.ringleader.raft.Entry;
+import io.ringleader.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Decides whether this node, as a follower, may sync entries a few milliseconds late, together with later entries.
+ * Fewer syncs save work, which matters if all nodes share one machine. This node may do so only if all nodes are on one
+ * machine ({@link Ring#ledTogether}), and if the leader can commit the entries without this node's disk. As always, the
+ * node acknowledges the entries only after the sync.
+ *
+ * <p>Suppose node 1 leads a partition, and nodes 2 and 3 follow. The disks of nodes 1 and 2 are a majority, so node 3
+ * collects entries for some milliseconds and syncs them together.
+ *
+ * <p>If node 2 is not connected or reports a slow or full disk, node 3 syncs immediately. If node 2 is slow, node 3 notices this at the end of the
+ * delay: the entries that it has collected are still not committed. Then node 3 stops collecting for a while, and syncs
+ * the entries of this partition immediately. If node 2 is still slow afterwards, node 3 stops for twice as long. Only
+ * the raft loop uses this class.
+ */
+final class LastDisk {
+    private static final long GATHER_NANOS = 5_000_000L;
+    private static final long PAUSE_MIN_NANOS = 20_000_000L;
+    private static final long PAUSE_MAX_NANOS = 1_000_000_000L;
+
+    /** The state of one partition. */
+    static final class Gathering {
+        private static final long NONE = 0;
+
+        /** Index of the first collected entry. */
+        private long index = NONE;
+
+        private long sinceNanos;
+        private long pauseNanos;
+        private long pausesUntilNanos = Long.MIN_VALUE;
+
+        private void end(long commitIndex, long nowNanos) {
+            if (commitIndex >= index) {
+                pauseNanos = 0;
+            } else if (nowNanos - sinceNanos >= GATHER_NANOS / 2) {
+                pauseNanos = Math.min(PAUSE_MAX_NANOS, Math.max(PAUSE_MIN_NANOS, 2 * pauseNanos));
+                pausesUntilNanos = nowNanos + pauseNanos;
+            } // otherwise the other disks have not had enough time for this entry
+            index = NONE;
+        }
+    }
+
+    private final int self;
+    private final Loop loop;
+    private final Clock clock;
+    private final IntPredicate hasFastDisk;
+    /** Syncs the collected entries now. */
+    private final Runnable hurry;
+
+    private final List<PartitionGroup> gathering = new ArrayList<>();
+
+    LastDisk(int self, Loop loop, Clock clock, IntPredicate hasFastDisk, Runnable hurry) {
+        this.self = self;
+        this.loop = loop;
+        this.clock = clock;
+        this.hasFastDisk = hasFastDisk;
+        this.hurry = hurry;
+    }
+
+    /**
+     * Returns whether the log may delay the records in these effects. It may delay entries, but never terms and votes.
+     */
+    boolean mayWait(Ring ring, PartitionGroup group, Effects effects) {
+        List<Durable> durables = effects.durables();
+        if (!ring.isLedTogether() || group.raft.isLeader() || !isLast(group) || !areEntries(durables)) {
+            return false;
+        }
+        long nowNanos = clock.monotonicNanos();
+        if (nowNanos < group.gathering.pausesUntilNanos) {
+            return false;
+        }
+        if (gathering.isEmpty()) {
+            loop.schedule(GATHER_NANOS, this::over);
+        }
+        if (group.gathering.index == Gathering.NONE) {
+            group.gathering.index = ((Entry) durables.get(0)).index();
+            group.gathering.sinceNanos = nowNanos;
+            gathering.add(group);
+        }
+        return true;
+    }
+
+    private static boolean areEntries(List<Durable> durables) {
+        for (Durable durable : durables) {
+            if (!(durable instanceof Entry)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Returns whether the leader can commit entries without the disk of this node. For this, the leader and the
+     * voters with working disks and lower node ids than this node must be a majority. Voters with higher ids do not count.
+     * Otherwise, if node 1 leads, nodes 2 and 3 would rely on each other's disk, and both would sync late.
+     */
+    private boolean isLast(PartitionGroup group) {
+        int leader = group.leader();
+        int before = 0;
+        for (int voter : group.voters()) {
+            if (voter == leader || voter < self) {
+                before += hasFastDisk.test(voter) ? 1 : 0;
+            }
+        }
+        return 2 * before > group.voters().size();
+    }
+
+    private void over() {
+        long nowNanos = clock.monotonicNanos();
+        for (PartitionGroup group : gathering) {
+            group.gathering.end(group.raft.commitIndex(), nowNanos);
+        }
+        gathering.clear();
+        hurry.run();
+    }
+}
