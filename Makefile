@@ -118,7 +118,7 @@ grade: ## Run the tests of all exercises in a folder, and write the points as JS
 picture: SCRIPT = lost-leader
 picture: PLAYED = free//nodes+3;start+1+2+3;timeout+1;stabilize;propose+1+a;stabilize;propose+1+b;drop+1+3;deliver+1+2;drop;crash+1;timeout+2;deliver;deliver;deliver;deliver
 picture: show $(PLAY) ## Take the pictures in the README anew, with Chromium
-	@src/test/browser/install-chromium.sh
+	@src/tools/browser/install-chromium.sh
 	@java -cp target/test-classes:target/classes io.ringleader.verify.trace.Screenshot target/show/$(SCRIPT).html docs/trace.png -nnnnnn
 	@java -cp target/test-classes:target/classes io.ringleader.verify.trace.Screenshot '$(PLAY)#$(PLAYED)' docs/play.png ''
 
@@ -137,7 +137,7 @@ bench: build ## Measure beside memcached, Redis and etcd for 90 minutes, or only
 
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)
-	@src/test/comparison/install.sh
+	@src/tools/comparison/install.sh
 	$(MVN) test-compile
 	@$(MEASURE).MemoryComparison --items $(ITEMS)
 	@$(MEASURE).Capacity

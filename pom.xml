@@ -261,6 +261,19 @@
               </resources>
             </configuration>
           </execution>
+          <!-- programs that measure or attack a cluster: compiled with the tests, and not in the jar -->
+          <execution>
+            <id>tools</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/tools/java</source>
+              </sources>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -405,7 +418,7 @@
         <test.excluded.groups/>
       </properties>
     </profile>
-    <!-- "make bench-micro": generates what runs the benchmarks in the test tree, beside the classes of the tests -->
+    <!-- "make bench-micro": generates what runs the benchmarks in src/tools, beside the classes of the tests -->
     <profile>
       <id>bench-micro</id>
       <properties>

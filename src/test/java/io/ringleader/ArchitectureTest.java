@@ -116,7 +116,7 @@ class ArchitectureTest {
      * The classes that all parts of a node share. These classes must use no part. Only {@code Node} may use all parts.
      */
     private static final Set<String> SHARED_IN_NODE =
-            Set.of("BatchRequest", "BatchResponse", "Durations", "Environment", "Servers");
+            Set.of("BatchRequest", "BatchResult", "Durations", "Environment", "Servers");
 
     private static boolean isSharedInNode(JavaClass type) {
         String name = type.getName();
@@ -314,8 +314,9 @@ class ArchitectureTest {
 
     @Test
     void everyMethodFitsOnAScreen() throws IOException {
-        List<Path> productSources =
-                sources().stream().filter(file -> !file.startsWith("src/test")).toList();
+        List<Path> productSources = sources().stream()
+                .filter(file -> !file.startsWith("src/test") && !file.startsWith("src/tools"))
+                .toList();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
         JavacTask task = (JavacTask) compiler.getTask(

@@ -1,7 +1,7 @@
 package io.ringleader.cli;
 
 import io.ringleader.config.ClusterConfig;
-import io.ringleader.config.HeapRoom;
+import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
 import java.io.IOException;
@@ -68,7 +68,7 @@ final class Resources {
                     + " grow to " + (heapBytes >> 20) + " MiB, which a few such items would fill. Start with -Xmx"
                     + (ITEMS_PER_HEAP * limits.itemMaxBytes() >> 20) + "m, or lower item_max_bytes.");
         }
-        Limits inForce = HeapRoom.fit(limits, partitions, heapBytes);
+        Limits inForce = HeapLimits.fit(limits, partitions, heapBytes);
         if (inForce.memoryBytes() < limits.memoryBytes()) {
             log.warn(
                     "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
@@ -76,7 +76,7 @@ final class Resources {
                     inForce.memoryBytes() >> 20,
                     limits.memoryBytes() >> 20,
                     heapBytes >> 20,
-                    HeapRoom.heapMiBFor(limits, partitions));
+                    HeapLimits.heapMiBFor(limits, partitions));
         } else {
             log.info(
                     "Items may take {} MiB on this node; the heap may grow to {} MiB.",

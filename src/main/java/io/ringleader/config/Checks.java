@@ -247,7 +247,7 @@ final class Checks {
         Ring ring = config.ring();
         Limits limits = config.limits();
         int most = ring.nodes().stream().mapToInt(ring::replicaCount).max().orElse(0);
-        long walLeastBytes = HeapRoom.walLeastBytes(limits, most);
+        long walLeastBytes = HeapLimits.walLeastBytes(limits, most);
         if (limits.walMaxBytes() > 0 && limits.walMaxBytes() < walLeastBytes) {
             problems.warn(
                     Schema.WAL_MAX.key(),

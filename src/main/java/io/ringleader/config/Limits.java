@@ -5,7 +5,7 @@ package io.ringleader.config;
  * file; {@link #of} derives the other limits.
  *
  * @param memoryBytes greatest size of all items of a node, with a fixed overhead for each item. All partitions of the
- *     node share this memory, so one of them can be much larger than the others. If it is 0, {@link HeapRoom#fit}
+ *     node share this memory, so one of them can be much larger than the others. If it is 0, {@link HeapLimits#fit}
  *     chooses it
  * @param itemMaxBytes greatest size of one value
  * @param maxConnections greatest number of clients of one node
@@ -33,7 +33,7 @@ package io.ringleader.config;
  * @param logMemoryBytes how much of its log a partition keeps in memory, for followers that lag a little
  * @param walSegmentBytes size of one file of the write-ahead log
  * @param walMaxBytes size of the whole write-ahead log. Above this limit, partitions that need the oldest part of the
- *     log take snapshots. If it is 0, {@link HeapRoom#fit} chooses it
+ *     log take snapshots. If it is 0, {@link HeapLimits#fit} chooses it
  * @param snapshotChunkBytes how much of a snapshot is in one message
  * @param frameMaxBytes greatest size of one message between nodes
  * @param peerBacklogMaxBytes greatest size of the messages that wait for one peer. Above this limit, the node drops
@@ -41,7 +41,7 @@ package io.ringleader.config;
  * @param loopThreads number of threads that serve clients, peers and items. 3: one thread for each; 2: one for clients
  *     and one for the rest; 1: one for all; 0: the node chooses 1 or 3, depending on the number of processors
  * @param itemHeapBytes how much heap the items may take, including the holes that removed items leave.
- *     {@link HeapRoom#fit} computes it; 0 if it is unknown
+ *     {@link HeapLimits#fit} computes it; 0 if it is unknown
  */
 public record Limits(
         long memoryBytes,

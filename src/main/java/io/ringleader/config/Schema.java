@@ -39,7 +39,7 @@ final class Schema {
 
     static final Number CLOCK_DRIFT = new Number("timeouts", "clock_drift_max_percent", 10, 0, 1_000);
 
-    /** The default 0 means that {@link HeapRoom} chooses as much as the heap has room for. */
+    /** The default 0 means that {@link HeapLimits} chooses as much as the heap has room for. */
     static final Number MEMORY = limit("memory_bytes", 0, MIB, ANY_MAX);
 
     static final Number ITEM_MAX = limit("item_max_bytes", MIB, KIB, 256 * MIB);
@@ -50,7 +50,7 @@ final class Schema {
     static final Number UNCOMMITTED_NODE_MAX = limit("uncommitted_node_max_bytes", 256 * MIB, 0, ANY_MAX);
 
     static final Number SNAPSHOT_LOG = limit("snapshot_log_bytes", 4 * MIB, 4 * KIB, GIB);
-    /** The default 0 means that {@link HeapRoom} chooses as much as the partitions need. */
+    /** The default 0 means that {@link HeapLimits} chooses as much as the partitions need. */
     static final Number WAL_MAX = limit("wal_max_bytes", 0, MIB, ANY_MAX);
 
     static final Number LOOP_THREADS = limit("loop_threads", 0, 0, 3);

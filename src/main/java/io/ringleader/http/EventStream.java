@@ -24,12 +24,12 @@ final class EventStream {
      */
     private static final int EVENTS_MAX = 1_000;
 
-    private final HttpReply reply;
+    private final ReplyWriter writer;
     private final BlockingQueue<String> events = new ArrayBlockingQueue<>(EVENTS_MAX);
     private volatile boolean open = true;
 
-    EventStream(HttpReply reply) {
-        this.reply = reply;
+    EventStream(ReplyWriter writer) {
+        this.writer = writer;
     }
 
     /**
@@ -79,7 +79,7 @@ final class EventStream {
 
     private synchronized void write(String field, String message) {
         try {
-            reply.write((field + message + "\n\n").getBytes(StandardCharsets.UTF_8));
+            writer.write((field + message + "\n\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException clientHasLeft) {
             open = false;
         }

@@ -44,20 +44,20 @@ final class Events {
     }
 
     /** Sends events to the client until the client disconnects. Then this method throws an exception. */
-    void tell(String path, String origin, HttpReply reply) throws IOException, InterruptedException {
+    void tell(String path, String origin, ReplyWriter writer) throws IOException, InterruptedException {
         List<NodeConfig> others = path.equals(OWN) ? List.of() : others();
-        EventStream stream = new EventStream(reply);
+        EventStream stream = new EventStream(writer);
         if (!add(stream, 1 + others.size())) {
-            reply.send(HttpAnswer.text(503, "There are " + streams.size() + " pages that show this cluster already."));
+            writer.send(HttpReply.text(503, "There are " + streams.size() + " pages that show this cluster already."));
             return;
         }
         try {
             if (path.equals(ALL) && isOfCluster(origin)) {
-                reply.setHeader("Access-Control-Allow-Origin", origin);
-                reply.setHeader("Vary", "Origin");
+                writer.setHeader("Access-Control-Allow-Origin", origin);
+                writer.setHeader("Vary", "Origin");
             }
-            reply.begin("text/event-stream");
-            if (reply.isHead()) {
+            writer.begin("text/event-stream");
+            if (writer.isHead()) {
                 return;
             }
             for (NodeConfig other : others) {

@@ -71,7 +71,7 @@ public final class HttpPort implements AutoCloseable {
     private final Events events;
     private final HttpServer server;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Set<HttpReply> replies = ConcurrentHashMap.newKeySet();
+    private final Set<ReplyWriter> writers = ConcurrentHashMap.newKeySet();
 
     /**
      * Opens the port and begins to answer requests.
@@ -137,35 +137,35 @@ public final class HttpPort implements AutoCloseable {
      */
     private void handle(HttpExchange exchange) throws IOException {
         boolean hasBody = exchange.getRequestBody().transferTo(OutputStream.nullOutputStream()) > 0;
-        replies.forEach(HttpReply::closeIfStuck);
-        HttpReply reply = new HttpReply(exchange, clock);
-        replies.add(reply);
+        writers.forEach(ReplyWriter::closeIfStuck);
+        ReplyWriter writer = new ReplyWriter(exchange, clock);
+        writers.add(writer);
         try {
-            answer(exchange, hasBody, reply);
+            reply(exchange, hasBody, writer);
             exchange.close();
         } catch (InterruptedException e) {
             throw new IOException("The process ends.", e);
         } finally {
-            replies.remove(reply);
+            writers.remove(writer);
         }
     }
 
-    private void answer(HttpExchange exchange, boolean hasBody, HttpReply reply)
+    private void reply(HttpExchange exchange, boolean hasBody, ReplyWriter writer)
             throws IOException, InterruptedException {
         String path = exchange.getRequestURI().getPath();
         Headers headers = exchange.getRequestHeaders();
         try {
-            Optional<HttpAnswer> refusal = refusal(exchange, hasBody);
+            Optional<HttpReply> refusal = refusal(exchange, hasBody);
             if (refusal.isPresent()) {
-                reply.send(refusal.get());
+                writer.send(refusal.get());
             } else if (path.equals(Events.OWN) || path.equals(Events.ALL)) {
-                events.tell(path, headers.getFirst("Origin"), reply);
+                events.tell(path, headers.getFirst("Origin"), writer);
             } else {
-                reply.send(site.answer(path, String.join(",", headers.getOrDefault("Accept", List.of()))));
+                writer.send(site.reply(path, String.join(",", headers.getOrDefault("Accept", List.of()))));
             }
         } catch (RuntimeException | Error e) {
             log.error("The request {} {} failed.", exchange.getRequestMethod(), path, e);
-            reply.send(HttpAnswer.text(500, "This request failed because of a defect. The log of the node says more."));
+            writer.send(HttpReply.text(500, "This request failed because of a defect. The log of the node says more."));
         }
     }
 
@@ -173,8 +173,8 @@ public final class HttpPort implements AutoCloseable {
      * Returns a refusal if this port does not answer the request, for example because it is a POST, or because there
      * are too many requests.
      */
-    private Optional<HttpAnswer> refusal(HttpExchange exchange, boolean hasBody) {
-        if (replies.size() > connectionsMax - SPARE_CONNECTIONS) {
+    private Optional<HttpReply> refusal(HttpExchange exchange, boolean hasBody) {
+        if (writers.size() > connectionsMax - SPARE_CONNECTIONS) {
             return refusal(503, "There are too many requests at once.");
         }
         if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
@@ -191,7 +191,7 @@ public final class HttpPort implements AutoCloseable {
         return hasBody ? refusal(413, "A request must not have a body.") : Optional.empty();
     }
 
-    private static Optional<HttpAnswer> refusal(int status, String reason) {
-        return Optional.of(HttpAnswer.text(status, reason));
+    private static Optional<HttpReply> refusal(int status, String reason) {
+        return Optional.of(HttpReply.text(status, reason));
     }
 }

@@ -61,7 +61,7 @@ final class Metrics {
     }
 
     /** @param accept the header Accept of the request; may be null */
-    synchronized HttpAnswer of(NodeFacts facts, NetStats clients, NetStats peers, String accept) {
+    synchronized HttpReply of(NodeFacts facts, NetStats clients, NetStats peers, String accept) {
         made = new ArrayList<>();
         node(facts);
         commands(facts);
@@ -89,7 +89,7 @@ final class Metrics {
         } catch (IOException e) {
             throw new UncheckedIOException("Writing to memory cannot fail.", e);
         }
-        return new HttpAnswer(200, writer.getContentType(), out.toByteArray());
+        return new HttpReply(200, writer.getContentType(), out.toByteArray());
     }
 
     private void node(NodeFacts facts) {

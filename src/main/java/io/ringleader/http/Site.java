@@ -32,12 +32,12 @@ final class Site {
     }
 
     /** @param accept the header Accept of the request; may be null */
-    HttpAnswer answer(String path, String accept) throws InterruptedException {
+    HttpReply reply(String path, String accept) throws InterruptedException {
         return switch (path) {
             case "/" -> page.of(surroundings.nodes().get());
             // The node asks each of its loops for facts, except for the loops that wait for disks. So if the facts have
             // come, none of the loops that were asked hangs.
-            case "/livez" -> ofNode(facts -> HttpAnswer.text(200, "alive"));
+            case "/livez" -> ofNode(facts -> HttpReply.text(200, "alive"));
             case "/readyz" -> ofNode(facts -> unless(facts.trouble(), "ready"));
             case "/caughtupz" -> ofNode(facts -> unless(facts.filling(), "caught up"));
             case "/status.json" -> ofNode(Site::json);
@@ -48,18 +48,18 @@ final class Site {
                         surroundings.peers().get(),
                         accept));
             default ->
-                HttpAnswer.text(
+                HttpReply.text(
                         404,
                         "There are only /, /metrics, /status.json, /livez, /readyz, /caughtupz, /events and /events/all.");
         };
     }
 
-    private HttpAnswer ofNode(Function<NodeFacts, HttpAnswer> answer) throws InterruptedException {
+    private HttpReply ofNode(Function<NodeFacts, HttpReply> reply) throws InterruptedException {
         return node.await(LOOPS_SECONDS * 1_000)
                 .map(this::withSockets)
-                .map(answer)
+                .map(reply)
                 .orElseGet(() ->
-                        HttpAnswer.text(503, "a thread of this node has done nothing for " + LOOPS_SECONDS + " s"));
+                        HttpReply.text(503, "a thread of this node has done nothing for " + LOOPS_SECONDS + " s"));
     }
 
     /** Adds two queues to the facts: the bytes that wait in connections to clients, and in connections to nodes. */
@@ -74,11 +74,11 @@ final class Site {
         return facts.withQueues(queues);
     }
 
-    private static HttpAnswer unless(Optional<String> obstacle, String good) {
-        return obstacle.map(text -> HttpAnswer.text(503, text)).orElseGet(() -> HttpAnswer.text(200, good));
+    private static HttpReply unless(Optional<String> obstacle, String good) {
+        return obstacle.map(text -> HttpReply.text(503, text)).orElseGet(() -> HttpReply.text(200, good));
     }
 
-    private static HttpAnswer json(NodeFacts facts) {
-        return new HttpAnswer(200, "application/json", (Json.of(facts) + "\n").getBytes(StandardCharsets.UTF_8));
+    private static HttpReply json(NodeFacts facts) {
+        return new HttpReply(200, "application/json", (Json.of(facts) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

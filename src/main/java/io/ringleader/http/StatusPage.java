@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class StatusPage {
     private final Page page = new Page("status.html", StatusPage.class);
 
-    HttpAnswer of(List<NodeConfig> nodes) {
+    HttpReply of(List<NodeConfig> nodes) {
         String addresses = nodes.stream()
                 .flatMap(node -> node.httpToReach().stream())
                 .map(address -> " http://" + address)
@@ -27,6 +27,6 @@ final class StatusPage {
         } catch (IOException e) {
             throw new UncheckedIOException("Writing to memory cannot fail.", e);
         }
-        return new HttpAnswer(200, "text/html; charset=utf-8", text.toString().getBytes(StandardCharsets.UTF_8));
+        return new HttpReply(200, "text/html; charset=utf-8", text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public sealed interface Administration {
     /** A command whose answer is this fixed line. The array must not be changed. */
-    record Answer(byte[] line) implements Administration {}
+    record FixedReply(byte[] line) implements Administration {}
 
     /** {@code lru_crawler metadump}: list all keys. */
     record ListKeys() implements Administration {}
@@ -180,17 +180,17 @@ public sealed interface Administration {
      */
     static Administration cachedump(List<String> words) {
         if (words.size() < 3) {
-            return new Answer(line("CLIENT_ERROR bad command line"));
+            return new FixedReply(line("CLIENT_ERROR bad command line"));
         }
         if (!isUnsigned32(words.get(1)) || !isUnsigned32(words.get(2))) {
-            return new Answer(Replies.BAD_FORMAT);
+            return new FixedReply(Replies.BAD_FORMAT);
         }
         long slabClass = Long.parseLong(words.get(1));
         if (slabClass >= SLAB_CLASSES) {
-            return new Answer(line("CLIENT_ERROR Illegal slab id"));
+            return new FixedReply(line("CLIENT_ERROR Illegal slab id"));
         }
         long limit = Long.parseLong(words.get(2));
-        return slabClass == 1 ? new ListItems(limit == 0 ? Long.MAX_VALUE : limit) : new Answer(Replies.END);
+        return slabClass == 1 ? new ListItems(limit == 0 ? Long.MAX_VALUE : limit) : new FixedReply(Replies.END);
     }
 
     private static boolean isUnsigned32(String word) {
@@ -211,9 +211,9 @@ public sealed interface Administration {
                             .mapToInt(Integer::parseInt)
                             .allMatch(id -> id > 0 && id < SLAB_CLASSES);
             if (!valid) {
-                return new Answer(line("BADCLASS invalid class id"));
+                return new FixedReply(line("BADCLASS invalid class id"));
             }
-            return isOneOf("1", classes.split(",")) ? new ListKeys() : new Answer(line("OK\r\nEND"));
+            return isOneOf("1", classes.split(",")) ? new ListKeys() : new FixedReply(line("OK\r\nEND"));
         }
         if (first.equals("mgdump")) {
             return refusal("keys are listed by lru_crawler metadump all");
@@ -273,12 +273,12 @@ public sealed interface Administration {
         return Arrays.asList(known).contains(word);
     }
 
-    private static Answer error() {
-        return new Answer(Replies.ERROR);
+    private static FixedReply error() {
+        return new FixedReply(Replies.ERROR);
     }
 
-    private static Answer refusal(String reason) {
-        return new Answer(line("CLIENT_ERROR " + reason));
+    private static FixedReply refusal(String reason) {
+        return new FixedReply(line("CLIENT_ERROR " + reason));
     }
 
     private static byte[] line(String text) {

@@ -158,7 +158,7 @@ final class BinaryProtocol implements Protocol {
         if (status == BinaryStatus.TOO_LARGE) {
             handler.tooLarge();
         }
-        handler.answer(out.toByteArray());
+        handler.reply(out.toByteArray());
         return true;
     }
 
@@ -194,12 +194,12 @@ final class BinaryProtocol implements Protocol {
                 if (keyText(in, at, keyBytes).equals("cluster")) {
                     handler.nodes(BinaryReplies.nodes(opaque));
                 } else {
-                    handler.answer(BinaryStatus.NOT_FOUND.response(opcode, opaque));
+                    handler.reply(BinaryStatus.NOT_FOUND.response(opcode, opaque));
                 }
             }
             case NOOP, VERBOSITY, QUIT -> {
                 state = opcode == Opcode.QUIT ? State.QUIT : state;
-                handler.answer(BinaryStatus.OK.response(opcode, opaque));
+                handler.reply(BinaryStatus.OK.response(opcode, opaque));
             }
             case SASL_LIST, SASL_AUTH, SASL_STEP -> {
                 int mechanismAt = in.arrayOffset() + at + BinaryPacket.HEADER_BYTES;
@@ -274,7 +274,7 @@ final class BinaryProtocol implements Protocol {
             request.exptime = Integer.toUnsignedLong(in.getInt(extrasAt + extrasBytes - Integer.BYTES));
         }
         prepare(in, extrasAt);
-        byte[] missKey = opcode.answersKey() && !opcode.isQuiet() ? request.copyOfKey() : Words.NO_BYTES;
+        byte[] missKey = opcode.returnsKey() && !opcode.isQuiet() ? request.copyOfKey() : Words.NO_BYTES;
         int opaque = in.getInt(at + BinaryPacket.OPAQUE_AT);
         request.reply = new BinaryReplies.BinaryReply(opcode, request.op, opaque, missKey);
     }

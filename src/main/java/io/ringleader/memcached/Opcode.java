@@ -78,14 +78,14 @@ enum Opcode {
     private final Operation operation;
 
     private final boolean quiet;
-    private final boolean answersKey;
+    private final boolean returnsKey;
 
     Opcode(int code, Shape shape, Operation operation) {
         this.code = code;
         this.shape = shape;
         this.operation = operation;
         this.quiet = name().endsWith("Q");
-        this.answersKey = name().startsWith("GETK") || name().startsWith("GATK");
+        this.returnsKey = name().startsWith("GETK") || name().startsWith("GATK");
     }
 
     int code() {
@@ -113,8 +113,8 @@ enum Opcode {
     }
 
     /** Whether the answer contains the key, even for a miss. */
-    boolean answersKey() {
-        return answersKey;
+    boolean returnsKey() {
+        return returnsKey;
     }
 
     /** Whether clients may send this request before they have logged in. */

@@ -43,7 +43,7 @@ public enum Operation {
     }
 
     /** Whether a {@code VALUE} line of the answer ends with the cas id. */
-    public boolean answersCas() {
+    public boolean returnsCas() {
         return this == GETS || this == GATS;
     }
 }

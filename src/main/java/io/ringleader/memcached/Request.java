@@ -187,7 +187,7 @@ public final class Request implements Encodable {
 
     /** Whether the result may contain a value. */
     public boolean isRetrieval() {
-        return meta == null ? op.isRetrieval() : meta.answersValue();
+        return meta == null ? op.isRetrieval() : meta.returnsValue();
     }
 
     /** The object that writes the answer. */

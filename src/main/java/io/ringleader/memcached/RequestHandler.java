@@ -6,11 +6,11 @@ package io.ringleader.memcached;
  *
  * <p>Each request begins with a call of {@link #begin} or {@link #beginLocal}. If {@link #begin} returns true,
  * {@link #command} is called once for each of the announced commands. If {@link #beginLocal} returns true, the method
- * for this request is called, such as {@link #stats} or {@link #answer}. All these calls come within the same
+ * for this request is called, such as {@link #stats} or {@link #reply}. All these calls come within the same
  * {@code consume}.
  *
  * <p>The keys of a long {@code get} are passed in several bursts, each with its own {@link #begin}. After the last key
- * of every get, {@link #endOfKeys} is called. A wrong request with noreply causes only a call of {@link #unanswered}.
+ * of every get, {@link #endOfKeys} is called. A wrong request with noreply causes only a call of {@link #suppressedError}.
  */
 public interface RequestHandler {
     /** What a command needs from the store. */
@@ -52,10 +52,10 @@ public interface RequestHandler {
      * Receives an answer that is known immediately, such as an error. The answer may be empty if the client sent
      * noreply.
      */
-    void answer(byte[] bytes);
+    void reply(byte[] bytes);
 
-    /** Called instead of {@link #answer} for an error that is not answered, because the client sent noreply. */
-    default void unanswered(byte[] error) {}
+    /** Called instead of {@link #reply} for an error that is not answered, because the client sent noreply. */
+    default void suppressedError(byte[] error) {}
 
     /**
      * Called when a value was too large and is dropped. The answer to the client, if there is one, is a separate call.
@@ -66,10 +66,10 @@ public interface RequestHandler {
     default void user(String name) {}
 
     /**
-     * Called when a client has tried to log in. The handler must send {@code answer} to the client. It may delay the
+     * Called when a client has tried to log in. The handler must send {@code reply} to the client. It may delay the
      * answer to a wrong password, and refuse all later requests until the answer is sent.
      */
-    void login(boolean accepted, byte[] answer);
+    void login(boolean accepted, byte[] reply);
 
     /**
      * Answers {@code stats}. The argument is the second word of the line, or empty if the client wants the general
@@ -87,7 +87,7 @@ public interface RequestHandler {
     void nodes(VersionWriter writer);
 
     /**
-     * Receives a command about this server. But if the command is an {@link Administration.Answer}, {@link #answer} is
+     * Receives a command about this server. But if the command is an {@link Administration.Answer}, {@link #reply} is
      * called instead, with the fixed line. After a {@code watch}, no more requests are read.
      */
     void administer(Administration administration);

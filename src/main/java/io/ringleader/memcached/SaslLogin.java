@@ -48,7 +48,7 @@ final class SaslLogin {
             int messageBytes,
             RequestHandler handler) {
         if (opcode == Opcode.SASL_LIST) {
-            handler.answer(BinaryReplies.text(opcode, opaque, PLAIN));
+            handler.reply(BinaryReplies.text(opcode, opaque, PLAIN));
             return;
         }
         boolean step = opcode == Opcode.SASL_STEP;
@@ -57,7 +57,7 @@ final class SaslLogin {
             String mechanism = new String(buffer, mechanismAt, mechanismBytes, StandardCharsets.ISO_8859_1);
             started = mechanism.equalsIgnoreCase(PLAIN);
             if (started && messageBytes == 0) {
-                handler.answer(BinaryStatus.AUTH_CONTINUE.response(opcode, opaque));
+                handler.reply(BinaryStatus.AUTH_CONTINUE.response(opcode, opaque));
                 return;
             }
         }
@@ -70,9 +70,9 @@ final class SaslLogin {
         // As in memcached, a client that sent a wrong password in a step may send another step. But a client that sent
         // a wrong password in a login request must send a new login request.
         started = step ? started : accepted;
-        byte[] answer = accepted
+        byte[] reply = accepted
                 ? BinaryReplies.text(opcode, opaque, "Authenticated")
                 : BinaryStatus.AUTH_FAILURE.response(opcode, opaque);
-        handler.login(accepted, answer);
+        handler.login(accepted, reply);
     }
 }

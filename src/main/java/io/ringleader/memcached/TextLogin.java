@@ -76,7 +76,7 @@ final class TextLogin implements Protocol {
             if (isVersion(array, start, newline)) {
                 handler.version(TextReplies::version);
             } else if (!login) {
-                handler.answer(tokenBytes < 0 ? UNAUTHENTICATED : TOO_LONG);
+                handler.reply(tokenBytes < 0 ? UNAUTHENTICATED : TOO_LONG);
             } else {
                 take(array, newline + 1, tokenBytes, handler);
             }
@@ -113,11 +113,11 @@ final class TextLogin implements Protocol {
         int end = from + length;
         int space = indexOf((byte) ' ', array, from, end);
         if (array[end] != '\r' || array[end + 1] != '\n') {
-            handler.answer(BAD_END);
+            handler.reply(BAD_END);
             return;
         }
         if (space == end) {
-            handler.answer(BAD_TOKEN);
+            handler.reply(BAD_TOKEN);
             return;
         }
         byte[] name = Arrays.copyOfRange(array, from, space);

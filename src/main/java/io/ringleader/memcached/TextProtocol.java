@@ -164,7 +164,7 @@ public final class TextProtocol implements Protocol {
         if (action == Action.ERROR && line.noreply) {
             finish(in, requestBytes);
             tellIfTooLarge(handler);
-            handler.unanswered(line.error);
+            handler.suppressedError(line.error);
             return true;
         }
         boolean toStore = action == Action.STORAGE || action == Action.COMMAND || action == Action.REFUSED_SET;
@@ -181,13 +181,13 @@ public final class TextProtocol implements Protocol {
             }
             case ERROR -> {
                 tellIfTooLarge(handler);
-                handler.answer(line.error);
+                handler.reply(line.error);
             }
             case STATS -> handler.stats(line.statsArgument, TextReplies.STATS);
             case VERSION -> handler.version(TextReplies::version);
             case NODES -> handler.nodes(line.nodesAsValue ? TextReplies::nodesAsValue : TextReplies::nodes);
-            case NOTHING -> handler.answer(Replies.META_NOTHING);
-            case VERBOSITY -> handler.answer(line.noreply ? Words.NO_BYTES : Replies.OK);
+            case NOTHING -> handler.reply(Replies.META_NOTHING);
+            case VERBOSITY -> handler.reply(line.noreply ? Words.NO_BYTES : Replies.OK);
             case ADMINISTRATION -> administer(handler);
             case QUIT -> {
                 state = State.CLOSED;
@@ -209,8 +209,8 @@ public final class TextProtocol implements Protocol {
     }
 
     private void administer(RequestHandler handler) {
-        if (line.administration instanceof Administration.Answer answer) {
-            handler.answer(line.noreply ? Words.NO_BYTES : answer.line());
+        if (line.administration instanceof Administration.FixedReply reply) {
+            handler.reply(line.noreply ? Words.NO_BYTES : reply.line());
             return;
         }
         if (line.administration instanceof Administration.Watch) {

@@ -36,7 +36,7 @@ final class OutputQueue {
         int from = offset;
         int left = length;
         while (left > 0) {
-            ByteBuffer chunk = chunkWithRoom();
+            ByteBuffer chunk = chunkWithSpace();
             int end = chunk.limit();
             int count = Math.min(left, chunk.capacity() - end);
             chunk.limit(end + count);
@@ -47,7 +47,7 @@ final class OutputQueue {
         pendingBytes += length;
     }
 
-    private ByteBuffer chunkWithRoom() {
+    private ByteBuffer chunkWithSpace() {
         if (tail > head) {
             ByteBuffer last = chunks[tail - 1];
             if (last.limit() < last.capacity()) {
@@ -55,14 +55,14 @@ final class OutputQueue {
             }
         }
         if (tail == chunks.length) {
-            makeRoomAtTail();
+            makeSpaceAtTail();
         }
         ByteBuffer fresh = pool.take(1).limit(0);
         chunks[tail++] = fresh;
         return fresh;
     }
 
-    private void makeRoomAtTail() {
+    private void makeSpaceAtTail() {
         int count = tail - head;
         ByteBuffer[] target = count > chunks.length / 2 ? new ByteBuffer[chunks.length * 2] : chunks;
         System.arraycopy(chunks, head, target, 0, count);

@@ -11,7 +11,7 @@
  * </pre>
  *
  * <p>Each object is owned by one loop. If another loop needs the object, it submits a task to the owner, usually
- * through {@link io.ringleader.loop.Owned}. Another loop may call a method of the object directly only if the comment
+ * through {@link io.ringleader.loop.LoopRef}. Another loop may call a method of the object directly only if the comment
  * of the method allows this for any thread. {@link io.ringleader.node.Node} connects all objects.
  *
  * <p>Other loops may also read a capture, which is the state of a partition at one moment. While a capture is in use,

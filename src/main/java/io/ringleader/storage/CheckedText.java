@@ -58,7 +58,7 @@ public final class CheckedText {
      * Replaces the file with these lines and their checksum, durably. After a crash, the file has either its old or its
      * new content.
      *
-     * @throws DiskFullException if there is no room; then the file is unchanged
+     * @throws DiskFullException if there is no space; then the file is unchanged
      */
     public static void replace(Disk disk, String path, String lines) throws IOException {
         byte[] bytes = withCrc(lines).getBytes(StandardCharsets.UTF_8);
@@ -81,7 +81,7 @@ public final class CheckedText {
     /**
      * Like {@link #replace}, but also works on a full disk if {@link #overwrite} can write the new text.
      *
-     * @throws DiskFullException if there is no room, and the text cannot be written over the old one
+     * @throws DiskFullException if there is no space, and the text cannot be written over the old one
      */
     static void replaceOrOverwrite(Disk disk, String path, String lines) throws IOException {
         try {
@@ -94,7 +94,7 @@ public final class CheckedText {
     }
 
     /**
-     * Writes these lines and their checksum over the old text, durably. This needs no room on the disk. The new text
+     * Writes these lines and their checksum over the old text, durably. This needs no space on the disk. The new text
      * must be as long as the old one, and fit into one sector. So after a crash, the file has either its old or its new
      * content.
      *

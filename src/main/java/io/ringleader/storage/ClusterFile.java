@@ -98,7 +98,7 @@ public record ClusterFile(long clusterId, int partitions, long foundingServer, b
     /**
      * Replaces the file, durably. After a failure or a crash, the file has either its old or its new content.
      *
-     * @throws DiskFullException if there is no room; then the file is unchanged
+     * @throws DiskFullException if there is no space; then the file is unchanged
      */
     public void write(Disk disk) throws IOException {
         CheckedText.replace(

@@ -114,7 +114,7 @@ public final class DamagedFiles {
      *
      * @param reason a text for operators
      * @param saltSource see {@link WriteAheadLog#open}
-     * @throws DiskFullException if there is no room. If some files were moved already, {@link #finish} moves the
+     * @throws DiskFullException if there is no space. If some files were moved already, {@link #finish} moves the
      *     remaining files at the next start
      */
     public void setAside(Instant now, String reason, RandomGenerator saltSource) throws IOException {

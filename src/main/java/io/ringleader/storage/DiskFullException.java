@@ -3,7 +3,7 @@ package io.ringleader.storage;
 import java.io.IOException;
 
 /**
- * There is no room on the device, or no file can be opened ({@link NoDescriptorException}). Nothing is lost, and the
+ * There is no space on the device, or no file can be opened ({@link NoDescriptorException}). Nothing is lost, and the
  * caller may repeat the call later. After any other failure of a disk, it is not safe to repeat the call.
  */
 public class DiskFullException extends IOException {

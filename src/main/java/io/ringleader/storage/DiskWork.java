@@ -14,17 +14,17 @@ public interface DiskWork {
     void run() throws IOException;
 
     /**
-     * Does the work now. If the disk is full, tries again every second until there is room. Called on the loop.
+     * Does the work now. If the disk is full, tries again every second until there is space. Called on the loop.
      *
      * @param otherwise a text for the log of the node. It says what the node cannot do before this work is done, such
      *     as "The new ring cannot be kept"
      */
-    static void onceThereIsRoom(Loop loop, String otherwise, DiskWork work) {
+    static void onceThereIsSpace(Loop loop, String otherwise, DiskWork work) {
         try {
             work.run();
         } catch (DiskFullException e) {
             LOG.warn("{} yet. {}", otherwise, e.getMessage());
-            loop.schedule(AGAIN_NANOS, () -> onceThereIsRoom(loop, otherwise, work));
+            loop.schedule(AGAIN_NANOS, () -> onceThereIsSpace(loop, otherwise, work));
         } catch (IOException e) {
             throw new UncheckedIOException(otherwise + ": the disk fails.", e);
         }

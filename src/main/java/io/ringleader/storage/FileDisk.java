@@ -39,9 +39,9 @@ public final class FileDisk implements Disk {
     private static final int MAX_SLICE_BYTES = 1 << 20;
 
     /**
-     * A file system with less free room than this counts as full, because it needs some room for its own bookkeeping.
+     * A file system with less free space than this counts as full, because it needs some space for its own bookkeeping.
      */
-    private static final long NO_ROOM_BYTES = 64 * 1024;
+    private static final long NO_SPACE_BYTES = 64 * 1024;
 
     /** Pause before the next attempt to get a file descriptor. */
     private static final long DESCRIPTOR_RETRY_MILLIS = 10;
@@ -221,7 +221,7 @@ public final class FileDisk implements Disk {
                 ? Objects.requireNonNullElse(detailed.getReason(), "")
                 : Objects.requireNonNullElse(failure.getMessage(), "");
         boolean saysFull = reason.contains("No space left on device") || reason.contains("quota exceeded");
-        if (saysFull || (wantedBytes > 0 && usableBytes() < Math.max(wantedBytes, NO_ROOM_BYTES))) {
+        if (saysFull || (wantedBytes > 0 && usableBytes() < Math.max(wantedBytes, NO_SPACE_BYTES))) {
             return new DiskFullException(
                     "There is no room on the device of " + describe(path) + ": " + reason, failure);
         }

@@ -68,7 +68,7 @@ final class NewestSegment {
      * Replaces the file, durably. If the file exists, this works even on a full disk: the next segment may already
      * exist, and the log must be able to use it.
      *
-     * @throws DiskFullException if there is no room for a new file
+     * @throws DiskFullException if there is no space for a new file
      */
     void record(Recorded newest) throws IOException {
         CheckedText.replaceOrOverwrite(disk, path, text(newest));

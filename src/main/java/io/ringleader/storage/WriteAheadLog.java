@@ -33,7 +33,7 @@ import java.util.random.RandomGenerator;
  *       ends. The node must not repeat a failed fsync: the kernel may have dropped the pages and report success the
  *       next time ("fsyncgate").
  *   <li>While the disk is full ({@link DiskFullException}), append as few records as possible, because the buffer grows
- *       until there is room. Snapshot marks are useful, because they allow the log to delete old segments.
+ *       until there is space. Snapshot marks are useful, because they allow the log to delete old segments.
  *   <li>To compact the log, first make a snapshot file durable. Then append its {@link SnapshotPoint} and call
  *       {@code sync}. Only then call {@link #deleteObsoleteSegments} and delete older snapshot files.
  *   <li>Sync the term of a group before you commit a snapshot of this term. Otherwise the snapshot may have a higher
@@ -300,7 +300,7 @@ public final class WriteAheadLog implements Closeable {
      * Makes all buffered records durable, with one write and one fsync. If the records do not fit into the segment,
      * first creates a new segment.
      *
-     * @throws DiskFullException if there is no room for a new segment. Then nothing was written, the buffer is
+     * @throws DiskFullException if there is no space for a new segment. Then nothing was written, the buffer is
      *     unchanged, and you may call this again. (A file system that copies on write may also report a full disk for a
      *     write into an existing segment. That failure is final like any other, because a part of the batch may be on
      *     disk.)
@@ -354,7 +354,7 @@ public final class WriteAheadLog implements Closeable {
     public void prepareFirstSegment() throws IOException {
         // Other nodes may share the disk, so sync after each step.
         long stepBytes = SegmentFactory.SPARE_SYNC_BYTES;
-        for (long bytes = 0; bytes < options.segmentBytes() && factory.hasRoom(); bytes += stepBytes) {
+        for (long bytes = 0; bytes < options.segmentBytes() && factory.hasSpace(); bytes += stepBytes) {
             prepareSpare(stepBytes);
         }
     }
@@ -404,16 +404,16 @@ public final class WriteAheadLog implements Closeable {
     }
 
     /**
-     * Whether the log has enough room for now: half of the newest segment is unused, or there is room for the next
-     * segment. If not, keep the remaining room for terms, votes and snapshot marks. Snapshot marks allow the log to
+     * Whether the log has enough space for now: half of the newest segment is unused, or there is space for the next
+     * segment. If not, keep the remaining space for terms, votes and snapshot marks. Snapshot marks allow the log to
      * delete old segments. A segment that is smaller than usual does not count, even if it is empty: the log has
      * created it on a full disk, only for these records.
      */
-    public boolean hasRoomAhead() {
+    public boolean hasSpaceAhead() {
         boolean halfUnused = activeFile != null
                 && active().bytes() >= options.segmentBytes()
                 && active().end() <= active().bytes() / 2;
-        return halfUnused || factory.hasRoom();
+        return halfUnused || factory.hasSpace();
     }
 
     /** Size of a segment file, unless a batch needs more or the disk is full. */
@@ -421,7 +421,7 @@ public final class WriteAheadLog implements Closeable {
         return options.segmentBytes();
     }
 
-    /** Free room on the disk, see {@link Disk#usableBytes}. */
+    /** Free space on the disk, see {@link Disk#usableBytes}. */
     public long usableBytes() {
         return disk.usableBytes();
     }
@@ -519,24 +519,24 @@ public final class WriteAheadLog implements Closeable {
     }
 
     /**
-     * Returns the size of the next segment. It must have room for {@code neededBytes}: its header, its checkpoint and
+     * Returns the size of the next segment. It must have space for {@code neededBytes}: its header, its checkpoint and
      * the buffered records.
      *
-     * <p>If the disk has no room for a segment of the usual size, the first segment after a start is smaller: besides
-     * the needed bytes, it takes half of the free room. New records never go to a segment that recovery has read. So
+     * <p>If the disk has no space for a segment of the usual size, the first segment after a start is smaller: besides
+     * the needed bytes, it takes half of the free space. New records never go to a segment that recovery has read. So
      * without this rule, a node that restarts on a full disk could not store a vote. If this happened to a majority of
      * the nodes, no leader could be elected, and even reads would fail.
      *
      * <p>Later segments may be smaller than usual, too, but not smaller than the current segment. Example: the disk has
      * 10 MiB free at the start, so the first segment gets 5 MiB. Then the log cuts 30 MiB off the old segment, so 35
      * MiB are free, and the next segment gets 17 MiB. After that, 18 MiB are free, and a segment of 9 MiB is refused.
-     * Without this limit, the entries of leaders on other nodes would fill the disk, and there would be no room for
+     * Without this limit, the entries of leaders on other nodes would fill the disk, and there would be no space for
      * snapshots.
      */
     private long nextSegmentBytes(long neededBytes) {
         long leastBytes = wholeBlocks(neededBytes + SegmentHeader.BYTES - 1);
         long usualBytes = Math.max(options.segmentBytes(), leastBytes);
-        if (factory.hasRoom()) {
+        if (factory.hasSpace()) {
             return usualBytes;
         }
         long smallerBytes = Math.max(leastBytes, wholeBlocks((leastBytes + disk.usableBytes()) / 2));
@@ -566,13 +566,13 @@ public final class WriteAheadLog implements Closeable {
      */
     private RecordBuffer checkpoint(MovedEntries moved) throws IOException {
         RecordBuffer records = new RecordBuffer();
-        boolean hasRoom = factory.hasRoom();
+        boolean hasSpace = factory.hasSpace();
         try (moved) {
             for (GroupLog group : groups.values()) {
                 for (Durable record : group.checkpoint()) {
                     records.add(group.group(), record, group.durableLastIndex());
                 }
-                if (hasRoom && movedGroups.contains(group.group())) {
+                if (hasSpace && movedGroups.contains(group.group())) {
                     moved.copy(group, records, options.segmentBytes() / 4 * 3);
                 }
             }

@@ -37,7 +37,7 @@ final class CommandExecutor {
         partitionMaxBytes = newPartitionMaxBytes;
         itemMaxBytes = newItemMaxBytes;
         valueBytes = 0;
-        general.hintsAnswered = false;
+        general.hintsReturned = false;
     }
 
     int itemMaxBytes() {
@@ -45,11 +45,11 @@ final class CommandExecutor {
     }
 
     /**
-     * Returns whether a result of this batch contains {@link Hints}. Hints differ between replicas, so they must be
+     * Returns whether a result of this batch contains {@link AccessHints}. AccessHints differ between replicas, so they must be
      * removed from the results that the partition remembers.
      */
-    boolean hintsAnswered() {
-        return general.hintsAnswered;
+    boolean hintsReturned() {
+        return general.hintsReturned;
     }
 
     /** Executes the command at which the reader {@code c} is placed, and appends its result. */

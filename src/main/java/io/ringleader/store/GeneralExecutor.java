@@ -12,10 +12,10 @@ final class GeneralExecutor {
     private final Items items;
     private final StoreCounters counters;
     /**
-     * Whether a result of this batch contains {@link Hints}. They differ between replicas, so they must not become part
+     * Whether a result of this batch contains {@link AccessHints}. They differ between replicas, so they must not become part
      * of the replicated state.
      */
-    boolean hintsAnswered;
+    boolean hintsReturned;
 
     GeneralExecutor(CommandExecutor shared, Items items, StoreCounters counters) {
         this.shared = shared;
@@ -38,8 +38,8 @@ final class GeneralExecutor {
         if (c.has(Options.WIN_STALE) && item.has(Item.STALE) && !item.has(Item.TAKEN)) {
             ResultWriter.needsLog(results, item, item.idleSeconds(nowMillis));
         } else {
-            int facts = factsOf(item) | (answersValue(c, item) ? Facts.VALUE : 0);
-            ResultWriter.fetched(results, facts, item, item.ttlSeconds(nowMillis), item.idleSeconds(nowMillis));
+            int bits = bitsOf(item) | (returnsValue(c, item) ? ResultBits.VALUE : 0);
+            ResultWriter.fetched(results, bits, item, item.ttlSeconds(nowMillis), item.idleSeconds(nowMillis));
         }
         noteAccess(c, item, nowMillis);
     }
@@ -48,7 +48,7 @@ final class GeneralExecutor {
     static long resultBytes(CommandReader c, Item item) {
         boolean value = switch (c.op()) {
             case Op.GET, Op.GAT, Op.LOOK -> true;
-            case Op.FETCH -> answersValue(c, item);
+            case Op.FETCH -> returnsValue(c, item);
             default -> false;
         };
         return ResultWriter.fetchedBytes(item.keyLength(), value ? item.valueLength() : 0);
@@ -66,7 +66,7 @@ final class GeneralExecutor {
     }
 
     private void fetch(CommandReader c, Item item, ByteWriter results) {
-        boolean value = answersValue(c, item);
+        boolean value = returnsValue(c, item);
         if (value && !shared.admitsValue(ResultWriter.fetchedBytes(item.keyLength(), item.valueLength()))) {
             ResultWriter.code(results, shared.counted(Result.OUT_OF_MEMORY));
             return;
@@ -77,9 +77,9 @@ final class GeneralExecutor {
                 && ((c.has(Options.WIN_STALE) && item.has(Item.STALE))
                         || isToBeRenewed(c, c.has(Options.RECACHE_BEFORE) ? item.expiresAtMillis() : newExpiry));
         long ttlSeconds = Item.ttlSeconds(c.has(Options.TTL_BEFORE) ? item.expiresAtMillis() : newExpiry, nowMillis);
-        int facts = factsOf(item) | (value ? Facts.VALUE : 0) | (won ? Facts.WON : 0);
-        ResultWriter.fetched(results, facts, item, ttlSeconds, item.idleSeconds(nowMillis));
-        hintsAnswered = true;
+        int bits = bitsOf(item) | (value ? ResultBits.VALUE : 0) | (won ? ResultBits.WON : 0);
+        ResultWriter.fetched(results, bits, item, ttlSeconds, item.idleSeconds(nowMillis));
+        hintsReturned = true;
         noteAccess(c, item, nowMillis);
         if (won || c.has(Options.TOUCH)) {
             replace(
@@ -110,17 +110,17 @@ final class GeneralExecutor {
         made.hitBefore = !c.has(Options.UNSEEN);
         store(c, made);
         boolean value = c.has(Options.VALUE) && !(c.has(Options.COMPARE) && made.cas == c.cas());
-        int facts = Facts.CREATED | Facts.WON | (value ? Facts.VALUE : 0);
-        ResultWriter.vivified(results, facts, made, ttlOfMade(c, made));
+        int bits = ResultBits.CREATED | ResultBits.WON | (value ? ResultBits.VALUE : 0);
+        ResultWriter.vivified(results, bits, made, ttlOfMade(c, made));
     }
 
-    private static int factsOf(Item item) {
-        return (item.hitBefore() ? Facts.HIT_BEFORE : 0)
-                | (item.has(Item.STALE) ? Facts.STALE : 0)
-                | (item.has(Item.TAKEN) ? Facts.TAKEN : 0);
+    private static int bitsOf(Item item) {
+        return (item.hitBefore() ? ResultBits.HIT_BEFORE : 0)
+                | (item.has(Item.STALE) ? ResultBits.STALE : 0)
+                | (item.has(Item.TAKEN) ? ResultBits.TAKEN : 0);
     }
 
-    private static boolean answersValue(CommandReader c, Item item) {
+    private static boolean returnsValue(CommandReader c, Item item) {
         return c.has(Options.VALUE) && !(c.has(Options.COMPARE) && item.cas() == c.cas());
     }
 
@@ -166,8 +166,8 @@ final class GeneralExecutor {
             ResultWriter.code(results, Result.STORED);
             return;
         }
-        int facts = (stale ? Facts.STALE : 0) | (old == null ? Facts.CREATED : 0);
-        ResultWriter.changed(results, facts, made, made.ttlSeconds(items.timeMillis()));
+        int bits = (stale ? ResultBits.STALE : 0) | (old == null ? ResultBits.CREATED : 0);
+        ResultWriter.changed(results, bits, made, made.ttlSeconds(items.timeMillis()));
     }
 
     /**
@@ -285,7 +285,7 @@ final class GeneralExecutor {
             ResultWriter.code(results, shared.counted(Result.OUT_OF_MEMORY));
         } else {
             store(c, made.cas(nextCas(c)).expiresAtMillis(expiresAtMillis));
-            ResultWriter.counted(results, Facts.CREATED, made, ttlOfMade(c, made), c.initial());
+            ResultWriter.counted(results, ResultBits.CREATED, made, ttlOfMade(c, made), c.initial());
         }
     }
 

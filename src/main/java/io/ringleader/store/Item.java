@@ -14,7 +14,7 @@ import java.util.Arrays;
  * i64 expiresAtMillis (0 = never)        key        value
  * </pre>
  *
- * <p>The two fields about accesses are {@link Hints}. They are not replicated: each node notes only the accesses that
+ * <p>The two fields about accesses are {@link AccessHints}. They are not replicated: each node notes only the accesses that
  * it serves itself. The state of a cell is LIVE, DEAD or PENDING. {@link ItemPages} mark a cell as dead when its item
  * was removed or moved. For PENDING, see {@link Items#deferNewExpiries}. Snapshots contain neither the hints nor the
  * state. Both can change while another thread reads a capture, so only the store thread may read or write them.

@@ -107,7 +107,7 @@ final class ItemDraft {
         return this;
     }
 
-    /** Copies the {@link Hints} of the item that this draft replaces. */
+    /** Copies the {@link AccessHints} of the item that this draft replaces. */
     ItemDraft hintsOf(Item item) {
         hitBefore = item.hitBefore();
         accessedAtSeconds = item.accessedAtSeconds();

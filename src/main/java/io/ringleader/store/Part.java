@@ -190,7 +190,7 @@ public final class Part {
     }
 
     /**
-     * Returns a hash of everything that clients can see of an item except its key. The {@link Hints} are not included.
+     * Returns a hash of everything that clients can see of an item except its key. The {@link AccessHints} are not included.
      */
     static long digest(Item item) {
         return digest(item, item.expiresAtMillis());

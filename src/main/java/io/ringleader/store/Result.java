@@ -31,11 +31,11 @@ public final class Result {
     /** An incr or decr found a value that is not a number. */
     public static final byte NON_NUMERIC = 13;
 
-    /** A general operation succeeded. After this code come the {@link Facts} of the item. */
+    /** A general operation succeeded. After this code come the {@link ResultBits} of the item. */
     public static final byte ITEM = 14;
     /**
      * A fetch without the log has found an item that is marked stale, and no client has won the right to renew it yet.
-     * After this code come the key and the {@link Hints}. The caller repeats the fetch through the log. Then its client
+     * After this code come the key and the {@link AccessHints}. The caller repeats the fetch through the log. Then its client
      * either wins, or learns that another client has won.
      */
     public static final byte NEEDS_LOG = 15;

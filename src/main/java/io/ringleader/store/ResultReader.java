@@ -11,7 +11,7 @@ public final class ResultReader extends ByteCursor {
     private int clientFlags;
     private long cas;
     private long number;
-    private int facts;
+    private int bits;
     private long ttlSeconds;
     private int sizeBytes;
     private int idleSeconds;
@@ -59,14 +59,14 @@ public final class ResultReader extends ByteCursor {
         valueOffset = position;
         valueLength = 0;
         number = 0;
-        facts = 0;
+        bits = 0;
         ttlSeconds = 0;
         sizeBytes = 0;
         idleSeconds = 0;
         switch (code) {
             case Result.NUMBER -> number = readLong();
             case Result.NEEDS_LOG -> {
-                readFacts(Facts.HIT_BEFORE);
+                readFacts(ResultBits.HIT_BEFORE);
                 readKey(1);
                 idleSeconds = readInt();
             }
@@ -99,25 +99,25 @@ public final class ResultReader extends ByteCursor {
 
     private void readFacts(int known) {
         need(1);
-        facts = buffer[position++] & 0xff;
-        if ((facts & ~known) != 0) {
+        bits = buffer[position++] & 0xff;
+        if ((bits & ~known) != 0) {
             throw new MalformedBytesException(
-                    "The facts " + Integer.toHexString(facts) + " at offset " + (position - 1) + " are not known.");
+                    "The facts " + Integer.toHexString(bits) + " at offset " + (position - 1) + " are not known.");
         }
     }
 
     private void readItem() {
-        readFacts(Facts.ALL);
+        readFacts(ResultBits.ALL);
         readKey(0);
         clientFlags = readInt();
         cas = readLong();
         ttlSeconds = readLong();
         sizeBytes = readInt();
         idleSeconds = readInt();
-        if ((facts & Facts.NUMBER) != 0) {
+        if ((bits & ResultBits.NUMBER) != 0) {
             number = readLong();
         }
-        if ((facts & Facts.VALUE) != 0) {
+        if ((bits & ResultBits.VALUE) != 0) {
             readValue();
         }
     }
@@ -154,18 +154,18 @@ public final class ResultReader extends ByteCursor {
         return cas;
     }
 
-    /** Returns the unsigned number in a NUMBER, or in an ITEM with {@link Facts#NUMBER}. */
+    /** Returns the unsigned number in a NUMBER, or in an ITEM with {@link ResultBits#NUMBER}. */
     public long number() {
         return number;
     }
 
-    /** For ITEM and NEEDS_LOG, returns the {@link Facts}. */
-    public int facts() {
-        return facts;
+    /** For ITEM and NEEDS_LOG, returns the {@link ResultBits}. */
+    public int bits() {
+        return bits;
     }
 
-    public boolean has(int fact) {
-        return (facts & fact) != 0;
+    public boolean has(int bit) {
+        return (bits & bit) != 0;
     }
 
     /** For ITEM, seconds until the item expires, rounded up; -1 if it never expires. */

@@ -7,14 +7,14 @@ package io.ringleader.store;
  * <pre>
  * VALUE      u8 keyLength, key, u32 clientFlags, u64 cas, i32 valueLength, value
  * NUMBER     u64 number
- * NEEDS_LOG  u8 facts, u8 keyLength, key, u32 seconds since the last access
- * ITEM       u8  facts, see {@link Facts}
+ * NEEDS_LOG  u8 bits, u8 keyLength, key, u32 seconds since the last access
+ * ITEM       u8  bits, see {@link ResultBits}
  *            u8  keyLength (0 if not the result of a fetch), key
  *            u32 clientFlags
  *            u64 cas
  *            i64 seconds until it expires, rounded up; -1 = never
  *            i32 length of the value
- *            u32 seconds since the last access, a hint like {@link Facts#HIT_BEFORE}
+ *            u32 seconds since the last access, a hint like {@link ResultBits#HIT_BEFORE}
  *            u64 number                     if NUMBER
  *            i32 valueLength, value         if VALUE
  * VOTE       u8 {@link Vote}, i32 index of the part or command that is the reason for it; -1 = none
@@ -31,7 +31,7 @@ public final class ResultWriter {
             1 + 1 + 1 + Integer.BYTES + Long.BYTES + Long.BYTES + Integer.BYTES + Integer.BYTES;
 
     private static final byte[] NO_BYTES = {};
-    private static final Hints NO_HINTS = new Hints(false, 0);
+    private static final AccessHints NO_HINTS = new AccessHints(false, 0);
 
     private ResultWriter() {}
 
@@ -114,38 +114,38 @@ public final class ResultWriter {
     }
 
     /**
-     * Appends a NEEDS_LOG with the {@link Hints} of the item. It says that the fetch must be repeated through the log.
+     * Appends a NEEDS_LOG with the {@link AccessHints} of the item. It says that the fetch must be repeated through the log.
      */
     static void needsLog(ByteWriter w, Item item, int idleSeconds) {
         w.putByte(Result.NEEDS_LOG);
-        w.putByte(item.hitBefore() ? Facts.HIT_BEFORE : 0);
+        w.putByte(item.hitBefore() ? ResultBits.HIT_BEFORE : 0);
         w.putByte(item.keyLength());
         w.putBytes(item.data(), item.keyOffset(), item.keyLength());
         w.putInt(idleSeconds);
     }
 
-    /** Appends the result of a fetch. The result contains the value if the facts include {@link Facts#VALUE}. */
-    static void fetched(ByteWriter w, int facts, Item item, long ttlSeconds, int idleSeconds) {
-        key(w, facts, item.data(), item.keyOffset(), item.keyLength());
+    /** Appends the result of a fetch. The result contains the value if the bits include {@link ResultBits#VALUE}. */
+    static void fetched(ByteWriter w, int bits, Item item, long ttlSeconds, int idleSeconds) {
+        key(w, bits, item.data(), item.keyOffset(), item.keyLength());
         rest(w, item.clientFlags(), item.cas(), ttlSeconds, item.valueLength(), idleSeconds);
-        if ((facts & Facts.VALUE) != 0) {
+        if ((bits & ResultBits.VALUE) != 0) {
             w.putInt(item.valueLength());
             w.putBytes(item.data(), item.valueOffset(), item.valueLength());
         }
     }
 
     /** Appends the result of a fetch that has created an empty item. */
-    static void vivified(ByteWriter w, int facts, ItemDraft made, long ttlSeconds) {
-        key(w, facts, made.key(), made.keyOffset(), made.keyLength);
+    static void vivified(ByteWriter w, int bits, ItemDraft made, long ttlSeconds) {
+        key(w, bits, made.key(), made.keyOffset(), made.keyLength);
         rest(w, made.clientFlags, made.cas, ttlSeconds, 0, 0);
-        if ((facts & Facts.VALUE) != 0) {
+        if ((bits & ResultBits.VALUE) != 0) {
             w.putInt(0);
         }
     }
 
     /** Appends the result of a change. */
-    static void changed(ByteWriter w, int facts, ItemDraft made, long ttlSeconds) {
-        key(w, facts, NO_BYTES, 0, 0);
+    static void changed(ByteWriter w, int bits, ItemDraft made, long ttlSeconds) {
+        key(w, bits, NO_BYTES, 0, 0);
         rest(w, made.clientFlags, made.cas, ttlSeconds, made.valueLength(), 0);
     }
 
@@ -156,14 +156,14 @@ public final class ResultWriter {
     }
 
     /** Appends the result of arithmetic. */
-    static void counted(ByteWriter w, int facts, ItemDraft made, long ttlSeconds, long number) {
-        changed(w, facts | Facts.NUMBER, made, ttlSeconds);
+    static void counted(ByteWriter w, int bits, ItemDraft made, long ttlSeconds, long number) {
+        changed(w, bits | ResultBits.NUMBER, made, ttlSeconds);
         w.putLong(number);
     }
 
-    private static void key(ByteWriter w, int facts, byte[] bytes, int offset, int length) {
+    private static void key(ByteWriter w, int bits, byte[] bytes, int offset, int length) {
         w.putByte(Result.ITEM);
-        w.putByte(facts);
+        w.putByte(bits);
         w.putByte(length);
         w.putBytes(bytes, offset, length);
     }
@@ -178,7 +178,7 @@ public final class ResultWriter {
     }
 
     /**
-     * Removes the {@link Hints} from the results in the bytes [from, end). These results become part of the replicated
+     * Removes the {@link AccessHints} from the results in the bytes [from, end). These results become part of the replicated
      * state, but hints differ between replicas.
      */
     static void forgetHints(byte[] results, int from, int end) {

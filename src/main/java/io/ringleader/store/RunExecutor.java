@@ -294,7 +294,7 @@ public final class RunExecutor {
     }
 
     /**
-     * Restores the old versions of all items that a run has changed. They keep the {@link Hints} of the new versions.
+     * Restores the old versions of all items that a run has changed. They keep the {@link AccessHints} of the new versions.
      *
      * @param parts what {@link #takeParts} has returned
      */

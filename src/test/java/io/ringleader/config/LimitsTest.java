@@ -68,7 +68,7 @@ class LimitsTest {
             @ForAll @LongRange(min = 1 << 10, max = 256 << 20) long itemMaxBytes,
             @ForAll @LongRange(min = 4 << 10, max = 1 << 30) long snapshotLogBytes,
             @ForAll @LongRange(min = 1, max = 4_096) long partitions) {
-        long least = HeapRoom.walLeastBytes(chosen(itemMaxBytes, snapshotLogBytes), partitions);
+        long least = HeapLimits.walLeastBytes(chosen(itemMaxBytes, snapshotLogBytes), partitions);
         Limits limits = Limits.of(0, itemMaxBytes, 1, 0, 0, snapshotLogBytes, least, 0, 0);
         long logged = partitions * Limits.LOG_GROWTH_MAX * snapshotLogBytes;
         assertThat(limits.walMaxBytes()).isGreaterThanOrEqualTo(logged + 2 * limits.walSegmentBytes());

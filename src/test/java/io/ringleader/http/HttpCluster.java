@@ -63,10 +63,10 @@ final class HttpCluster extends SimCluster {
         return text(get(id, path, status, ""));
     }
 
-    HttpAnswer get(int id, String path, int status, String accept) {
-        HttpAnswer answer;
+    HttpReply get(int id, String path, int status, String accept) {
+        HttpReply answer;
         try {
-            answer = sites.get(id).answer(path, accept);
+            answer = sites.get(id).reply(path, accept);
         } catch (InterruptedException e) {
             throw new AssertionError("Nothing interrupts this thread.", e);
         }
@@ -76,7 +76,7 @@ final class HttpCluster extends SimCluster {
         return answer;
     }
 
-    static String text(HttpAnswer answer) {
+    static String text(HttpReply answer) {
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
 }

@@ -2,7 +2,7 @@ package io.ringleader.memcached;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.memcached.Administration.Answer;
+import io.ringleader.memcached.Administration.FixedReply;
 import io.ringleader.memcached.Administration.ListItems;
 import io.ringleader.memcached.Administration.ListKeys;
 import io.ringleader.memcached.Administration.Shutdown;
@@ -21,7 +21,7 @@ class AdministrationTest {
     }
 
     private static String answer(String line) {
-        return new String(((Answer) read(line)).line(), StandardCharsets.US_ASCII);
+        return new String(((FixedReply) read(line)).line(), StandardCharsets.US_ASCII);
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class AdministrationTest {
     }
 
     private static String cachedumpAnswer(String words) {
-        return new String(((Answer) cachedump(words)).line(), StandardCharsets.US_ASCII);
+        return new String(((FixedReply) cachedump(words)).line(), StandardCharsets.US_ASCII);
     }
 
     @Test

@@ -99,7 +99,7 @@ final class ExecutingHandler extends RecordingHandler {
     }
 
     @Override
-    public void answer(byte[] bytes) {
+    public void reply(byte[] bytes) {
         local("answer");
         output.putBytes(bytes, 0, bytes.length);
     }

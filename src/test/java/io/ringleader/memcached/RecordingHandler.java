@@ -109,7 +109,7 @@ class RecordingHandler implements RequestHandler {
     }
 
     @Override
-    public void answer(byte[] bytes) {
+    public void reply(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         if (text.isEmpty()) {
             local("nothing");

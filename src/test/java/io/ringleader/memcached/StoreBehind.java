@@ -1,9 +1,9 @@
 package io.ringleader.memcached;
 
+import io.ringleader.store.AccessHints;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.Command;
 import io.ringleader.store.CommandBatch;
-import io.ringleader.store.Hints;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Result;
 import io.ringleader.store.ResultReader;
@@ -63,7 +63,7 @@ final class StoreBehind extends StrictHandler {
         reader.next();
         if (reader.code() == Result.NEEDS_LOG) {
             byte[] answer = write(command);
-            byte[] shown = Hints.of(reader).putInto(answer, 0, answer.length);
+            byte[] shown = AccessHints.of(reader).putInto(answer, 0, answer.length);
             reader.reset(shown, 0, shown.length).next();
         }
         request.reply().write(reader, out);
@@ -86,11 +86,11 @@ final class StoreBehind extends StrictHandler {
 
     @Override
     public void endOfKeys() {
-        answer(Replies.END);
+        reply(Replies.END);
     }
 
     @Override
-    public void answer(byte[] bytes) {
+    public void reply(byte[] bytes) {
         out.putBytes(bytes, 0, bytes.length);
     }
 

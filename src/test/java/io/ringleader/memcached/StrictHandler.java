@@ -19,7 +19,7 @@ abstract class StrictHandler implements RequestHandler {
     }
 
     @Override
-    public void answer(byte[] bytes) {
+    public void reply(byte[] bytes) {
         throw unexpected("answer: " + new String(bytes, StandardCharsets.US_ASCII));
     }
 

@@ -128,7 +128,7 @@ class TextProtocolCostTest {
         public void version(VersionWriter writer) {}
 
         @Override
-        public void answer(byte[] bytes) {}
+        public void reply(byte[] bytes) {}
 
         @Override
         public void close(String reason) {}

@@ -103,7 +103,7 @@ class ClusterFlushTest {
     }
 
     private void vote(byte vote) {
-        side.respond(BatchResponse.ok(side.next().request().id(), 1, new byte[] {Result.VOTE, vote, 0, 0, 0, 0}));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, new byte[] {Result.VOTE, vote, 0, 0, 0, 0}));
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.CommandBatch;
@@ -190,7 +190,7 @@ class PipelineTest {
 
     private void refuse(Asked run, int index) {
         byte[] vote = {Result.VOTE, Vote.BUSY, 0, 0, 0, (byte) index};
-        side.respond(BatchResponse.ok(run.request().id(), 1, vote));
+        side.respond(BatchResult.ok(run.request().id(), 1, vote));
     }
 
     /** Partitions refuse all runs, for example while a backup prevents transactions. */

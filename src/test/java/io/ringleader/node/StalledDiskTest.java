@@ -3,11 +3,11 @@ package io.ringleader.node;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.SystemClock;
 import io.ringleader.net.DiskLoop;
 import io.ringleader.net.SelectorLoop;
-import io.ringleader.node.replica.DiskRoom;
+import io.ringleader.node.replica.DiskSpace;
 import io.ringleader.node.replica.LogWriter;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
@@ -63,7 +63,7 @@ class StalledDiskTest {
         }
 
         @Override
-        public void onDiskRoom(DiskRoom room) {}
+        public void onDiskSpace(DiskSpace room) {}
 
         @Override
         public void onDiscarded(Map<Integer, Long> lastIndexes) {}
@@ -80,7 +80,7 @@ class StalledDiskTest {
         WriteAheadLog wal = WriteAheadLog.open(
                         disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), group -> 0)
                 .log();
-        Owned<LogWriter.Listener> raft = new Owned<>(loop);
+        LoopRef<LogWriter.Listener> raft = new LoopRef<>(loop);
         raft.set(new Listener());
         LogWriter writer = new LogWriter(loop, SystemClock.INSTANCE, disk, wal, 1 << 20, raft, null);
         loop.start();

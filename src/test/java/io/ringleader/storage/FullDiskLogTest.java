@@ -45,7 +45,7 @@ class FullDiskLogTest {
     void aSmallerSegmentIsNoRoomForWritesOfClients() throws IOException {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
         vote(log, VOTE);
-        assertThat(log.hasRoomAhead()).isFalse();
+        assertThat(log.hasSpaceAhead()).isFalse();
     }
 
     @Test

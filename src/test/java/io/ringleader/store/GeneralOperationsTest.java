@@ -80,7 +80,8 @@ class GeneralOperationsTest {
     @Test
     void aTouchAnswersTheItem() {
         store(set(), "value");
-        assertThat(write(new ItemCommand().fetch().touch(60)).has(Facts.VALUE)).isFalse();
+        assertThat(write(new ItemCommand().fetch().touch(60)).has(ResultBits.VALUE))
+                .isFalse();
         assertThat(result.clientFlags()).isEqualTo(5);
         assertThat(result.cas()).isEqualTo(1);
         assertThat(write(new ItemCommand().fetch().touch(30).with(Options.VALUE))
@@ -99,19 +100,19 @@ class GeneralOperationsTest {
         assertThat(winning.isRead()).isTrue();
         long digest = store.digest();
         ItemCommand looking = new ItemCommand().fetch().with(Options.UNSEEN);
-        assertThat(read(looking).has(Facts.STALE)).isTrue();
+        assertThat(read(looking).has(ResultBits.STALE)).isTrue();
         nowMillis += 3_000;
         assertThat(read(winning).code()).isEqualTo(Result.NEEDS_LOG);
         assertThat(result.keyLength()).isEqualTo(1);
-        assertThat(Hints.of(result)).isEqualTo(new Hints(false, 3));
-        assertThat(read(looking).has(Facts.HIT_BEFORE)).isTrue();
+        assertThat(AccessHints.of(result)).isEqualTo(new AccessHints(false, 3));
+        assertThat(read(looking).has(ResultBits.HIT_BEFORE)).isTrue();
         assertThat(read(winning).code()).isEqualTo(Result.NEEDS_LOG);
-        assertThat(Hints.of(result)).isEqualTo(new Hints(true, 0));
+        assertThat(AccessHints.of(result)).isEqualTo(new AccessHints(true, 0));
         assertThat(store.digest()).isEqualTo(digest);
-        assertThat(write(winning).has(Facts.WON)).isTrue();
+        assertThat(write(winning).has(ResultBits.WON)).isTrue();
         assertThat(read(winning).code()).isEqualTo(Result.ITEM);
-        assertThat(result.has(Facts.WON)).isFalse();
-        assertThat(result.has(Facts.TAKEN)).isTrue();
+        assertThat(result.has(ResultBits.WON)).isFalse();
+        assertThat(result.has(ResultBits.TAKEN)).isTrue();
     }
 
     @Test
@@ -122,18 +123,20 @@ class GeneralOperationsTest {
         apply(store, set);
         apply(replica, set);
         nowMillis += 9000;
-        assertThat(read(new ItemCommand().fetch().with(Options.UNSEEN)).has(Facts.HIT_BEFORE))
+        assertThat(read(new ItemCommand().fetch().with(Options.UNSEEN)).has(ResultBits.HIT_BEFORE))
                 .isFalse();
         assertThat(result.idleSeconds()).isEqualTo(9);
         read(new ItemCommand().fetch());
         nowMillis += 3000;
         byte[] touch = entry(w -> new ItemCommand().fetch().touch(100).writeTo(w, KEY, 0, 1));
-        assertThat(apply(store, touch).has(Facts.HIT_BEFORE)).isTrue();
+        assertThat(apply(store, touch).has(ResultBits.HIT_BEFORE)).isTrue();
         assertThat(result.idleSeconds()).isEqualTo(3);
-        assertThat(apply(replica, touch).has(Facts.HIT_BEFORE)).isFalse();
+        assertThat(apply(replica, touch).has(ResultBits.HIT_BEFORE)).isFalse();
         assertThat(result.idleSeconds()).isEqualTo(12);
         assertThat(Results.snapshot(replica)).isEqualTo(Results.snapshot(store));
-        assertThat(apply(store, touch).has(Facts.HIT_BEFORE)).as("a repeat").isFalse();
+        assertThat(apply(store, touch).has(ResultBits.HIT_BEFORE))
+                .as("a repeat")
+                .isFalse();
         assertThat(result.idleSeconds()).isZero();
         assertThat(result.ttlSeconds()).isEqualTo(100);
     }

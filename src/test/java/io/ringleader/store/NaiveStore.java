@@ -241,15 +241,15 @@ final class NaiveStore {
         long wanted = expiry(c.general().recache());
         boolean renew = c.has(Options.RECACHE) && wanted != 0 && judged != 0 && ttl(judged) < ttl(wanted);
         boolean won = !old.taken && (renew || (c.has(Options.WIN_STALE) && old.stale));
-        int facts = (old.stale ? Facts.STALE : 0) | (old.taken ? Facts.TAKEN : 0) | (won ? Facts.WON : 0);
+        int bits = (old.stale ? ResultBits.STALE : 0) | (old.taken ? ResultBits.TAKEN : 0) | (won ? ResultBits.WON : 0);
         keep(c.key(), new Entry(old.flags, old.cas, touchedExpiry, old.value, old.stale, old.taken || won));
-        return answer(c, old, facts, c.has(Options.TTL_BEFORE) ? old.expiresAt : touchedExpiry);
+        return answer(c, old, bits, c.has(Options.TTL_BEFORE) ? old.expiresAt : touchedExpiry);
     }
 
-    private String answer(Command c, Entry entry, int facts, long expiresAt) {
+    private String answer(Command c, Entry entry, int bits, long expiresAt) {
         boolean value = c.has(Options.VALUE) && !(c.has(Options.COMPARE) && c.cas() == entry.cas);
         return Results.item(
-                facts, c.key(), entry.flags, entry.cas, ttl(expiresAt), value ? entry.value : "", entry.value.length());
+                bits, c.key(), entry.flags, entry.cas, ttl(expiresAt), value ? entry.value : "", entry.value.length());
     }
 
     private String vivify(Command c) {
@@ -259,7 +259,7 @@ final class NaiveStore {
         }
         Entry made = new Entry(0, cas(c), expiresAt, "", false, true);
         keep(c.key(), made);
-        return answer(c, made, Facts.CREATED | Facts.WON, shownOfMade(c));
+        return answer(c, made, ResultBits.CREATED | ResultBits.WON, shownOfMade(c));
     }
 
     /** How the meta commands and the binary protocol change the classic commands. */
@@ -300,8 +300,8 @@ final class NaiveStore {
         Entry made =
                 new Entry(joins ? old.flags : c.flags(), cas(c), expiresAt, value, makesStale, makesStale && old.taken);
         keep(c.key(), made);
-        int facts = (makesStale ? Facts.STALE : 0) | (old == null ? Facts.CREATED : 0);
-        return Results.item(facts, "", made.flags, made.cas, ttl(expiresAt), "", value.length());
+        int bits = (makesStale ? ResultBits.STALE : 0) | (old == null ? ResultBits.CREATED : 0);
+        return Results.item(bits, "", made.flags, made.cas, ttl(expiresAt), "", value.length());
     }
 
     private String refused(Command c, Entry old, boolean differs, String answer) {
@@ -359,7 +359,7 @@ final class NaiveStore {
         }
         long cas = cas(c);
         keep(c.key(), new Entry(0, cas, expiresAt, text));
-        return Results.item(Facts.CREATED, "", 0, cas, ttl(shownOfMade(c)), text, text.length());
+        return Results.item(ResultBits.CREATED, "", 0, cas, ttl(shownOfMade(c)), text, text.length());
     }
 
     private long expiryOfMade(Command c) {

@@ -174,7 +174,7 @@ final class Participant {
         store.read(nowMillis, fetch.array(), 0, fetch.length(), 1, results, Integer.MAX_VALUE);
         ResultReader reader = new ResultReader().reset(results.array(), 0, results.length());
         reader.next();
-        return reader.has(Facts.HIT_BEFORE);
+        return reader.has(ResultBits.HIT_BEFORE);
     }
 
     /** The {@link Part#digest} of the item that a LOOK finds. */

@@ -30,14 +30,14 @@ final class Results {
                             new String(bytes, r.valueOffset(), r.valueLength(), ISO_8859_1)));
                 case Result.ITEM ->
                     texts.add(item(
-                            r.facts(),
+                            r.bits(),
                             new String(bytes, r.keyOffset(), r.keyLength(), ISO_8859_1),
                             r.clientFlags(),
                             r.cas(),
                             r.ttlSeconds(),
-                            r.has(Facts.NUMBER)
+                            r.has(ResultBits.NUMBER)
                                     ? Long.toUnsignedString(r.number())
-                                    : r.has(Facts.VALUE)
+                                    : r.has(ResultBits.VALUE)
                                             ? new String(bytes, r.valueOffset(), r.valueLength(), ISO_8859_1)
                                             : "",
                             r.sizeBytes()));
@@ -52,13 +52,13 @@ final class Results {
         return decode(w.array(), 0, w.length());
     }
 
-    /** Leaves out the {@link Hints} about earlier accesses, because they differ between replicas. */
-    static String item(int facts, String key, int flags, long cas, long ttlSeconds, String value, int sizeBytes) {
+    /** Leaves out the {@link AccessHints} about earlier accesses, because they differ between replicas. */
+    static String item(int bits, String key, int flags, long cas, long ttlSeconds, String value, int sizeBytes) {
         StringBuilder text = new StringBuilder("ITEM");
-        text.append((facts & Facts.STALE) != 0 ? " stale" : "");
-        text.append((facts & Facts.TAKEN) != 0 ? " taken" : "");
-        text.append((facts & Facts.WON) != 0 ? " won" : "");
-        text.append((facts & Facts.CREATED) != 0 ? " created" : "");
+        text.append((bits & ResultBits.STALE) != 0 ? " stale" : "");
+        text.append((bits & ResultBits.TAKEN) != 0 ? " taken" : "");
+        text.append((bits & ResultBits.WON) != 0 ? " won" : "");
+        text.append((bits & ResultBits.CREATED) != 0 ? " created" : "");
         text.append(" " + key + " flags=" + flags + " cas=" + Long.toUnsignedString(cas) + " ttl=" + ttlSeconds);
         return text.append(" size=" + sizeBytes + " '" + value + "'").toString();
     }

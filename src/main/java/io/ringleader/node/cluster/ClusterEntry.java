@@ -3,7 +3,7 @@ package io.ringleader.node.cluster;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.PersistentState;
@@ -65,7 +65,7 @@ public final class ClusterEntry {
     private Map<Integer, PersistentState> created;
 
     private Loop loop;
-    private Owned<WriteAheadLog> wal;
+    private LoopRef<WriteAheadLog> wal;
     private Others others;
     private Consumer<RingRecord> whenRingChanged;
     private Consumer<Map<Integer, PersistentState>> whenEntered;
@@ -118,7 +118,7 @@ public final class ClusterEntry {
      */
     public void connect(
             Loop raftLoop,
-            Owned<WriteAheadLog> log,
+            LoopRef<WriteAheadLog> log,
             Others otherNodes,
             Consumer<RingRecord> ringChanged,
             Consumer<Map<Integer, PersistentState>> entered) {
@@ -259,7 +259,7 @@ public final class ClusterEntry {
 
     private void enter(Cluster found) {
         isKeeping = true;
-        wal.run(open -> DiskWork.onceThereIsRoom(wal.loop(), "This node cannot enter its cluster", () -> {
+        wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "This node cannot enter its cluster", () -> {
             Map<Integer, PersistentState> replicas = keep(found, Set.of(), open);
             loop.execute(() -> onKept(found, replicas));
         }));
@@ -293,7 +293,7 @@ public final class ClusterEntry {
     }
 
     private void write(Cluster changed) {
-        wal.run(open -> DiskWork.onceThereIsRoom(wal.loop(), "The new ring cannot be kept", () -> {
+        wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "The new ring cannot be kept", () -> {
             file(changed, true).write(disk);
             loop.execute(() -> onWritten(changed));
         }));

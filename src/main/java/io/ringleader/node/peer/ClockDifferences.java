@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * the Unix time at which an item is to expire. How long the item lives is then computed with the wall clock of the node
  * to which the client is connected. If this clock is wrong, the item expires too early or too late.
  *
- * <p>While the cluster has nodes of release 0.1.0, this class also follows their clock. Only the raft loop uses this
- * class.
+ * <p>While the cluster has nodes of release 0.1.0, this class also follows their clock.
  */
 public final class ClockDifferences {
     /**

@@ -2,10 +2,10 @@ package io.ringleader.node.peer;
 
 import io.ringleader.net.Peers;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.Servers;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.replica.Responder;
+import io.ringleader.node.replica.ResultSender;
 import io.ringleader.node.routing.Router;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.Map;
  * <p>This class remembers which requests it has passed on, so that it can return the answers. For each partition, a
  * router has three queues, and each queue waits for the answer to its newest request only. So when a newer request
  * arrives, this class forgets the older request of the same queue. There are at most nodes × partitions × 3 requests to
- * remember. Only the raft loop uses this class.
+ * remember.
  */
 public final class Relay implements Router.Sender {
     /**
@@ -35,7 +35,7 @@ public final class Relay implements Router.Sender {
     private final Peers peers;
     private final Outbox outbox;
     private final RaftHost replicas;
-    private final Responder responses;
+    private final ResultSender resultSender;
     private final Map<Long, Passed> passed = new HashMap<>();
     private final Map<Source, Long> newest = new HashMap<>();
     private long nextId;
@@ -44,12 +44,12 @@ public final class Relay implements Router.Sender {
      * @param firstId the first new id for a request of another node, still without the sign bit; see
      *     {@link BatchRequest#firstId}
      */
-    public Relay(int self, long firstId, Peers peers, Outbox outbox, RaftHost replicas, Responder responses) {
+    public Relay(int self, long firstId, Peers peers, Outbox outbox, RaftHost replicas, ResultSender resultSender) {
         this.self = self;
         this.peers = peers;
         this.outbox = outbox;
         this.replicas = replicas;
-        this.responses = responses;
+        this.resultSender = resultSender;
         nextId = OWN_IDS | firstId;
     }
 
@@ -62,14 +62,14 @@ public final class Relay implements Router.Sender {
         } else if (via == Servers.NO_NODE && peers.isConnected(target)) {
             outbox.send(target, request);
         } else {
-            responses.respond(self, BatchResponse.failed(request.id(), BatchResponse.Status.UNREACHABLE));
+            resultSender.sendResult(self, BatchResult.failed(request.id(), BatchResult.Status.UNREACHABLE));
         }
     }
 
     /** Sends a request of another node to the target. */
     void pass(int target, BatchRequest request) {
         if (!peers.isReached(target)) {
-            outbox.send(request.from(), BatchResponse.failed(request.id(), BatchResponse.Status.UNREACHABLE));
+            outbox.send(request.from(), BatchResult.failed(request.id(), BatchResult.Status.UNREACHABLE));
             return;
         }
         Source source = new Source(request.from(), request.partition(), request.write(), request.isOfTransactions());
@@ -89,15 +89,15 @@ public final class Relay implements Router.Sender {
      * Called when another node has answered a request. Passes the response on to the node whose router has sent the
      * request: this node or another one.
      */
-    void onResponse(BatchResponse response) {
-        if (response.requestId() >= 0) {
-            responses.respond(self, response);
+    void onBatchResult(BatchResult result) {
+        if (result.requestId() >= 0) {
+            resultSender.sendResult(self, result);
             return;
         }
-        Passed request = passed.remove(response.requestId());
+        Passed request = passed.remove(result.requestId());
         if (request != null) {
             newest.remove(request.source);
-            outbox.send(request.source.from, response.to(request.requestId));
+            outbox.send(request.source.from, result.to(request.requestId));
         }
     }
 }

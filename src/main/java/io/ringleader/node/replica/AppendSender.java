@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Sends {@link AppendEntries} messages to followers. If a follower lags, the payloads of its next entries may be only
  * on disk. Then this class first reads the payloads, and later messages to this follower wait. Otherwise the follower
- * would get entry 900 before entry 100, and refuse entry 900. Only the raft loop uses this class.
+ * would get entry 900 before entry 100, and refuse entry 900.
  */
 final class AppendSender {
     private record Follower(int partition, long server) {}

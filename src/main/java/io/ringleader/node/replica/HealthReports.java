@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Health} of this node and of the other nodes. A node reports each change at once, and repeats the report
- * once per heartbeat interval until it is sound again. Only the raft loop uses this class.
+ * once per heartbeat interval until it is sound again.
  */
 final class HealthReports {
     private static final Logger log = LoggerFactory.getLogger(HealthReports.class);

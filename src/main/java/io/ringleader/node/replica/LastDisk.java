@@ -21,8 +21,7 @@ import java.util.function.IntPredicate;
  *
  * <p>If node 2 is not connected or reports a slow or full disk, node 3 syncs immediately. If node 2 is slow, node 3 notices this at the end of the
  * delay: the entries that it has collected are still not committed. Then node 3 stops collecting for a while, and syncs
- * the entries of this partition immediately. If node 2 is still slow afterwards, node 3 stops for twice as long. Only
- * the raft loop uses this class.
+ * the entries of this partition immediately. If node 2 is still slow afterwards, node 3 stops for twice as long.
  */
 final class LastDisk {
     private static final long GATHER_NANOS = 5_000_000L;

@@ -4,10 +4,7 @@ import io.ringleader.raft.Effects;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.Role;
 
-/**
- * When a group last got a new leader and why there was an election, as far as this node knows. Only the raft loop uses
- * this class.
- */
+/** When a group last got a new leader and why there was an election, as far as this node knows. */
 public final class LastElection {
     private long term;
     private long wallMillis;

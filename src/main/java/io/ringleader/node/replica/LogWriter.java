@@ -2,7 +2,7 @@ package io.ringleader.node.replica;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.node.Durations;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * write and one fsync. Then the raft loop is notified. Only the log loop uses this class.
  *
  * <p>A full disk, or a lack of file descriptors, does not stop the node. The raft loop is notified when half of the
- * last segment is used and there is no room for another segment. Then other nodes take over the leaderships. Records
- * that do not fit into the last segment stay in memory until there is room. Any other failure stops the node, because
+ * last segment is used and there is no space for another segment. Then other nodes take over the leaderships. Records
+ * that do not fit into the last segment stay in memory until there is space. Any other failure stops the node, because
  * after a failed fsync the content of the disk is unknown.
  */
 public final class LogWriter implements Closeable {
@@ -47,19 +47,19 @@ public final class LogWriter implements Closeable {
     private static final long TIDY_PER_SEGMENT = 16;
 
     /**
-     * If the log has no room, it tries again after this time. By then, the file system has freed the room of deleted
+     * If the log has no space, it tries again after this time. By then, the file system has freed the space of deleted
      * segments.
      */
     private static final long RETRY_NANOS = 500_000_000L;
     /**
-     * If the disk has room for fewer segments than this, it counts as nearly full. The log needs this much to grow, and
+     * If the disk has space for fewer segments than this, it counts as nearly full. The log needs this much to grow, and
      * for new snapshots while the old snapshots still exist.
      */
     private static final long SEGMENTS_AHEAD = 4;
 
     /**
      * For followers that lag, the log also keeps entries that are already in snapshots. When only 1 / DISCARD_SHARE of
-     * the room for the log is left, the log discards the oldest of these entries. Otherwise the log would become too
+     * the space for the log is left, the log discards the oldest of these entries. Otherwise the log would become too
      * long because of them, and partitions would have to take new snapshots.
      */
     private static final long DISCARD_SHARE = 8;
@@ -90,8 +90,8 @@ public final class LogWriter implements Closeable {
      * @param setAsideMillis when damaged files were last moved out of the way, see {@link DamagedFiles}; 0 if none of
      *     these files are left on the disk
      */
-    public record Facts(DiskRoom room, long bytes, Durations.Histogram syncs, long setAsideMillis) {
-        public static final Facts UNKNOWN = new Facts(DiskRoom.UNKNOWN, 0, new Durations().copy(), 0);
+    public record LogFacts(DiskSpace space, long bytes, Durations.Histogram syncs, long setAsideMillis) {
+        public static final LogFacts UNKNOWN = new LogFacts(DiskSpace.UNKNOWN, 0, new Durations().copy(), 0);
     }
 
     /** Is notified when writes are durable, and when the log or the disk gets full. */
@@ -99,7 +99,7 @@ public final class LogWriter implements Closeable {
         /** Called when the write with this token, and all writes before it, are durable. */
         void onDurable(long token);
 
-        void onDiskRoom(DiskRoom room);
+        void onDiskSpace(DiskSpace space);
 
         /**
          * Called when the log has discarded entries that snapshots contain.
@@ -121,8 +121,8 @@ public final class LogWriter implements Closeable {
     private final DamagedFiles damaged;
     private final WriteAheadLog wal;
     private final long maxBytes;
-    private final Owned<? extends Listener> listener;
-    private final Owned<SnapshotKeeper> snapshots;
+    private final LoopRef<? extends Listener> listener;
+    private final LoopRef<SnapshotKeeper> snapshots;
     private final Durations syncs = new Durations();
     private long bufferedToken;
     private long durableToken;
@@ -134,7 +134,7 @@ public final class LogWriter implements Closeable {
      */
     private Map<Integer, SnapshotPoint> marks = new TreeMap<>();
 
-    private DiskRoom room = DiskRoom.UNKNOWN;
+    private DiskSpace space = DiskSpace.UNKNOWN;
     private boolean retryScheduled;
     /** When {@link #isFull} last deleted a segment. */
     private long deletedNanos;
@@ -148,8 +148,8 @@ public final class LogWriter implements Closeable {
             Disk disk,
             WriteAheadLog wal,
             long maxBytes,
-            Owned<? extends Listener> listener,
-            Owned<SnapshotKeeper> snapshots) {
+            LoopRef<? extends Listener> listener,
+            LoopRef<SnapshotKeeper> snapshots) {
         this.loop = loop;
         this.clock = clock;
         this.damaged = new DamagedFiles(disk);
@@ -162,9 +162,9 @@ public final class LogWriter implements Closeable {
     }
 
     /** Checks the free space again. Called regularly, because other programs use the disk, too. */
-    public Facts look() {
-        reportRoom();
-        return new Facts(room, wal.totalBytes(), syncs.copy(), setAsideMillis());
+    public LogFacts look() {
+        reportSpace();
+        return new LogFacts(space, wal.totalBytes(), syncs.copy(), setAsideMillis());
     }
 
     private long setAsideMillis() {
@@ -216,7 +216,7 @@ public final class LogWriter implements Closeable {
                 loop.aside(this::tidy);
             }
         } catch (DiskFullException e) {
-            if (!room.logWaits()) {
+            if (!space.logWaits()) {
                 log.error("{}, so the log cannot be written. {}", e.problem(), e.getMessage());
             }
             noDescriptor = e instanceof NoDescriptorException;
@@ -228,8 +228,8 @@ public final class LogWriter implements Closeable {
         } catch (IOException e) {
             throw unknown(e);
         }
-        if (retryScheduled || room.logWaits() || !wal.hasRoomAhead()) {
-            reportRoom();
+        if (retryScheduled || space.logWaits() || !wal.hasSpaceAhead()) {
+            reportSpace();
         }
     }
 
@@ -237,10 +237,11 @@ public final class LogWriter implements Closeable {
         return new UncheckedIOException("The write-ahead log failed, and what is on the disk is unknown now.", cause);
     }
 
-    private void reportRoom() {
-        boolean waits = durableToken != bufferedToken && (retryScheduled || room.logWaits());
-        DiskRoom found = new DiskRoom(waits || isFull(), waits, wal.usableBytes(), SEGMENTS_AHEAD * wal.segmentBytes());
-        if (found.full() && !room.full()) {
+    private void reportSpace() {
+        boolean waits = durableToken != bufferedToken && (retryScheduled || space.logWaits());
+        DiskSpace found =
+                new DiskSpace(waits || isFull(), waits, wal.usableBytes(), SEGMENTS_AHEAD * wal.segmentBytes());
+        if (found.full() && !space.full()) {
             String why = noDescriptor
                     ? "There is no file descriptor for the log."
                     : "The disk is full: it has " + found.usableBytes() / MIB
@@ -249,23 +250,23 @@ public final class LogWriter implements Closeable {
                     "{} Until there is room, other nodes lead. If a majority has no room, writes are refused, but"
                             + " reads are still served.",
                     why);
-        } else if (room.full() && !found.full()) {
+        } else if (space.full() && !found.full()) {
             noDescriptor = false;
             log.info("The disk has room again: {} MiB.", found.usableBytes() / MIB);
         }
-        if (!found.equals(room)) {
-            room = found;
-            listener.run(notified -> notified.onDiskRoom(found));
+        if (!found.equals(space)) {
+            space = found;
+            listener.run(notified -> notified.onDiskSpace(found));
         }
     }
 
     /**
-     * Returns whether there is no room for the next segment, and the log cannot make room. To make room, the log
+     * Returns whether there is no space for the next segment, and the log cannot make space. To make space, the log
      * deletes the oldest entries that it keeps only for lagging followers. Suppose 50 MiB are free, and the log keeps 1
      * GiB of such entries: then the disk is not full.
      */
     private boolean isFull() {
-        if (wal.hasRoomAhead()) {
+        if (wal.hasSpaceAhead()) {
             return false;
         }
         // The log can delete entries only when all records are synced. If some are not, this method is called again
@@ -275,7 +276,7 @@ public final class LogWriter implements Closeable {
         if (isSynced && nowNanos - deletedNanos >= RETRY_NANOS && discardOldest() > 0) {
             deletedNanos = nowNanos;
         }
-        return room.full() || (isSynced && nowNanos - deletedNanos >= RETRY_NANOS);
+        return space.full() || (isSynced && nowNanos - deletedNanos >= RETRY_NANOS);
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /**
  * Reads the payloads of old entries back from the log on disk, because only the newest payloads are in memory. The log
  * loop finds out where the entries are. A separate loop reads them, so that writes to the log do not have to wait for
- * these reads. Only the raft loop uses this class.
+ * these reads.
  */
 final class PayloadReads {
     private final RaftLinks links;
@@ -61,7 +61,7 @@ final class PayloadReads {
                 () -> links.log().run(writer -> {
                     Optional<EntryReader> located = writer.locate(request.partition, first, last);
                     links.readLoop()
-                            .execute(() -> DiskWork.onceThereIsRoom(
+                            .execute(() -> DiskWork.onceThereIsSpace(
                                     links.readLoop(),
                                     "Old entries of the log cannot be read",
                                     () -> raftLoop.accept(read(request, located, mayLookAgain))));

@@ -10,7 +10,7 @@ import io.ringleader.node.Servers;
  *
  * <p>Suppose the preferred leader stops for a second every 20 seconds, because its machine is overloaded. After each
  * stop, clients wait until another node is elected. Without this rule, the preferred leader would get the leadership
- * back each time, and clients would wait again and again. Only the raft loop uses this class.
+ * back each time, and clients would wait again and again.
  */
 final class Probation {
     private static final long SECOND_NANOS = 1_000 * Clock.NANOS_PER_MILLI;

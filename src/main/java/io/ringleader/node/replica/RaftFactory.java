@@ -14,7 +14,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Starts the Raft of each replica of this node, always with the same settings. Only the raft loop uses this class. */
+/** Starts the Raft of each replica of this node, always with the same settings. */
 public final class RaftFactory {
 
     private final RaftConfig config;

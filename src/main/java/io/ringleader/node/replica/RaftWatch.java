@@ -13,8 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Reports the events of this node's groups to watchers, one line per event. Commits are summed up in one line per
- * partition every {@value #COMMITS_MILLIS} ms. Without a watcher, an event costs one comparison. Only the raft loop
- * uses this class.
+ * partition every {@value #COMMITS_MILLIS} ms. Without a watcher, an event costs one comparison.
  */
 public final class RaftWatch {
     private static final int COMMITS_MILLIS = 500;

@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
  * Compares the digests that the replicas of one partition have made after the same entry. The digests must be equal,
  * because the state depends only on the log. If the digest of one replica differs, the memory or processor of its
  * machine has failed, or there is a bug. A replica that differs from a majority is no longer trusted: its leader
- * removes it from the group, and its node creates a new replica, which the leader fills. Only the raft loop uses this
- * class.
+ * removes it from the group, and its node creates a new replica, which the leader fills.
  */
 public final class ReplicaDigests {
     private static final Logger log = LoggerFactory.getLogger(ReplicaDigests.class);

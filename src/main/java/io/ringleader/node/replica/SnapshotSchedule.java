@@ -15,7 +15,7 @@ import java.util.function.ToDoubleFunction;
  * its log, it also writes a certain number of bytes of the snapshot. So a snapshot is complete at about the time at
  * which the next snapshot is due. If clients write little, a pause ends after some time anyway.
  *
- * <p>This class has no clock: callers pass the time. Only the raft loop uses this class.
+ * <p>This class has no clock: callers pass the time.
  *
  * @param <P> a partition
  */

@@ -4,7 +4,7 @@ package io.ringleader.node.replica;
  * Limits the total size of the entries that are not committed yet, or not on this node's own disk yet. The limit also
  * includes the requests that a new leader keeps until it knows the time of the partition. There is one limit for all
  * partitions that the node leads. Each partition also has its own limit. But if a node leads very many partitions, the
- * sum of their limits can exceed its memory. Only the raft loop uses this class.
+ * sum of their limits can exceed its memory.
  *
  * <p>Suppose the followers of some partitions answer heartbeats but append nothing, because their disks are full or
  * stuck. Then this node stays the leader of these partitions, and their uncommitted entries could fill all the room. So

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * gather in the next batch. So under load the batches are large, and without load a command is sent immediately.
  *
  * <p>Because only one batch is under way, the commands keep their order. Each batch of writes has a number, by which
- * the state machine recognises a repeated batch. Only the client loop uses this class.
+ * the state machine recognises a repeated batch.
  */
 final class PartitionQueue {
     /**

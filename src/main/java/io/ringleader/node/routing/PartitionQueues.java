@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Contains all queues of this node's router. Each partition has three: for reads, for writes, and for entries of
- * transactions. This class also remembers which queues may have a batch to send. Only the client loop uses this class.
+ * transactions. This class also remembers which queues may have a batch to send.
  */
 final class PartitionQueues implements Iterable<PartitionQueue> {
     private final List<PartitionQueue> queues = new ArrayList<>();

@@ -20,7 +20,6 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Suppose one of 16 partitions has lost its majority. Then no node can serve it. If all nodes sent their clients
  * away for this reason, the other 15 partitions would not be served either. So one partition that answers is enough.
- * Only the client loop uses this class.
  */
 public final class Readiness implements ClusterListener {
     private static final long LOOK_NANOS = 1_000_000_000L;
@@ -45,9 +44,9 @@ public final class Readiness implements ClusterListener {
     private final Map<Integer, Long> leaderless = new HashMap<>();
 
     /** The number of answers at the last check. */
-    private long answers;
+    private long resultCount;
 
-    private long answeredNanos;
+    private long lastResultNanos;
     private int lastRead;
     private boolean stopping;
 
@@ -69,18 +68,18 @@ public final class Readiness implements ClusterListener {
 
     public void start() {
         loop.schedule(LOOK_NANOS, () -> {
-            if (!hasNewAnswers()) {
+            if (!hasNewResults()) {
                 readNext();
             }
             start();
         });
     }
 
-    private boolean hasNewAnswers() {
-        boolean any = router.answers() > answers;
+    private boolean hasNewResults() {
+        boolean any = router.resultCount() > resultCount;
         if (any) {
-            answers = router.answers();
-            answeredNanos = clock.monotonicNanos();
+            resultCount = router.resultCount();
+            lastResultNanos = clock.monotonicNanos();
         }
         return any;
     }
@@ -164,13 +163,13 @@ public final class Readiness implements ClusterListener {
         } else if (isReplaced.getAsBoolean()) {
             return Optional.of("another process runs this node now, so this process serves nothing: stop this process");
         }
-        hasNewAnswers();
-        long silentNanos = clock.monotonicNanos() - answeredNanos;
-        if (answers > 0 && silentNanos < graceNanos) {
+        hasNewResults();
+        long silentNanos = clock.monotonicNanos() - lastResultNanos;
+        if (resultCount > 0 && silentNanos < graceNanos) {
             return Optional.empty();
         }
         return Optional.of("this node serves nothing now: no partition has answered it "
-                + (answers > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
+                + (resultCount > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
                 + ", and it reaches " + reached(others()) + " of " + others().size() + " other nodes");
     }
 

@@ -7,8 +7,7 @@ import java.util.Map;
 /**
  * The requests of the router that may still get an answer. If a batch gets no answer in time, the router sends it again
  * with a new id. A late answer to an earlier request counts, too. Suppose each sync of the leader's disk takes two
- * seconds: the router repeats the batch after one second, and the answer to the first request comes first. Only the
- * client loop uses this class.
+ * seconds: the router repeats the batch after one second, and the answer to the first request comes first.
  */
 final class Requests {
     private final Map<Long, PartitionQueue> queues = new HashMap<>();

@@ -12,8 +12,7 @@ import java.util.TreeSet;
 
 /**
  * Knows how to reach each node: directly, or by a detour. Suppose only the connection between this node and node 2 is
- * broken. Then this node sends its requests for node 2 to node 3, which passes them on. Only the client loop uses this
- * class.
+ * broken. Then this node sends its requests for node 2 to node 3, which passes them on.
  */
 public final class Routes {
     private static final int ELSEWHERE_EACH = 5;

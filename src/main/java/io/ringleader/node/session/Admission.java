@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Limits the number of clients. Connections beyond the limit are guests: they may log in and send commands without a
  * key, such as {@code stats} and {@code version}. So an operator can connect even when there are too many clients. When
  * a guest sends its first command with a key, or {@code flush_all}, it becomes a client if there is room by then.
- * Otherwise it is refused. Only the client loop uses this class.
+ * Otherwise it is refused.
  */
 public final class Admission {
     private static final Logger log = LoggerFactory.getLogger(Admission.class);
@@ -74,7 +74,7 @@ public final class Admission {
         guests.remove(guest);
         refused.add(guest);
         refusals++;
-        guest.answer(REFUSAL);
+        guest.reply(REFUSAL);
         guest.quit();
         if (!loggedFull) {
             loggedFull = true;

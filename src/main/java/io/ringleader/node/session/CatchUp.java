@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * <p>First this class reads a key in each partition, and so learns an index that includes all acknowledged writes. Then
  * it waits for the store. Each of the two waits has a time limit, so that an operator can still list the keys of a node
- * that has no majority. Only the client loop uses this class.
+ * that has no majority.
  */
 final class CatchUp implements ResultHandler {
     private static final long PATIENCE_NANOS = 1_000_000_000L;

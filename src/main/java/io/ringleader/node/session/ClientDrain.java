@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes client connections before the node stops: accepts no new connections, and closes each connection as soon as
- * all its commands are answered. Only the client loop uses this class.
+ * all its commands are answered.
  */
 public final class ClientDrain {
     private static final Logger log = LoggerFactory.getLogger(ClientDrain.class);

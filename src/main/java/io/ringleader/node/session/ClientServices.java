@@ -12,12 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The objects that all client sessions of a node share, in addition to the {@link Router}. Only the client loop uses
- * this class.
+ * The objects that all client sessions of a node share, in addition to the {@link Router}.
  *
  * @param sessions all open sessions, oldest first; each session adds and removes itself
  * @param admission decides which sessions are served
- * @param answerRoom limits the results that wait in all sessions together
+ * @param resultRoom limits the results that wait in all sessions together
  * @param stops detects that the process was stopped for a while, and then closes all connections
  * @param lastSession an array whose only element is the number of the newest session
  * @param credentials the accounts of clients; empty if clients need no login
@@ -28,7 +27,7 @@ public record ClientServices(
         Clock clock,
         Set<ClientSession> sessions,
         Admission admission,
-        AnswerRoom answerRoom,
+        ResultRoom resultRoom,
         StopDetector stops,
         int[] lastSession,
         KeyDumps dumps,
@@ -40,7 +39,7 @@ public record ClientServices(
             Loop loop,
             Clock clock,
             Admission admission,
-            AnswerRoom answerRoom,
+            ResultRoom resultRoom,
             StopDetector stops,
             KeyDumps dumps,
             Watchers watchers,
@@ -51,7 +50,7 @@ public record ClientServices(
                 clock,
                 new LinkedHashSet<>(),
                 admission,
-                answerRoom,
+                resultRoom,
                 stops,
                 new int[1],
                 dumps,
@@ -66,7 +65,7 @@ public record ClientServices(
                 env.clientLoop(),
                 env.clock(),
                 new Admission(config.limits().maxConnections()),
-                new AnswerRoom(config.limits().clientQueueMaxBytes()),
+                new ResultRoom(config.limits().clientQueueMaxBytes()),
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * Begins the transactions of clients. A client sends a transaction either in one request ({@link TransactionText}) or
- * as several commands ({@link Conversation}). Only the client loop uses this class.
+ * as several commands ({@link Conversation}).
  */
 public final class ClientTransactions {
     /** Receives the answer to a transaction. A result is encoded like the results of other commands. */

@@ -1,9 +1,6 @@
 package io.ringleader.node.session;
 
-/**
- * Limits the number and the memory of the transactions that are open on all connections of this node. Only the client
- * loop uses this class.
- */
+/** Limits the number and the memory of the transactions that are open on all connections of this node. */
 final class ConversationRoom {
     static final int OPEN_MAX = 1_024;
 

@@ -19,7 +19,7 @@ import java.util.List;
  * only when the client has read the previous piece. Each partition is listed as it was at one moment, so a key that
  * exists all the time is listed exactly once. This moment is after all writes that were acknowledged before the list
  * began, see {@link CatchUp}. As in memcached, only one list is made at a time. So slow clients keep at most one
- * {@link SnapshotCapture} in memory. Only the client loop uses this class.
+ * {@link SnapshotCapture} in memory.
  */
 public final class KeyDumps {
     static final byte[] BUSY = "BUSY currently processing crawler request\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -2,7 +2,7 @@ package io.ringleader.node.session;
 
 /**
  * Decides how long the answer to a wrong password is delayed. On each connection, each delay is twice as long as the
- * previous one, up to a limit. Only the client loop uses this class.
+ * previous one, up to a limit.
  */
 final class LoginPauses {
     private static final long FIRST_PAUSE_NANOS = 200_000_000L;

@@ -12,8 +12,7 @@ import java.util.Arrays;
  * of a majority.
  *
  * <p>If a partition cannot execute a command of the run, for example because a transaction has locked the key, the run
- * has no effect. A short run is then tried once more. Otherwise, the next run ends before this command. Only the client
- * loop uses this class.
+ * has no effect. A short run is then tried once more. Otherwise, the next run ends before this command.
  */
 final class Runs implements Coordinator.RunClient {
     /**
@@ -99,7 +98,7 @@ final class Runs implements Coordinator.RunClient {
                 break;
             }
             // A step also ends when the results of its gats could fill the output buffer and the room for results.
-            if (!step.admits(next) || (next.expectedBytes > 0 && expectedBytes >= 2 * shared.answersMaxBytes())) {
+            if (!step.admits(next) || (next.expectedBytes > 0 && expectedBytes >= 2 * shared.outputMaxBytes())) {
                 step.clear();
                 expectedBytes = 0;
                 writeSteps += next.isWrite() ? 1 : 0;

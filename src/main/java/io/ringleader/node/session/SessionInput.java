@@ -7,10 +7,7 @@ import io.ringleader.memcached.RequestHandler;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/**
- * Reads the input of one client connection, and knows whether the client has already sent more. Only the client loop
- * uses this class.
- */
+/** Reads the input of one client connection, and knows whether the client has already sent more. */
 final class SessionInput {
     private final Limits limits;
     private final Optional<Credentials> credentials;

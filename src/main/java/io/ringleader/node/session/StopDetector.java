@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Some clients may have connected while the process stood still. The kernel keeps their connections, with the
  * commands that they have sent, until the process accepts them. So this class also closes the connections that send a
- * command during the first second after the stop. Only the client loop uses this class.
+ * command during the first second after the stop.
  */
 public final class StopDetector {
     private static final Logger log = LoggerFactory.getLogger(StopDetector.class);

@@ -15,8 +15,6 @@ import java.util.Set;
  * <li>All are transactions, and no two of them have a key in common. They may take effect in any order, too. This
  *     matters because many client libraries share one connection among all threads of a program.
  * </ul>
- *
- * <p>Only the client loop uses this class.
  */
 final class Together {
     /** The group of all reads that must go through the log. Their kind is {@link Kind#WRITE}. */

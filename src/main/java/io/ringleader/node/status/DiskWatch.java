@@ -2,8 +2,8 @@ package io.ringleader.node.status;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
-import io.ringleader.node.replica.DiskRoom;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.node.replica.DiskSpace;
 import io.ringleader.node.replica.LogWriter;
 import io.ringleader.storage.Disk;
 import java.util.function.BiConsumer;
@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when the disk hangs, and regularly asks the log loop how much room the disk has. A thread that waits for
- * the disk cannot report this, so this class logs the warning. Only the client loop uses this class.
+ * Notices when the disk hangs, and regularly asks the log loop how much space the disk has. A thread that waits for
+ * the disk cannot report this, so this class logs the warning.
  *
  * <p>The disk hangs if the same call of the file system is open at several looks in a row. How long the log loop takes
  * to answer does not matter, because a busy processor delays it, too.
@@ -30,16 +30,16 @@ public final class DiskWatch {
 
     private final Loop loop;
     private final Disk disk;
-    private final Owned<LogWriter> writer;
+    private final LoopRef<LogWriter> writer;
 
-    private LogWriter.Facts found = LogWriter.Facts.UNKNOWN;
+    private LogWriter.LogFacts found = LogWriter.LogFacts.UNKNOWN;
     private boolean asked;
     /** The call that was open at the last look; 0 if none was. */
     private long call;
     /** For how long {@link #call} was seen to be open. */
     private long openMillis;
 
-    public DiskWatch(Loop loop, Disk disk, Owned<LogWriter> writer) {
+    public DiskWatch(Loop loop, Disk disk, LoopRef<LogWriter> writer) {
         this.loop = loop;
         this.disk = disk;
         this.writer = writer;
@@ -53,7 +53,7 @@ public final class DiskWatch {
         if (!asked) {
             asked = true;
             writer.run(owned -> {
-                LogWriter.Facts facts = owned.look();
+                LogWriter.LogFacts facts = owned.look();
                 loop.execute(() -> {
                     asked = false;
                     found = facts;
@@ -84,7 +84,7 @@ public final class DiskWatch {
     }
 
     /** Returns the last facts that the log loop has sent. */
-    LogWriter.Facts found() {
+    LogWriter.LogFacts found() {
         return found;
     }
 
@@ -94,12 +94,12 @@ public final class DiskWatch {
     }
 
     NodeFacts.Disk facts(long logLimitBytes, long damagedFiles) {
-        DiskRoom room = found.room();
+        DiskSpace space = found.space();
         return new NodeFacts.Disk(
-                room.full(),
+                space.full(),
                 hangsMillis(),
-                room == DiskRoom.UNKNOWN ? -1 : room.usableBytes(),
-                room.wantedBytes(),
+                space == DiskSpace.UNKNOWN ? -1 : space.usableBytes(),
+                space.wantedBytes(),
                 found.bytes(),
                 logLimitBytes,
                 damagedFiles,
@@ -107,12 +107,12 @@ public final class DiskWatch {
     }
 
     void report(BiConsumer<String, Long> stat) {
-        DiskRoom room = found.room();
-        stat.accept("disk_full", room.full() ? 1L : 0L);
+        DiskSpace space = found.space();
+        stat.accept("disk_full", space.full() ? 1L : 0L);
         stat.accept("disk_hangs_millis", hangsMillis());
-        if (room != DiskRoom.UNKNOWN) {
-            stat.accept("disk_usable_bytes", room.usableBytes());
-            stat.accept("disk_wanted_bytes", room.wantedBytes());
+        if (space != DiskSpace.UNKNOWN) {
+            stat.accept("disk_usable_bytes", space.usableBytes());
+            stat.accept("disk_wanted_bytes", space.wantedBytes());
         }
         stat.accept("damage_set_aside_millis", found.setAsideMillis());
     }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /**
  * Collects the facts about this node from its loops, one loop after the other. This class does not ask the log loop,
  * because a disk that hangs blocks that loop. Instead it uses the facts that {@link DiskWatch} gets from the log loop
- * once a second. Only the client loop uses this class.
+ * once a second.
  */
 public final class Inspection {
     private final NodeParts parts;
@@ -41,20 +41,20 @@ public final class Inspection {
             boolean areWritesRefused) {}
 
     /**
-     * Passes the facts to {@code answer} on the client loop. If a loop hangs, the answer comes only when that loop
+     * Passes the facts to {@code onDone} on the client loop. If a loop hangs, the answer comes only when that loop
      * continues.
      */
-    public void inspect(Consumer<NodeFacts> answer) {
+    public void inspect(Consumer<NodeFacts> onDone) {
         parts.env().storeLoop().execute(() -> {
-            StoreHost.Facts stores = parts.store().facts();
+            StoreHost.StoreFacts stores = parts.store().facts();
             parts.env().raftLoop().execute(() -> {
                 RaftFacts facts = raftFacts(stores);
-                parts.env().clientLoop().execute(() -> answer.accept(facts(stores, facts)));
+                parts.env().clientLoop().execute(() -> onDone.accept(facts(stores, facts)));
             });
         });
     }
 
-    private RaftFacts raftFacts(StoreHost.Facts stores) {
+    private RaftFacts raftFacts(StoreHost.StoreFacts stores) {
         List<ReplicaFacts> replicas = new ArrayList<>();
         for (PartitionGroup group : parts.raft().groups()) {
             replicas.add(ReplicaFacts.of(group, stores.state(group.partition)));
@@ -68,7 +68,7 @@ public final class Inspection {
                 parts.raft().areWritesRefused());
     }
 
-    private NodeFacts.Moves moves(StoreHost.Facts stores) {
+    private NodeFacts.Moves moves(StoreHost.StoreFacts stores) {
         int partitions = 0;
         long leftBytes = 0;
         for (PartitionGroup group : parts.raft().groups()) {
@@ -80,7 +80,7 @@ public final class Inspection {
         return new NodeFacts.Moves(partitions, leftBytes);
     }
 
-    private NodeFacts.Transactions transactions(StoreHost.Facts stores) {
+    private NodeFacts.Transactions transactions(StoreHost.StoreFacts stores) {
         StoreCounters counters = stores.counters();
         Map<String, Long> counts = new TreeMap<>();
         parts.coordinator().report(counts::put);
@@ -113,7 +113,7 @@ public final class Inspection {
                         : Optional.empty());
     }
 
-    private NodeFacts facts(StoreHost.Facts stores, RaftFacts facts) {
+    private NodeFacts facts(StoreHost.StoreFacts stores, RaftFacts facts) {
         Limits limits = parts.config().limits();
         NodeFacts.Disk disk = parts.disk().facts(limits.walMaxBytes(), facts.damagedSnapshots());
         return new NodeFacts(
@@ -129,11 +129,11 @@ public final class Inspection {
                         .toList(),
                 parts.clients().commands(),
                 services.admission().refusals(),
-                parts.router().delivery.reads.copy(),
-                parts.router().delivery.writes.copy(),
+                parts.router().dispatcher.reads.copy(),
+                parts.router().dispatcher.writes.copy(),
                 facts.quorum(),
                 parts.disk().found().syncs(),
-                MemoryTable.of(parts, stores.memory(), facts.uncommittedBytes(), services.answerRoom()),
+                MemoryTable.of(parts, stores.memory(), facts.uncommittedBytes(), services.resultRoom()),
                 disk,
                 new NodeFacts.Items(
                         parts.store().items(),

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Answers {@code stats items}, {@code stats slabs} and {@code stats sizes}. memcached divides its items into slab
- * classes by size, and tools expect such classes. Ringleader has none, so it reports all items in class 1. Only the
- * client loop uses this class.
+ * classes by size, and tools expect such classes. Ringleader has none, so it reports all items in class 1.
  */
 final class ItemStatistics {
     /** Counters of memcached that are always 0 here, because Ringleader evicts and moves nothing. */
@@ -88,11 +87,11 @@ final class ItemStatistics {
     }
 
     /** Answers {@code stats sizes} with a histogram of the sizes of all items. */
-    void sizes(StatsWriter writer, Consumer<byte[]> answer) {
+    void sizes(StatsWriter writer, Consumer<byte[]> reply) {
         sizes.request(itemsBySize -> {
             StatsLines lines = new StatsLines(writer);
             itemsBySize.forEach((size, count) -> lines.stat(Long.toString(size), count));
-            answer.accept(lines.end());
+            reply.accept(lines.end());
         });
     }
 

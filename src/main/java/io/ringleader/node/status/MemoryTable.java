@@ -3,7 +3,7 @@ package io.ringleader.node.status;
 import io.ringleader.config.Limits;
 import io.ringleader.node.replica.StoreHost;
 import io.ringleader.node.routing.RouterSettings;
-import io.ringleader.node.session.AnswerRoom;
+import io.ringleader.node.session.ResultRoom;
 import java.util.List;
 
 /**
@@ -14,7 +14,7 @@ final class MemoryTable {
     private MemoryTable() {}
 
     static List<NodeFacts.Queue> of(
-            NodeParts parts, StoreHost.Memory stores, long uncommittedBytes, AnswerRoom answers) {
+            NodeParts parts, StoreHost.Memory stores, long uncommittedBytes, ResultRoom results) {
         Limits limits = parts.config().limits();
         long itemBytes = parts.store().bytes();
         long itemLimitBytes = parts.raft().shares.limitBytes();
@@ -31,6 +31,6 @@ final class MemoryTable {
                         sessions * RouterSettings.of(parts.config()).resultMaxBytes()),
                 new NodeFacts.Queue("uncommitted", uncommittedBytes, limits.uncommittedMaxBytes()),
                 new NodeFacts.Queue("commands", parts.router().room.bytes(), limits.clientQueueMaxBytes()),
-                new NodeFacts.Queue("answers", answers.bytes(), limits.clientQueueMaxBytes()));
+                new NodeFacts.Queue("answers", results.bytes(), limits.clientQueueMaxBytes()));
     }
 }

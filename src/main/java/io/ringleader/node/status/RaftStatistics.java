@@ -12,11 +12,11 @@ import java.util.Locale;
  * loop.
  */
 public final class RaftStatistics {
-    private final StoreHost.Facts stores;
+    private final StoreHost.StoreFacts stores;
 
     private final StatsLines lines;
 
-    public RaftStatistics(StatsWriter writer, StoreHost.Facts stores) {
+    public RaftStatistics(StatsWriter writer, StoreHost.StoreFacts stores) {
         lines = new StatsLines(writer);
         this.stores = stores;
     }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /**
  * Makes a calculation once for all requests that wait for it. Only one calculation runs at a time. This is for
  * calculations that read all data on the snapshot loop: if a client sends 1,000 requests at once, the loop must still
- * have time for snapshots. Only the client loop uses this class.
+ * have time for snapshots.
  */
 final class SharedCalculation<T> {
     private final Consumer<Consumer<T>> calculation;
@@ -22,11 +22,11 @@ final class SharedCalculation<T> {
     }
 
     /**
-     * Passes the result to {@code answer}. If a calculation is running already, the request waits for a new
+     * Passes the result to {@code onDone}. If a calculation is running already, the request waits for a new
      * calculation.
      */
-    void request(Consumer<T> answer) {
-        waiting.add(answer);
+    void request(Consumer<T> onDone) {
+        waiting.add(onDone);
         if (!isRunning) {
             start();
         }

@@ -5,7 +5,7 @@ import io.ringleader.node.Environment;
 import io.ringleader.node.replica.StoreHost;
 import io.ringleader.node.session.ClientServices;
 import io.ringleader.node.session.ClientSession;
-import io.ringleader.node.session.Information;
+import io.ringleader.node.session.NodeQueries;
 import io.ringleader.node.session.SessionState;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.StoreCounters;
@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Answers the commands of {@link Information} with facts from several loops. Only the client loop uses this class. */
-public final class Statistics implements Information {
+/** Answers the commands of {@link NodeQueries} with facts from several loops. */
+public final class Statistics implements NodeQueries {
     /** The order in which memcached lists its statistics. After these come the statistics that only Ringleader has. */
     private static final List<String> ORDER = List.of(
             ("pid uptime time version libevent pointer_size rusage_user rusage_system max_connections curr_connections"
@@ -77,47 +77,47 @@ public final class Statistics implements Information {
     }
 
     @Override
-    public void stats(String argument, StatsWriter writer, Consumer<byte[]> answer) {
+    public void stats(String argument, StatsWriter writer, Consumer<byte[]> reply) {
         switch (argument) {
-            case "" -> withStores(answer, stores -> general(stores.counters(), writer));
-            case "settings" -> answer.accept(settings().of(writer));
-            case "items" -> withStores(answer, stores -> itemStatistics.items(stores.counters(), writer));
-            case "slabs" -> answer.accept(itemStatistics.slabs(writer));
-            case "sizes" -> itemStatistics.sizes(writer, answer);
-            case "conns" -> answer.accept(connections(writer));
+            case "" -> withStores(reply, stores -> general(stores.counters(), writer));
+            case "settings" -> reply.accept(settings().of(writer));
+            case "items" -> withStores(reply, stores -> itemStatistics.items(stores.counters(), writer));
+            case "slabs" -> reply.accept(itemStatistics.slabs(writer));
+            case "sizes" -> itemStatistics.sizes(writer, reply);
+            case "conns" -> reply.accept(connections(writer));
             case "reset" -> {
                 parts.clients().reset();
-                answer.accept(written(writer::reset));
+                reply.accept(written(writer::reset));
             }
-            case "raft" -> groups(writer, answer);
-            case "ring" -> answer.accept(ring(writer));
-            case "memory" -> memory(writer, answer);
-            case "transactions" -> withStores(answer, stores -> transactions(stores, writer));
-            case "digests" -> digests.request(found -> answer.accept(digests(found, writer)));
-            default -> answer.accept(written(writer::unknown));
+            case "raft" -> groups(writer, reply);
+            case "ring" -> reply.accept(ring(writer));
+            case "memory" -> memory(writer, reply);
+            case "transactions" -> withStores(reply, stores -> transactions(stores, writer));
+            case "digests" -> digests.request(found -> reply.accept(digests(found, writer)));
+            default -> reply.accept(written(writer::unknown));
         }
     }
 
-    private void memory(StatsWriter writer, Consumer<byte[]> answer) {
+    private void memory(StatsWriter writer, Consumer<byte[]> reply) {
         new Inspection(parts, services).inspect(facts -> {
             StatsLines lines = new StatsLines(writer);
             for (NodeFacts.Queue row : facts.queues()) {
                 lines.stat(row.name() + "_bytes", row.bytes());
                 lines.stat(row.name() + "_limit_bytes", row.limitBytes());
             }
-            answer.accept(lines.end());
+            reply.accept(lines.end());
         });
     }
 
     /** Gets the facts from the store loop, and then makes the answer on the client loop. */
-    private void withStores(Consumer<byte[]> answer, Function<StoreHost.Facts, byte[]> made) {
+    private void withStores(Consumer<byte[]> reply, Function<StoreHost.StoreFacts, byte[]> made) {
         env.storeLoop().execute(() -> {
-            StoreHost.Facts stores = parts.store().facts();
-            env.clientLoop().execute(() -> answer.accept(made.apply(stores)));
+            StoreHost.StoreFacts stores = parts.store().facts();
+            env.clientLoop().execute(() -> reply.accept(made.apply(stores)));
         });
     }
 
-    private byte[] transactions(StoreHost.Facts stores, StatsWriter writer) {
+    private byte[] transactions(StoreHost.StoreFacts stores, StatsWriter writer) {
         StoreCounters counters = stores.counters();
         StatsLines lines = new StatsLines(writer);
         parts.coordinator().report((name, value) -> lines.stat(name, value));
@@ -203,13 +203,13 @@ public final class Statistics implements Information {
         return lines.end();
     }
 
-    private void groups(StatsWriter writer, Consumer<byte[]> answer) {
+    private void groups(StatsWriter writer, Consumer<byte[]> reply) {
         env.storeLoop().execute(() -> {
-            StoreHost.Facts stores = parts.store().facts();
+            StoreHost.StoreFacts stores = parts.store().facts();
             env.raftLoop().execute(() -> {
                 byte[] groups = new RaftStatistics(writer, stores)
                         .of(parts.raft().uncommitted, parts.raft().groups());
-                env.clientLoop().execute(() -> answer.accept(groups));
+                env.clientLoop().execute(() -> reply.accept(groups));
             });
         });
     }

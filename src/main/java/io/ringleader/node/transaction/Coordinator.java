@@ -29,8 +29,7 @@ import java.util.stream.Stream;
  * Coordinates the transactions of this node's clients. The partitions that have some of the keys are the
  * <em>participants</em>. The coordinator usually sends a PREPARE to all participants at once. If all of them vote YES,
  * the transaction is committed: the client gets its answer, and the coordinator sends the outcome to the participants.
- * If another transaction holds a key, the coordinator tries again under a new number. Only the client loop uses this
- * class.
+ * If another transaction holds a key, the coordinator tries again under a new number.
  */
 public final class Coordinator implements TransactionAttempt.Coordinator {
     /** Receives the outcome of a transaction. Exactly one of the methods is called, once. */

@@ -19,8 +19,6 @@ import java.util.function.Consumer;
  * Prevents new transactions for a short time. Backups, {@code flush_all} and gets of several keys need this. The node
  * sends a <em>hold</em> to the partitions. A partition that has applied a hold refuses new transactions until the hold
  * is released or its time is over. Meanwhile the coordinators of these transactions try again and again.
- *
- * <p>Only the client loop uses this class.
  */
 public final class TransactionHolds {
     private static final long COMMAND_BYTES = 16;

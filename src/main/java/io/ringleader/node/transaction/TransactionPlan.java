@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * Contains what a client has requested from each partition: the conditions and changes of a transaction, or the
  * commands of a run. A run consists of several commands of a client's pipeline that take effect together, see
- * {@link RunExecutor}. Only the client loop uses this class.
+ * {@link RunExecutor}.
  */
 public final class TransactionPlan {
     static final int NO_NAME = -1;

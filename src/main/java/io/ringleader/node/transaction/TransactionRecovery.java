@@ -19,7 +19,7 @@ import java.util.Map;
 /**
  * Finds out the outcome of transactions whose coordinator has failed, and sends the outcome to all participants. Each
  * leader does this for the transactions that hold keys in its partitions. If several leaders do it for the same
- * transaction, they all find the same outcome. Only the client loop uses this class.
+ * transaction, they all find the same outcome.
  */
 public final class TransactionRecovery implements ClusterListener {
     private static final long ABOUT_BYTES = 64;

@@ -11,7 +11,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.it.KeptBytes;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.storage.DataDirectoryException;
@@ -71,7 +71,7 @@ class ClusterEntryTest {
         ClusterEntry entry = entry(disk);
         entry.connect(
                 process.loop("raft", 0),
-                new Owned<>(process.loop("log", 0)),
+                new LoopRef<>(process.loop("log", 0)),
                 new Nobody(),
                 ring -> adopted.add(ring.version()),
                 replicas -> {});

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.net.AddressBook;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
@@ -75,12 +75,11 @@ class PeerBytesTest {
         messages.put("Request", out -> PeerCodec.write(out, REQUEST));
         messages.put(
                 "Response",
-                out -> PeerCodec.write(out, new BatchResponse(20, BatchResponse.Status.NOT_LEADER, 2, 1, DATA)));
+                out -> PeerCodec.write(out, new BatchResult(20, BatchResult.Status.NOT_LEADER, 2, 1, DATA)));
         messages.put(
                 "ResponseWithIndexes",
                 out -> PeerCodec.writeWithIndexes(
-                        out,
-                        new BatchResponse(20, BatchResponse.Status.OK, 2, 2, DATA).at(50, 51, new long[] {48, 50})));
+                        out, new BatchResult(20, BatchResult.Status.OK, 2, 2, DATA).at(50, 51, new long[] {48, 50})));
         messages.put("RelayedRequest", out -> PeerCodec.writeRelayed(out, 4, REQUEST));
         messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, Health.Syncs.SLOW)));
         messages.put("Clocks", out -> PeerCodec.write(out, new ClockDifferences.Reading(30, 31, true)));

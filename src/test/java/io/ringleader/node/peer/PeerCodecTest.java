@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.AddressBook;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
@@ -99,7 +99,7 @@ class PeerCodecTest {
         }
 
         @Override
-        public void onResponse(BatchResponse response) {
+        public void onBatchResult(BatchResult response) {
             texts.add(text(response));
         }
 
@@ -119,7 +119,7 @@ class PeerCodecTest {
             return "request " + r.from() + r.id() + r.partition() + r.write() + r.commandCount() + hex(r.bytes());
         } else if (message instanceof Relayed r) {
             return "for " + r.target() + " " + text(r.request());
-        } else if (message instanceof BatchResponse r) {
+        } else if (message instanceof BatchResult r) {
             return "response " + r.requestId() + r.status() + r.leader() + " " + r.answered() + hex(r.results())
                     + " at " + r.appliedIndex() + Arrays.toString(r.changes());
         } else if (message instanceof Message.AppendEntries m) {
@@ -187,18 +187,18 @@ class PeerCodecTest {
                         .as((target, id, w, data) -> new Relayed(target, new BatchRequest(NODE, id, 3, w, 4, data))),
                 Combinators.combine(
                                 l,
-                                Arbitraries.of(BatchResponse.Status.values()),
+                                Arbitraries.of(BatchResult.Status.values()),
                                 Arbitraries.integers(),
                                 Arbitraries.integers(),
                                 bytes)
-                        .as(BatchResponse::new),
+                        .as(BatchResult::new),
                 Combinators.combine(
                                 l,
                                 bytes,
                                 index,
                                 l.array(long[].class).ofMinSize(1).ofMaxSize(5))
                         .as((id, results, applied, changes) ->
-                                BatchResponse.ok(id, changes.length, results).at(1 + applied, applied + 2, changes)));
+                                BatchResult.ok(id, changes.length, results).at(1 + applied, applied + 2, changes)));
     }
 
     private static List<Entry> numbered(long prev, List<Entry> entries) {
@@ -214,9 +214,9 @@ class PeerCodecTest {
             PeerCodec.write(out, request);
         } else if (message instanceof Relayed relayed) {
             PeerCodec.writeRelayed(out, relayed.target(), relayed.request());
-        } else if (message instanceof BatchResponse response && response.appliedIndex() > 0) {
+        } else if (message instanceof BatchResult response && response.appliedIndex() > 0) {
             PeerCodec.writeWithIndexes(out, response);
-        } else if (message instanceof BatchResponse response) {
+        } else if (message instanceof BatchResult response) {
             PeerCodec.write(out, response);
         } else if (message instanceof ReplicaStatus replica) {
             PeerCodec.write(out, partition, replica);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
@@ -42,7 +42,7 @@ class LogWriterTest {
     void open() throws IOException {
         WriteAheadLog wal = WriteAheadLog.open(disk, "wal", OPTIONS, new Random(1), group -> 0)
                 .log();
-        Owned<LogWriter.Listener> raft = new Owned<>(loop);
+        LoopRef<LogWriter.Listener> raft = new LoopRef<>(loop);
         raft.set(new LogWriter.Listener() {
             @Override
             public void onDurable(long token) {
@@ -50,7 +50,7 @@ class LogWriterTest {
             }
 
             @Override
-            public void onDiskRoom(DiskRoom room) {
+            public void onDiskSpace(DiskSpace room) {
                 events.add(room.full() ? room.logWaits() ? "waits" : "full" : "room");
             }
 
@@ -62,7 +62,7 @@ class LogWriterTest {
                 events.add("too long " + partitions);
             }
         });
-        Owned<SnapshotKeeper> snapshots = new Owned<>(loop);
+        LoopRef<SnapshotKeeper> snapshots = new LoopRef<>(loop);
         snapshots.set(new SnapshotKeeper(null, 0, 0) {
             @Override
             public void deleteOlder(int partition, SnapshotPoint point) {

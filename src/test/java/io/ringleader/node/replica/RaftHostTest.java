@@ -3,7 +3,7 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.replica.Pending.ReadWork;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** The raft loop of node 1 of 3, with one partition. */
 class RaftHostTest extends RaftHostHarness {
-    private static final DiskRoom FULL = new DiskRoom(true, true, 0, 0);
+    private static final DiskSpace FULL = new DiskSpace(true, true, 0, 0);
 
     private BatchRequest follow() {
         receive("2>1 Heartbeat t5 commit 0 round 0");
@@ -45,11 +45,11 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(question.to()).isEqualTo(2);
         receive(new Message.ReadIndexReply(2, 1, 5, question.ask(), 0));
         world.runMillis(1);
-        assertThat(statusOf(own)).isEqualTo(BatchResponse.Status.OK);
+        assertThat(statusOf(own)).isEqualTo(BatchResult.Status.OK);
         assertThat(group.servedFollowing).isEqualTo(1);
         BatchRequest other = new BatchRequest(3, nextRequest++, PARTITION, false, 1, own.bytes());
         ask(other);
-        assertThat(statusOf(other)).isEqualTo(BatchResponse.Status.NOT_LEADER);
+        assertThat(statusOf(other)).isEqualTo(BatchResult.Status.NOT_LEADER);
     }
 
     /** Only the leader can append the entry that makes an item expire. */
@@ -65,7 +65,7 @@ class RaftHostTest extends RaftHostHarness {
         receive(new Message.ReadIndexReply(
                 2, 1, 5, sent(Message.ReadIndex.class).get(0).ask(), 1));
         world.runMillis(1);
-        assertThat(statusOf(read)).isEqualTo(BatchResponse.Status.NOT_LEADER);
+        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(responses.get(responses.size() - 1).leader()).isEqualTo(2);
     }
 
@@ -128,7 +128,7 @@ class RaftHostTest extends RaftHostHarness {
                 .as("the leader's own disk is no majority")
                 .isEqualTo(committed);
         acknowledge();
-        assertThat(statusOf(write)).isEqualTo(BatchResponse.Status.OK);
+        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.OK);
         assertThat(host.unfinished()).isEmpty();
     }
 
@@ -141,8 +141,8 @@ class RaftHostTest extends RaftHostHarness {
         ask(read);
         receive("3>1 Heartbeat t" + (group.raft.term() + 1) + " commit 0 round 0");
         world.runMillis(1);
-        assertThat(statusOf(write)).isEqualTo(BatchResponse.Status.LOST);
-        assertThat(statusOf(read)).isEqualTo(BatchResponse.Status.NOT_LEADER);
+        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.LOST);
+        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(host.unfinished()).isEmpty();
         BatchRequest late = write(10);
         ask(late);
@@ -162,7 +162,7 @@ class RaftHostTest extends RaftHostHarness {
         loop.execute(() ->
                 host.onMessage(PARTITION, MessageText.parse("3>1 Heartbeat t" + (term + 1) + " commit 0 round 0")));
         world.runMillis(1);
-        assertThat(statusOf(write)).isEqualTo(BatchResponse.Status.NOT_LEADER);
+        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(host.unfinished()).isEmpty();
     }
 
@@ -204,7 +204,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest passedOn = new BatchRequest(1, nextRequest++, PARTITION, true, 1, batchOfNode2);
         List<BatchRequest> writes = List.of(write(10), passedOn, write(10));
         writes.forEach(this::ask);
-        assertThat(writes).extracting(this::statusOf).containsExactly(BatchResponse.Status.BUSY, null, null);
+        assertThat(writes).extracting(this::statusOf).containsExactly(BatchResult.Status.BUSY, null, null);
     }
 
     /** Each node repeats its reads about once a second, and the leader may need minutes until it can serve them. */
@@ -214,7 +214,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest ofNode2 = new BatchRequest(2, nextRequest++, PARTITION, false, 1, read().bytes());
         List<BatchRequest> reads = List.of(read(), ofNode2, read());
         reads.forEach(this::ask);
-        assertThat(reads).extracting(this::statusOf).containsExactly(BatchResponse.Status.BUSY, null, null);
+        assertThat(reads).extracting(this::statusOf).containsExactly(BatchResult.Status.BUSY, null, null);
 
         acknowledge();
         receive("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
@@ -222,7 +222,7 @@ class RaftHostTest extends RaftHostHarness {
 
         assertThat(reads)
                 .extracting(this::statusOf)
-                .containsExactly(BatchResponse.Status.BUSY, BatchResponse.Status.OK, BatchResponse.Status.OK);
+                .containsExactly(BatchResult.Status.BUSY, BatchResult.Status.OK, BatchResult.Status.OK);
     }
 
     @Test
@@ -233,8 +233,8 @@ class RaftHostTest extends RaftHostHarness {
         ask(write);
         ask(read);
         world.runMillis(1_000);
-        assertThat(statusOf(write)).isEqualTo(BatchResponse.Status.LOST);
-        assertThat(statusOf(read)).isEqualTo(BatchResponse.Status.NOT_LEADER);
+        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.LOST);
+        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(host.unfinished()).isEmpty();
     }
 
@@ -243,26 +243,26 @@ class RaftHostTest extends RaftHostHarness {
         becomeLeader();
         BatchRequest malformed = new BatchRequest(2, nextRequest++, PARTITION, true, 1, new byte[3]);
         ask(malformed);
-        assertThat(statusOf(malformed)).isEqualTo(BatchResponse.Status.REFUSED);
+        assertThat(statusOf(malformed)).isEqualTo(BatchResult.Status.REFUSED);
         BatchRequest elsewhere = new BatchRequest(2, nextRequest++, 99, true, 1, write(1).bytes());
         ask(elsewhere);
-        assertThat(statusOf(elsewhere)).isEqualTo(BatchResponse.Status.NOT_LEADER);
+        assertThat(statusOf(elsewhere)).isEqualTo(BatchResult.Status.NOT_LEADER);
         ask(write(900));
         ask(write(900));
         ask(write(900));
         BatchRequest tooMuch = write(900);
         ask(tooMuch);
-        assertThat(statusOf(tooMuch)).isEqualTo(BatchResponse.Status.BUSY);
-        loop.execute(() -> host.onDiskRoom(FULL));
+        assertThat(statusOf(tooMuch)).isEqualTo(BatchResult.Status.BUSY);
+        loop.execute(() -> host.onDiskSpace(FULL));
         BatchRequest full = write(1);
         ask(full);
         assertThat(statusOf(full))
                 .as("the other nodes have room, and one of them will lead")
-                .isEqualTo(BatchResponse.Status.NOT_LEADER);
+                .isEqualTo(BatchResult.Status.NOT_LEADER);
         loop.execute(() -> host.onHealth(2, new Health(false, true, false, Health.Syncs.FAST)));
         BatchRequest fuller = write(1);
         ask(fuller);
-        assertThat(statusOf(fuller)).isEqualTo(BatchResponse.Status.DISK_FULL);
+        assertThat(statusOf(fuller)).isEqualTo(BatchResult.Status.DISK_FULL);
     }
 
     @Test
@@ -272,7 +272,7 @@ class RaftHostTest extends RaftHostHarness {
         ask(malformed);
         receive("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
         world.runMillis(1);
-        assertThat(statusOf(malformed)).isEqualTo(BatchResponse.Status.REFUSED);
+        assertThat(statusOf(malformed)).isEqualTo(BatchResult.Status.REFUSED);
     }
 
     @Test
@@ -286,7 +286,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest read = read();
         loop.execute(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), Long.MAX_VALUE / 4));
         world.runMillis(1);
-        assertThat(statusOf(read)).isEqualTo(BatchResponse.Status.BUSY);
+        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.BUSY);
     }
 
     @Test
@@ -302,7 +302,7 @@ class RaftHostTest extends RaftHostHarness {
         }
         assertThat(reads)
                 .extracting(this::statusOf)
-                .containsExactly(BatchResponse.Status.BUSY, BatchResponse.Status.BUSY, null, null, null);
+                .containsExactly(BatchResult.Status.BUSY, BatchResult.Status.BUSY, null, null, null);
     }
 
     @Test
@@ -434,7 +434,7 @@ class RaftHostTest extends RaftHostHarness {
 
     @Test
     void aNodeWithAFullDiskGathersNoWaitingMessages() {
-        loop.execute(() -> host.onDiskRoom(FULL));
+        loop.execute(() -> host.onDiskSpace(FULL));
         logLoop.hold();
         receive("2>1 AppendEntries t5 after 0@0 [] commit 0");
         receive("2>1 PreVote t6 log 0@0");
@@ -590,7 +590,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest waiting = write(10);
         ask(waiting);
         remove();
-        assertThat(statusOf(waiting)).isEqualTo(BatchResponse.Status.LOST);
+        assertThat(statusOf(waiting)).isEqualTo(BatchResult.Status.LOST);
         assertThat(host.uncommitted.bytes()).isZero();
         snapshotLoop.release();
         world.runMillis(1);

@@ -3,9 +3,9 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.Servers;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.routing.RouterSettings;
@@ -135,7 +135,7 @@ public final class RaftLoopSchedule {
     }
 
     /** One node, without its raft loop. */
-    private final class Node implements OtherNodes, Responder {
+    private final class Node implements OtherNodes, ResultSender {
         private final int id;
         private final VirtualProcess process;
         private final Loop loop;
@@ -150,11 +150,11 @@ public final class RaftLoopSchedule {
             this.id = id;
             process = world.process("node" + id);
             loop = process.loop("raft", DELAY_NANOS);
-            Owned<Router> router = new Owned<>(process.loop("client", DELAY_NANOS));
-            Owned<RaftHost> raft = new Owned<>(loop);
-            Owned<LogWriter> log = new Owned<>(process.loop("log", 10 * DELAY_NANOS));
-            Owned<StoreHost> stores = new Owned<>(process.loop("store", DELAY_NANOS));
-            Owned<SnapshotKeeper> files = new Owned<>(process.loop("snapshot", DELAY_NANOS));
+            LoopRef<Router> router = new LoopRef<>(process.loop("client", DELAY_NANOS));
+            LoopRef<RaftHost> raft = new LoopRef<>(loop);
+            LoopRef<LogWriter> log = new LoopRef<>(process.loop("log", 10 * DELAY_NANOS));
+            LoopRef<StoreHost> stores = new LoopRef<>(process.loop("store", DELAY_NANOS));
+            LoopRef<SnapshotKeeper> files = new LoopRef<>(process.loop("snapshot", DELAY_NANOS));
             Created created = new Created(id, VOTERS);
             router.set(new Router(id, 1, RING, router.loop(), world, new RouterSettings(1, 1, 1, 1, 1), null));
             files.set(new Files(this));
@@ -176,7 +176,8 @@ public final class RaftLoopSchedule {
             group = host.add(PARTITION, PersistentState.of(created));
         }
 
-        private LogWriter openLog(Loop logLoop, Created created, Owned<RaftHost> raft, Owned<SnapshotKeeper> files) {
+        private LogWriter openLog(
+                Loop logLoop, Created created, LoopRef<RaftHost> raft, LoopRef<SnapshotKeeper> files) {
             MemoryDisk disk = new MemoryDisk(id);
             WriteAheadLog.Options options = new WriteAheadLog.Options(1 << 20, 32 << 10);
             try {
@@ -223,7 +224,7 @@ public final class RaftLoopSchedule {
         }
 
         @Override
-        public void send(int node, BatchResponse response) {
+        public void send(int node, BatchResult response) {
             throw new AssertionError("Each router asks its own node.");
         }
 
@@ -242,12 +243,12 @@ public final class RaftLoopSchedule {
          * The raft loop answers requests that were not executed. The store loop answers requests that were executed.
          */
         @Override
-        public void respond(int node, BatchResponse response) {
+        public void sendResult(int node, BatchResult response) {
             String value = waiting.remove(response.requestId());
             assertThat(value)
                     .as("the first answer to request " + response.requestId())
                     .isNotNull();
-            if (response.status() == BatchResponse.Status.OK) {
+            if (response.status() == BatchResult.Status.OK) {
                 ResultReader results = new ResultReader().reset(response.results(), 0, response.results().length);
                 for (int i = 1; i <= 2; i++) {
                     assertThat(results.next())

@@ -3,7 +3,7 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.raft.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.replica.Pending.ReadWork;
 import io.ringleader.node.replica.StoreHost.Committed;
 import io.ringleader.raft.Entry;
@@ -73,7 +73,7 @@ public final class StoreHostSchedule {
         world = new VirtualWorld(seed, 0);
         VirtualProcess process = world.process("node");
         storeLoop = process.loop("store", STORE_DELAY_NANOS);
-        Owned<StoreHost.Ticks> raft = new Owned<>(storeLoop);
+        LoopRef<StoreHost.Ticks> raft = new LoopRef<>(storeLoop);
         raft.set(new StoreHost.Ticks() {
             @Override
             public void onTickNeeded(int partition, ReadWork read, long nowMillis) {
@@ -83,7 +83,7 @@ public final class StoreHostSchedule {
             @Override
             public void onSizes(Map<Integer, Long> sizes, long heapBytes) {}
         });
-        host = new StoreHost(PARTITION + 1, storeLoop, world, Integer.MAX_VALUE, this::onResponse, raft);
+        host = new StoreHost(PARTITION + 1, storeLoop, world, Integer.MAX_VALUE, this::onBatchResult, raft);
         host.add(PARTITION, new PartitionStore(PARTITION), 0);
         host.start();
     }
@@ -221,8 +221,8 @@ public final class StoreHostSchedule {
         return "k" + random.nextInt(KEYS);
     }
 
-    private void onResponse(int node, BatchResponse response) {
-        assertThat(response.status()).isEqualTo(BatchResponse.Status.OK);
+    private void onBatchResult(int node, BatchResult response) {
+        assertThat(response.status()).isEqualTo(BatchResult.Status.OK);
         ResultReader results = new ResultReader().reset(response.results(), 0, response.results().length);
         assertThat(results.next()).isTrue();
         String answer = switch (results.code()) {

@@ -3,7 +3,7 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.replica.Pending.ReadWork;
 import io.ringleader.node.replica.StoreHost.Committed;
@@ -34,7 +34,7 @@ class StoreHostTest {
     private final Loop snapshotLoop = process.loop("snapshot", 0);
     private final List<Integer> seen = new ArrayList<>();
     private final List<Long> answered = new ArrayList<>();
-    private final Owned<StoreHost.Ticks> raft = new Owned<>(process.loop("raft", 0));
+    private final LoopRef<StoreHost.Ticks> raft = new LoopRef<>(process.loop("raft", 0));
     private final StoreHost host =
             new StoreHost(3, storeLoop, world, 1_000, (node, response) -> answered.add(response.requestId()), raft);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.memcached.TextReplies;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.replica.Pending.ReadWork;
 import io.ringleader.node.status.RaftStatistics;
 import io.ringleader.raft.Entry;
@@ -291,7 +291,7 @@ class UncommittedRoomTest extends RaftHostHarness {
         long bytes = group.raft.uncommittedBytes() + other.raft.uncommittedBytes();
         byte[] stats = new RaftStatistics(
                         TextReplies.STATS,
-                        new StoreHost.Facts(Map.of(), new StoreCounters(), 0, new StoreHost.Memory(0, 0, 0, 0)))
+                        new StoreHost.StoreFacts(Map.of(), new StoreCounters(), 0, new StoreHost.Memory(0, 0, 0, 0)))
                 .of(host.uncommitted, host.groups());
         assertThat(new String(stats, US_ASCII))
                 .startsWith("STAT uncommitted_bytes " + bytes + "\r\nSTAT uncommitted_refusals 1\r\n");

@@ -2,8 +2,8 @@ package io.ringleader.node.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.node.BatchResponse;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.Servers;
@@ -25,7 +25,7 @@ class RouterRoutesTest extends RouterHarness {
     private Asked tellerOf(int leader) {
         Asked teller = awaitNext();
         while (teller.node() == 1) {
-            side.respond(BatchResponse.notLeader(teller.request().id(), leader));
+            side.respond(BatchResult.notLeader(teller.request().id(), leader));
             teller = awaitNext();
         }
         return teller;
@@ -34,7 +34,7 @@ class RouterRoutesTest extends RouterHarness {
     /** The write reaches the leader through another node. Returns this node. */
     private Asked takeADetourTo(int leader) {
         Asked teller = tellerOf(leader);
-        side.respond(BatchResponse.notLeader(teller.request().id(), leader));
+        side.respond(BatchResult.notLeader(teller.request().id(), leader));
         side.answer(side.next(), Result.STORED);
         return teller;
     }
@@ -50,7 +50,7 @@ class RouterRoutesTest extends RouterHarness {
         int leader = first.node();
         Asked teller = tellerOf(leader);
         assertThat(teller.node()).isNotEqualTo(leader);
-        side.respond(BatchResponse.notLeader(teller.request().id(), leader));
+        side.respond(BatchResult.notLeader(teller.request().id(), leader));
         Asked relayed = side.next();
         assertThat(relayed.node()).isEqualTo(leader);
         assertThat(relayed.via()).isEqualTo(teller.node());
@@ -76,7 +76,7 @@ class RouterRoutesTest extends RouterHarness {
     void anUnreachableLeaderIsAskedAgainOnceConnected() {
         Asked missed = missTheLeader();
         side.loop.execute(() -> side.router.onReach(missed.node(), true));
-        side.respond(BatchResponse.notLeader(awaitNext().request().id(), missed.node()));
+        side.respond(BatchResult.notLeader(awaitNext().request().id(), missed.node()));
         Asked again = awaitNext();
         assertThat(again.node()).isEqualTo(missed.node());
         assertThat(again.via()).isZero();
@@ -89,7 +89,7 @@ class RouterRoutesTest extends RouterHarness {
         Asked other = side.next();
         assertThat(other.node()).isNotEqualTo(missed.node());
         side.world.runMillis(1);
-        side.respond(BatchResponse.notLeader(other.request().id(), missed.node()));
+        side.respond(BatchResult.notLeader(other.request().id(), missed.node()));
         Asked again = awaitNext();
         assertThat(again.node()).isEqualTo(missed.node());
         assertThat(again.via()).isZero();
@@ -125,12 +125,12 @@ class RouterRoutesTest extends RouterHarness {
         while (side.world.wallMillis() < end) {
             Asked other = awaitNext();
             assertThat(other.node()).isNotEqualTo(first.node());
-            side.respond(BatchResponse.notLeader(other.request().id(), Servers.NO_NODE));
+            side.respond(BatchResult.notLeader(other.request().id(), Servers.NO_NODE));
         }
         side.loop.execute(() -> side.router.onReach(first.node(), true));
         Asked again = awaitNext();
         for (int i = 0; i < 3 && again.node() != first.node(); i++) {
-            side.respond(BatchResponse.notLeader(again.request().id(), Servers.NO_NODE));
+            side.respond(BatchResult.notLeader(again.request().id(), Servers.NO_NODE));
             again = awaitNext();
         }
         assertThat(again.node()).isEqualTo(first.node());
@@ -143,7 +143,7 @@ class RouterRoutesTest extends RouterHarness {
         Asked here = side.next();
         assertThat(here.node()).isEqualTo(1);
         side.loop.execute(() -> side.router.onReach(2, false));
-        side.respond(BatchResponse.notLeader(here.request().id(), 2));
+        side.respond(BatchResult.notLeader(here.request().id(), 2));
         Asked other = awaitNext();
         assertThat(other.node()).isNotEqualTo(2);
         side.answer(other, Result.MISS);
@@ -172,7 +172,7 @@ class RouterRoutesTest extends RouterHarness {
         while (!side.asked.isEmpty()) {
             Asked asked = side.asked.poll();
             assertThat(asked.node()).isEqualTo(1);
-            side.respond(BatchResponse.notLeader(asked.request().id(), Servers.NO_NODE));
+            side.respond(BatchResult.notLeader(asked.request().id(), Servers.NO_NODE));
         }
     }
 
@@ -205,7 +205,7 @@ class RouterRoutesTest extends RouterHarness {
         client.says("set " + key + " 0 0 1\r\n1\r\n");
         Asked asked = side.next();
         for (int i = 0; i < 30 && asked.node() != 4; i++) {
-            side.respond(BatchResponse.notLeader(asked.request().id(), Servers.NO_NODE));
+            side.respond(BatchResult.notLeader(asked.request().id(), Servers.NO_NODE));
             assertThat(side.world.runUntil(() -> !side.asked.isEmpty(), 200)).isTrue();
             asked = side.next();
         }

@@ -3,8 +3,8 @@ package io.ringleader.node.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
@@ -45,12 +45,12 @@ class RouterTest extends RouterHarness {
     void anEmptyBatchReplacesLargeResultsThatReplicasRemember() {
         client.says("gat 0 " + key + "\r\n");
         Asked gat = side.next();
-        side.respond(BatchResponse.ok(gat.request().id(), 1, ClientSide.value(key, 100_000)));
+        side.respond(BatchResult.ok(gat.request().id(), 1, ClientSide.value(key, 100_000)));
         side.settle();
         Asked empty = side.next();
         assertThat(empty.request().commandCount()).isZero();
         assertThat(sequence(empty)).isEqualTo(sequence(gat) + 1);
-        side.respond(BatchResponse.ok(empty.request().id(), 0, new byte[0]));
+        side.respond(BatchResult.ok(empty.request().id(), 0, new byte[0]));
         assertThat(side.asked).isEmpty();
     }
 
@@ -123,7 +123,7 @@ class RouterTest extends RouterHarness {
         set(key);
         Asked first = side.next();
         int leader = first.node() % 3 + 1;
-        side.respond(BatchResponse.notLeader(first.request().id(), leader));
+        side.respond(BatchResult.notLeader(first.request().id(), leader));
         Asked second = side.next();
         assertThat(second.node()).isEqualTo(leader);
         assertThat(sequence(second)).isEqualTo(sequence(first));
@@ -170,7 +170,7 @@ class RouterTest extends RouterHarness {
     @Test
     void aReadRefusedByTheOwnReplicaGoesToTheLeader() {
         side.loop.execute(() -> side.router.onLeaderChanged(0, 2));
-        side.respond(BatchResponse.notLeader(get().request().id(), 3));
+        side.respond(BatchResult.notLeader(get().request().id(), 3));
         Asked second = side.next();
         assertThat(second.node()).isEqualTo(3);
         side.answer(second, Result.MISS);
@@ -193,8 +193,8 @@ class RouterTest extends RouterHarness {
     @Test
     void aHintToANodeThatNobodyReachesCostsOneAttempt() {
         set(key);
-        side.respond(BatchResponse.notLeader(side.next().request().id(), 77));
-        side.respond(BatchResponse.failed(side.next().request().id(), BatchResponse.Status.UNREACHABLE));
+        side.respond(BatchResult.notLeader(side.next().request().id(), 77));
+        side.respond(BatchResult.failed(side.next().request().id(), BatchResult.Status.UNREACHABLE));
         side.world.runMillis(200);
         assertThat(side.next().node()).isBetween(1, 3);
     }
@@ -209,7 +209,7 @@ class RouterTest extends RouterHarness {
             while (!side.asked.isEmpty()) {
                 Asked asked = side.asked.poll();
                 attempts++;
-                side.respond(BatchResponse.notLeader(asked.request().id(), asked.node() % 3 + 1));
+                side.respond(BatchResult.notLeader(asked.request().id(), asked.node() % 3 + 1));
             }
         }
         assertThat(attempts).isBetween(10, 250);
@@ -225,7 +225,7 @@ class RouterTest extends RouterHarness {
             times.add(side.world.wallMillis());
             Asked asked = side.asked.poll();
             nodes.add(asked.node());
-            side.respond(BatchResponse.notLeader(asked.request().id(), 0));
+            side.respond(BatchResult.notLeader(asked.request().id(), 0));
         }
         assertThat(nodes).containsExactlyInAnyOrder(1, 2, 3);
         assertThat(times.get(5) - times.get(4))
@@ -377,7 +377,7 @@ class RouterTest extends RouterHarness {
 
     private void refuseAsStale(Asked asked) {
         side.router.whenOutdated(highest -> side.router.setIncarnation(highest + 1));
-        side.respond(BatchResponse.stale(asked.request().id(), 8));
+        side.respond(BatchResult.stale(asked.request().id(), 8));
         side.world.runMillis(50);
     }
 
@@ -418,7 +418,7 @@ class RouterTest extends RouterHarness {
         side.world.runMillis(10);
         Asked asked = side.next();
         assertThat(CommandBatch.sessionIncarnation(asked.request().bytes(), 0)).isEqualTo(old);
-        side.respond(BatchResponse.stale(asked.request().id(), old + 5));
+        side.respond(BatchResult.stale(asked.request().id(), old + 5));
         side.world.runMillis(200);
         assertThat(side.asked).isEmpty();
     }
@@ -427,7 +427,7 @@ class RouterTest extends RouterHarness {
     void anIncompleteAnswerToAWriteDoesNotSayThatItWasNotApplied() {
         set(key).says("incr " + key + " 1\r\n");
         Asked first = side.next();
-        side.respond(BatchResponse.ok(first.request().id(), 1, new byte[0]));
+        side.respond(BatchResult.ok(first.request().id(), 1, new byte[0]));
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown");
     }
 
@@ -441,7 +441,7 @@ class RouterTest extends RouterHarness {
         for (int left = 5; left > 0; left--) {
             Asked asked = side.next();
             assertThat(asked.request().commandCount()).isEqualTo(left);
-            side.respond(BatchResponse.ok(asked.request().id(), 1, ClientSide.value(side.key(0, 5 - left), 3)));
+            side.respond(BatchResult.ok(asked.request().id(), 1, ClientSide.value(side.key(0, 5 - left), 3)));
         }
         assertThat(client.heard().split("VALUE")).hasSize(6);
     }
@@ -454,7 +454,7 @@ class RouterTest extends RouterHarness {
     /** The partition answers only the first read of the request that was sent last. */
     private void answerFirstRead() {
         side.settle();
-        side.respond(BatchResponse.ok(side.asked.pollLast().request().id(), 1, ClientSide.value(key, 3)));
+        side.respond(BatchResult.ok(side.asked.pollLast().request().id(), 1, ClientSide.value(key, 3)));
     }
 
     @Test
@@ -487,10 +487,10 @@ class RouterTest extends RouterHarness {
     @Test
     void aReadWhoseKeyIsLockedIsAskedAgain() {
         client.says("get " + key + "\r\n");
-        side.respond(BatchResponse.ok(side.next().request().id(), 0, new byte[0]));
+        side.respond(BatchResult.ok(side.next().request().id(), 0, new byte[0]));
         Asked again = side.next();
         assertThat(again.request().commandCount()).isEqualTo(1);
-        side.respond(BatchResponse.ok(again.request().id(), 1, new byte[] {Result.MISS}));
+        side.respond(BatchResult.ok(again.request().id(), 1, new byte[] {Result.MISS}));
         assertThat(client.heard()).isEqualTo("END\r\n");
     }
 
@@ -499,7 +499,7 @@ class RouterTest extends RouterHarness {
         client.says("delete " + key + "\r\ndelete " + key + "\r\ndelete " + key + "\r\n");
         BatchRequest first = side.next().request();
         client.says("incr " + key + " 1\r\n");
-        side.respond(BatchResponse.ok(first.id(), 1, new byte[] {Result.DELETED}));
+        side.respond(BatchResult.ok(first.id(), 1, new byte[] {Result.DELETED}));
         assertThat(client.heard()).isEqualTo("DELETED\r\n");
         BatchRequest rest = side.next().request();
         assertThat(rest.commandCount()).isEqualTo(2);
@@ -507,7 +507,7 @@ class RouterTest extends RouterHarness {
         assertThat(CommandBatch.sessionSequence(rest.bytes(), 0))
                 .isEqualTo(CommandBatch.sessionSequence(first.bytes(), 0) + 1);
         CommandBatch.validate(rest.bytes(), 0, rest.bytes().length);
-        side.respond(BatchResponse.ok(rest.id(), 2, new byte[] {Result.NOT_FOUND, Result.LOCKED}));
+        side.respond(BatchResult.ok(rest.id(), 2, new byte[] {Result.NOT_FOUND, Result.LOCKED}));
         assertThat(client.heard())
                 .isEqualTo(
                         "NOT_FOUND\r\n" + "SERVER_ERROR not applied: a transaction that cannot end holds the key\r\n");
@@ -521,11 +521,11 @@ class RouterTest extends RouterHarness {
         ClientSide.Client another = side.client();
         client.says("delete " + key + " noreply\r\ndelete " + key + " noreply\r\n");
         another.says("delete " + key + "\r\n");
-        side.respond(BatchResponse.ok(side.next().request().id(), 1, new byte[] {Result.LOCKED}));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, new byte[] {Result.LOCKED}));
         BatchRequest rest = side.next().request();
         assertThat(rest.commandCount()).isEqualTo(1);
         assertThat(CommandBatch.commandCount(rest.bytes(), 0)).isEqualTo(1);
-        side.respond(BatchResponse.ok(rest.id(), 1, new byte[] {Result.DELETED}));
+        side.respond(BatchResult.ok(rest.id(), 1, new byte[] {Result.DELETED}));
         assertThat(client.closing).isTrue();
         assertThat(another.heard()).isEqualTo("DELETED\r\n");
         assertThat(side.router.unfinished()).isEmpty();
@@ -636,8 +636,8 @@ class RouterTest extends RouterHarness {
     @Test
     void unexpectedResponsesAreIgnored() {
         ByteWriter nothing = new ByteWriter();
-        side.respond(BatchResponse.ok(99, 1, nothing.toByteArray()));
-        side.respond(BatchResponse.notLeader(98, 2));
+        side.respond(BatchResult.ok(99, 1, nothing.toByteArray()));
+        side.respond(BatchResult.notLeader(98, 2));
         assertThat(side.asked).isEmpty();
     }
 }

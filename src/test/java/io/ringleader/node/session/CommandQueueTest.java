@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
     private final ClientSide side = new ClientSide();
-    private final AnswerRoom room = new AnswerRoom(0);
+    private final ResultRoom room = new ResultRoom(0);
     private final CommandQueue queue = new CommandQueue(side.router.room, room, side.stats);
 
-    private String writeAnswers() {
+    private String writeReplies() {
         ByteWriter out = new ByteWriter();
         while (!queue.isEmpty() && queue.get(queue.head()).result != null) {
-            queue.answerFirst(out);
+            queue.writeFirstReply(out);
         }
         return new String(out.toByteArray(), StandardCharsets.ISO_8859_1);
     }
@@ -57,7 +57,7 @@ class CommandQueueTest {
                 long number = open.remove(random.nextInt(open.size()));
                 result(number, ClientSide.code(number % 2 == 0 ? Result.DELETED : Result.NOT_FOUND));
             }
-            written.append(writeAnswers());
+            written.append(writeReplies());
         }
         assertThat(written.toString()).isEqualTo(expected.toString());
         assertThat(queue.commandBytes()).isZero();
@@ -69,11 +69,11 @@ class CommandQueueTest {
         long one = add(Operation.GET);
         long two = add(Operation.GET);
         queue.setLine(queue.get(one), Replies.OUT_OF_MEMORY);
-        assertThat(writeAnswers()).isEqualTo("SERVER_ERROR out of memory\r\n");
+        assertThat(writeReplies()).isEqualTo("SERVER_ERROR out of memory\r\n");
         result(two, ClientSide.value("a", 1));
         addLine(Replies.END).endsKeys = true;
         addLine(Replies.OK);
-        assertThat(writeAnswers()).isEqualTo("OK\r\n");
+        assertThat(writeReplies()).isEqualTo("OK\r\n");
     }
 
     /** The queue keeps 64 objects for the next commands. */
@@ -82,7 +82,7 @@ class CommandQueueTest {
         for (int i = 0; i < 1_000; i++) {
             addLine(Replies.OK);
         }
-        writeAnswers();
+        writeReplies();
         assertThat(queue.capacity()).isEqualTo(64);
     }
 
@@ -92,7 +92,7 @@ class CommandQueueTest {
         addLine(new byte[1_000]);
         assertThat(room.bytes()).isEqualTo(1_000);
         result(first, ClientSide.code(Result.MISS));
-        writeAnswers();
+        writeReplies();
         assertThat(room.bytes()).isZero();
     }
 
@@ -107,6 +107,6 @@ class CommandQueueTest {
         assertThat(room.bytes()).isEqualTo(value.length);
         Arrays.fill(large, (byte) 0);
         result(first, ClientSide.code(Result.MISS));
-        assertThat(writeAnswers()).startsWith("VALUE a 0 10\r\n");
+        assertThat(writeReplies()).startsWith("VALUE a 0 10\r\n");
     }
 }

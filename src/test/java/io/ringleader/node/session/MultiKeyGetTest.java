@@ -3,7 +3,7 @@ package io.ringleader.node.session;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
@@ -35,7 +35,7 @@ class MultiKeyGetTest {
                     0,
                     letters.length());
         }
-        side.respond(BatchResponse.ok(asked.request().id(), asked.request().commandCount(), results.toByteArray())
+        side.respond(BatchResult.ok(asked.request().id(), asked.request().commandCount(), results.toByteArray())
                 .at(appliedIndex, 0, new long[] {changedAt}));
     }
 
@@ -161,7 +161,7 @@ class MultiKeyGetTest {
     @Test
     void aChangedValueIsRefusedEvenIfTheChangeWasFirstSeenInAnIgnoredResult() {
         hear();
-        AnswerRoom room = side.shared.services().answerRoom();
+        ResultRoom room = side.shared.services().resultRoom();
         String value = "x".repeat(100);
         client.says("get " + one + " " + one + " " + two + " " + two + "\r\n");
         // Only the first key has room. The get is accepted when all keys have arrived.
@@ -176,11 +176,11 @@ class MultiKeyGetTest {
         byte[] name = two.getBytes(US_ASCII);
         ResultWriter.value(both, name, 0, name.length, 0, 1, new byte[100], 0, 100);
         ResultWriter.value(both, name, 0, name.length, 0, 2, new byte[100], 0, 100);
-        side.respond(BatchResponse.ok(side.next().request().id(), 2, both.toByteArray())
+        side.respond(BatchResult.ok(side.next().request().id(), 2, both.toByteArray())
                 .at(HEARD + 1, 0, new long[] {HEARD + 1, HEARD + 1}));
         room.add(-ClientSide.ANSWER_ROOM_BYTES);
         answer(ofOne, HEARD, HEARD, value);
-        side.respond(BatchResponse.ok(side.next().request().id(), 2, both.toByteArray())
+        side.respond(BatchResult.ok(side.next().request().id(), 2, both.toByteArray())
                 .at(HEARD + 1, 0, new long[] {HEARD + 1, HEARD + 1}));
         assertThat(client.heard()).contains("SERVER_ERROR not read: a transaction has changed");
     }

@@ -3,7 +3,7 @@ package io.ringleader.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Bank;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.Result;

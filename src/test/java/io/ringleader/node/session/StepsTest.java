@@ -3,16 +3,16 @@ package io.ringleader.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Bank;
-import io.ringleader.node.BatchResponse;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
-import io.ringleader.store.Facts;
 import io.ringleader.store.Op;
 import io.ringleader.store.Result;
+import io.ringleader.store.ResultBits;
 import io.ringleader.store.Vote;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,7 +35,7 @@ class StepsTest {
     }
 
     private void agree(Asked asked) {
-        side.respond(BatchResponse.ok(asked.request().id(), 1, new byte[] {Result.VOTE, Vote.YES, 0, 0, 0, 0}));
+        side.respond(BatchResult.ok(asked.request().id(), 1, new byte[] {Result.VOTE, Vote.YES, 0, 0, 0, 0}));
     }
 
     private static byte firstOp(Asked write) {
@@ -112,12 +112,12 @@ class StepsTest {
 
     @Test
     void aRepeatedMetaGetDoesNotReportItsOwnFirstRead() {
-        side.shared.services().answerRoom().add(ClientSide.ANSWER_ROOM_BYTES);
+        side.shared.services().resultRoom().add(ClientSide.ANSWER_ROOM_BYTES);
         client.says("get " + other + "\r\nmg " + key + " h l\r\n");
         Asked first = side.next();
-        side.respond(BatchResponse.ok(side.next().request().id(), 1, item(0, 70)));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, item(0, 70)));
         side.answer(first, Result.MISS);
-        side.respond(BatchResponse.ok(side.next().request().id(), 1, item(Facts.HIT_BEFORE, 0)));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, item(ResultBits.HIT_BEFORE, 0)));
         assertThat(client.heard()).isEqualTo("END\r\nHD h0 l70\r\n");
     }
 
@@ -127,8 +127,7 @@ class StepsTest {
         client.says("stats\r\nget " + key + "\r\nget " + other + "\r\n");
         Asked hasNoRoom = side.next();
         Asked ignored = side.next();
-        side.respond(
-                BatchResponse.ok(hasNoRoom.request().id(), 1, ClientSide.value(key, ClientSide.ANSWERS_MAX_BYTES)));
+        side.respond(BatchResult.ok(hasNoRoom.request().id(), 1, ClientSide.value(key, ClientSide.ANSWERS_MAX_BYTES)));
         side.loop.execute(() -> side.statsAnswer.accept(new byte[0]));
         side.settle();
         assertThat(side.asked).isEmpty();

@@ -6,8 +6,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.ringleader.loop.Loop;
-import io.ringleader.loop.Owned;
-import io.ringleader.node.replica.DiskRoom;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.node.replica.DiskSpace;
 import io.ringleader.node.replica.LogWriter;
 import io.ringleader.storage.WriteAheadLog;
 import io.ringleader.verify.sim.MemoryDisk;
@@ -38,7 +38,7 @@ class DiskWatchTest {
         public void onDurable(long token) {}
 
         @Override
-        public void onDiskRoom(DiskRoom room) {}
+        public void onDiskSpace(DiskSpace room) {}
 
         @Override
         public void onDiscarded(Map<Integer, Long> lastIndexes) {}
@@ -56,9 +56,9 @@ class DiskWatchTest {
         WriteAheadLog wal = WriteAheadLog.open(
                         disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), any -> 0)
                 .log();
-        Owned<LogWriter.Listener> raft = new Owned<>(clientLoop);
+        LoopRef<LogWriter.Listener> raft = new LoopRef<>(clientLoop);
         raft.set(new Nobody());
-        Owned<LogWriter> writer = new Owned<>(logLoop);
+        LoopRef<LogWriter> writer = new LoopRef<>(logLoop);
         writer.set(new LogWriter(logLoop, world, disk, wal, 1 << 20, raft, null));
         watch = new DiskWatch(clientLoop, disk, writer);
         clientLoop.execute(watch::start);

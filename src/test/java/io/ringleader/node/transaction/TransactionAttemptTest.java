@@ -3,8 +3,8 @@ package io.ringleader.node.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Bank;
-import io.ringleader.node.BatchResponse;
-import io.ringleader.node.BatchResponse.Status;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.store.CommandBatch;
@@ -44,7 +44,7 @@ class TransactionAttemptTest {
     }
 
     private void vote(Asked asked, byte vote) {
-        side.respond(BatchResponse.ok(asked.request().id(), 1, new byte[] {Result.VOTE, vote, 0, 0, 0, 0}));
+        side.respond(BatchResult.ok(asked.request().id(), 1, new byte[] {Result.VOTE, vote, 0, 0, 0, 0}));
     }
 
     private static byte opOf(Asked asked) {

@@ -3,12 +3,12 @@ package io.ringleader.verify.linearizability;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.CommandWriter;
-import io.ringleader.store.Facts;
 import io.ringleader.store.ItemCommand;
 import io.ringleader.store.Op;
 import io.ringleader.store.Options;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Result;
+import io.ringleader.store.ResultBits;
 import io.ringleader.store.ResultReader;
 import io.ringleader.verify.linearizability.Answer.Status;
 import java.nio.charset.StandardCharsets;
@@ -111,9 +111,9 @@ final class StoreObject {
                 new String(reader.buffer(), reader.valueOffset(), reader.valueLength(), StandardCharsets.ISO_8859_1);
         Answer hit = Answer.hit(value, reader.clientFlags())
                 .withCas(reader.cas())
-                .withMarks(reader.has(Facts.STALE), reader.has(Facts.TAKEN), reader.has(Facts.WON));
+                .withMarks(reader.has(ResultBits.STALE), reader.has(ResultBits.TAKEN), reader.has(ResultBits.WON));
         Command.Fetch fetch = (Command.Fetch) command;
-        boolean changed = fetch.exptime() != null || reader.has(Facts.CREATED);
+        boolean changed = fetch.exptime() != null || reader.has(ResultBits.CREATED);
         return changed ? hit : hit.withTtl(reader.ttlSeconds());
     }
 

@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 
 /**
  * Answers {@code stats}, {@code version} and {@code config get cluster}. All methods are called on the client loop.
- * {@link #stats} calls {@code answer} on the same loop, either immediately or later.
+ * {@link #stats} calls {@code reply} on the same loop, either immediately or later.
  */
-public interface Information {
-    void stats(String argument, StatsWriter writer, Consumer<byte[]> answer);
+public interface NodeQueries {
+    void stats(String argument, StatsWriter writer, Consumer<byte[]> reply);
 
     String version();
 

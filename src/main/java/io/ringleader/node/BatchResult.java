@@ -21,7 +21,7 @@ import java.util.List;
  *     changed the key, see {@link #changedAt}. If there is only one element, it is valid for all commands, see
  *     {@link PartitionStore#changes}
  */
-public record BatchResponse(
+public record BatchResult(
         long requestId,
         Status status,
         int leader,
@@ -73,25 +73,25 @@ public record BatchResponse(
         }
     }
 
-    public BatchResponse(long requestId, Status status, int leader, int answered, byte[] results) {
+    public BatchResult(long requestId, Status status, int leader, int answered, byte[] results) {
         this(requestId, status, leader, answered, results, 0, 0, NO_CHANGES);
     }
 
-    public static BatchResponse ok(long requestId, int answered, byte[] results) {
-        return new BatchResponse(requestId, Status.OK, Servers.NO_NODE, answered, results);
+    public static BatchResult ok(long requestId, int answered, byte[] results) {
+        return new BatchResult(requestId, Status.OK, Servers.NO_NODE, answered, results);
     }
 
     /**
      * Returns a copy of this answer with the replica's applied index, the time of the partition, and the last changes
      * of the keys, see {@link #changedAt}.
      */
-    public BatchResponse at(long index, long partitionMillis, long[] lastChanges) {
-        return new BatchResponse(requestId, status, leader, answered, results, index, partitionMillis, lastChanges);
+    public BatchResult at(long index, long partitionMillis, long[] lastChanges) {
+        return new BatchResult(requestId, status, leader, answered, results, index, partitionMillis, lastChanges);
     }
 
     /** Returns the same answer for another request id. */
-    public BatchResponse to(long otherRequestId) {
-        return new BatchResponse(otherRequestId, status, leader, answered, results, appliedIndex, timeMillis, changes);
+    public BatchResult to(long otherRequestId) {
+        return new BatchResult(otherRequestId, status, leader, answered, results, appliedIndex, timeMillis, changes);
     }
 
     /**
@@ -103,8 +103,8 @@ public record BatchResponse(
         return changes[changes.length == 1 ? 0 : command];
     }
 
-    public static BatchResponse failed(long requestId, Status status) {
-        return new BatchResponse(requestId, status, Servers.NO_NODE, 0, NONE);
+    public static BatchResult failed(long requestId, Status status) {
+        return new BatchResult(requestId, status, Servers.NO_NODE, 0, NONE);
     }
 
     /**
@@ -113,9 +113,9 @@ public record BatchResponse(
      * @param incarnation the highest {@linkplain Environment#incarnation() incarnation} of the asking node that the
      *     partition knows
      */
-    public static BatchResponse stale(long requestId, long incarnation) {
+    public static BatchResult stale(long requestId, long incarnation) {
         byte[] text = Long.toString(incarnation).getBytes(US_ASCII);
-        return new BatchResponse(requestId, Status.STALE, Servers.NO_NODE, 0, text);
+        return new BatchResult(requestId, Status.STALE, Servers.NO_NODE, 0, text);
     }
 
     /**
@@ -127,8 +127,8 @@ public record BatchResponse(
     }
 
     /** @param nodes nodes with full disks */
-    public static BatchResponse diskFull(long requestId, List<Integer> nodes) {
-        return new BatchResponse(
+    public static BatchResult diskFull(long requestId, List<Integer> nodes) {
+        return new BatchResult(
                 requestId,
                 Status.DISK_FULL,
                 Servers.NO_NODE,
@@ -136,7 +136,7 @@ public record BatchResponse(
                 nodes.toString().getBytes(US_ASCII));
     }
 
-    public static BatchResponse notLeader(long requestId, int leader) {
-        return new BatchResponse(requestId, Status.NOT_LEADER, leader, 0, NONE);
+    public static BatchResult notLeader(long requestId, int leader) {
+        return new BatchResult(requestId, Status.NOT_LEADER, leader, 0, NONE);
     }
 }

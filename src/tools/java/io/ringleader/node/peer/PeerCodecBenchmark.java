@@ -2,7 +2,7 @@ package io.ringleader.node.peer;
 
 import io.ringleader.net.AddressBook;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
@@ -83,7 +83,7 @@ public class PeerCodecBenchmark {
         }
 
         @Override
-        public void onResponse(BatchResponse response) {
+        public void onBatchResult(BatchResult response) {
             throw new IllegalStateException("There is no response in the frame.");
         }
 

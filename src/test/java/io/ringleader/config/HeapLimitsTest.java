@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-class HeapRoomTest {
+class HeapLimitsTest {
     private static final long MIB = 1L << 20;
     private static final int PARTITIONS = 16;
 
@@ -27,7 +27,7 @@ class HeapRoomTest {
     @Test
     void withoutSettingsMostOfTheHeapHoldsItems() throws ConfigException {
         for (long heapMiB : new long[] {256, 512, 1_024, 16_384}) {
-            Limits inForce = HeapRoom.fit(written(""), PARTITIONS, heapMiB * MIB);
+            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, heapMiB * MIB);
             assertThat(inForce.memoryBytes()).isBetween(heapMiB * MIB / 2, heapMiB * MIB * 9 / 10);
             assertThat(inForce.walMaxBytes()).isGreaterThan(inForce.memoryBytes() * 2 / 3);
         }
@@ -36,7 +36,7 @@ class HeapRoomTest {
     @Test
     void theLogsOfAllPartitionsAreSmallerThanTheirItems() throws ConfigException {
         for (long heapMiB : new long[] {64, 256, 1_024}) {
-            Limits inForce = HeapRoom.fit(written(""), PARTITIONS, heapMiB * MIB);
+            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, heapMiB * MIB);
             long logBytes =
                     PARTITIONS * (Limits.LOG_GROWTH_MAX * inForce.snapshotLogBytes() + inForce.logMemoryBytes());
             assertThat(logBytes).isLessThan(inForce.memoryBytes());
@@ -46,7 +46,7 @@ class HeapRoomTest {
     @Test
     void theLimitsOfASmallHeapAreValidSettings() throws ConfigException {
         for (long heapMiB : new long[] {48, 96, 256}) {
-            Limits inForce = HeapRoom.fit(written(""), PARTITIONS, heapMiB * MIB);
+            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, heapMiB * MIB);
             String text = "client_buffers_max_bytes = " + inForce.clientBuffersMaxBytes()
                     + "\nuncommitted_max_bytes = " + inForce.uncommittedMaxBytes()
                     + "\nsnapshot_log_bytes = " + inForce.snapshotLogBytes()
@@ -58,38 +58,39 @@ class HeapRoomTest {
     @Test
     void theLogHasRoomForManyOrLargePartitionsUnlessTheFileLimitsIt() throws ConfigException {
         long heapBytes = 32_768 * MIB;
-        assertThat(HeapRoom.fit(written(""), 1_024, heapBytes).walMaxBytes()).isGreaterThan(1_024 * 2 * 4 * MIB);
+        assertThat(HeapLimits.fit(written(""), 1_024, heapBytes).walMaxBytes()).isGreaterThan(1_024 * 2 * 4 * MIB);
         Limits large = written("memory_bytes = 8_000_000_000\n");
-        assertThat(HeapRoom.fit(large, PARTITIONS, heapBytes).walMaxBytes()).isGreaterThan(8_000_000_000L * 2 / 3);
+        assertThat(HeapLimits.fit(large, PARTITIONS, heapBytes).walMaxBytes()).isGreaterThan(8_000_000_000L * 2 / 3);
         Limits limited = written("wal_max_bytes = 1_000_000_000\n");
-        assertThat(HeapRoom.fit(limited, PARTITIONS, heapBytes).walMaxBytes()).isEqualTo(1_000_000_000);
+        assertThat(HeapLimits.fit(limited, PARTITIONS, heapBytes).walMaxBytes()).isEqualTo(1_000_000_000);
     }
 
     @Test
     void settingsInTheFileAreUpperBounds() throws ConfigException {
         Limits little =
                 written("memory_bytes = 50_000_000\nsnapshot_log_bytes = 1_000_000\nwal_max_bytes = 300_000_000\n");
-        Limits inForce = HeapRoom.fit(little, PARTITIONS, 8_192 * MIB);
+        Limits inForce = HeapLimits.fit(little, PARTITIONS, 8_192 * MIB);
         assertThat(inForce.memoryBytes()).isEqualTo(50_000_000);
         assertThat(inForce.snapshotLogBytes()).isEqualTo(1_000_000);
         assertThat(inForce.walMaxBytes()).isEqualTo(300_000_000);
         Limits much = written("memory_bytes = 536_870_912\n");
-        assertThat(HeapRoom.fit(much, PARTITIONS, 256 * MIB).memoryBytes()).isLessThan(192 * MIB);
+        assertThat(HeapLimits.fit(much, PARTITIONS, 256 * MIB).memoryBytes()).isLessThan(192 * MIB);
     }
 
     @Test
     void connectionsTakeOnlyASmallPartOfTheHeap() throws ConfigException {
-        assertThat(HeapRoom.fit(written(""), PARTITIONS, 512 * MIB).maxConnections())
+        assertThat(HeapLimits.fit(written(""), PARTITIONS, 512 * MIB).maxConnections())
                 .isBetween(2_000L, 3_000L);
-        assertThat(HeapRoom.fit(written(""), PARTITIONS, 2_048 * MIB).maxConnections())
+        assertThat(HeapLimits.fit(written(""), PARTITIONS, 2_048 * MIB).maxConnections())
                 .isEqualTo(10_000);
     }
 
     @Test
     void theRecommendedHeapIsEnough() throws ConfigException {
         Limits much = written("memory_bytes = 536_870_912\n");
-        long heapMiB = HeapRoom.heapMiBFor(much, PARTITIONS);
-        assertThat(HeapRoom.fit(much, PARTITIONS, heapMiB * MIB).memoryBytes()).isEqualTo(much.memoryBytes());
+        long heapMiB = HeapLimits.heapMiBFor(much, PARTITIONS);
+        assertThat(HeapLimits.fit(much, PARTITIONS, heapMiB * MIB).memoryBytes())
+                .isEqualTo(much.memoryBytes());
         assertThat(heapMiB).isLessThan(2_048);
     }
 }

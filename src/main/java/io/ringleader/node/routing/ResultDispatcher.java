@@ -1,15 +1,12 @@
 package io.ringleader.node.routing;
 
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.Durations;
 import io.ringleader.store.Result;
 import io.ringleader.store.ResultReader;
 
-/**
- * Gives results to the handlers of the commands, and measures how long the commands took. Only the client loop uses
- * this class.
- */
-public final class Delivery {
+/** Gives results to the handlers of the commands, and measures how long the commands took. */
+public final class ResultDispatcher {
     /** How long reads took from {@link Router#ask} to their result. */
     public final Durations reads = new Durations();
 
@@ -21,10 +18,10 @@ public final class Delivery {
      * Gives the results of the response to the handlers of the commands, and removes these commands from the batch.
      * Returns how many commands were answered.
      */
-    int deliver(boolean write, Batch batch, BatchResponse response, long nowNanos) {
-        results.reset(response.results(), 0, response.results().length);
+    int dispatch(boolean write, Batch batch, BatchResult result, long nowNanos) {
+        results.reset(result.results(), 0, result.results().length);
         int answered = 0;
-        while (answered < response.answered() && batch.commandCount() > 0) {
+        while (answered < result.answered() && batch.commandCount() > 0) {
             int start = results.position();
             if (!results.next()) {
                 break;
@@ -39,13 +36,13 @@ public final class Delivery {
                 String outcome = write ? "not applied" : "not read";
                 handler.onFailure(write, slot, outcome + ": a transaction that cannot end holds the key", false);
             } else if (write) {
-                handler.onResult(true, slot, response.results(), start, results.position());
+                handler.onResult(true, slot, result.results(), start, results.position());
             } else {
                 handler.onRead(
                         slot,
-                        response.changedAt(answered),
-                        response.timeMillis(),
-                        response.results(),
+                        result.changedAt(answered),
+                        result.timeMillis(),
+                        result.results(),
                         start,
                         results.position());
             }

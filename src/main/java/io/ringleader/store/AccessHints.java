@@ -10,10 +10,10 @@ import java.util.Arrays;
  * @param hitBefore whether the item had been accessed before
  * @param idleSeconds seconds since the last access, unsigned
  */
-public record Hints(boolean hitBefore, int idleSeconds) {
+public record AccessHints(boolean hitBefore, int idleSeconds) {
     /** @param result a reader that is placed on a NEEDS_LOG or an ITEM */
-    public static Hints of(ResultReader result) {
-        return new Hints(result.has(Facts.HIT_BEFORE), (int) result.idleSeconds());
+    public static AccessHints of(ResultReader result) {
+        return new AccessHints(result.has(ResultBits.HIT_BEFORE), (int) result.idleSeconds());
     }
 
     /**
@@ -22,7 +22,7 @@ public record Hints(boolean hitBefore, int idleSeconds) {
      */
     public byte[] putInto(byte[] results, int offset, int end) {
         byte[] copy = Arrays.copyOfRange(results, offset, end);
-        if (copy[0] == Result.ITEM && (copy[1] & Facts.CREATED) == 0) {
+        if (copy[0] == Result.ITEM && (copy[1] & ResultBits.CREATED) == 0) {
             put(copy, 0, copy[2] & 0xff);
         }
         return copy;
@@ -30,8 +30,8 @@ public record Hints(boolean hitBefore, int idleSeconds) {
 
     /** @param at where the ITEM begins */
     void put(byte[] results, int at, int keyLength) {
-        int facts = results[at + 1] & ~Facts.HIT_BEFORE;
-        results[at + 1] = (byte) (hitBefore ? facts | Facts.HIT_BEFORE : facts);
+        int bits = results[at + 1] & ~ResultBits.HIT_BEFORE;
+        results[at + 1] = (byte) (hitBefore ? bits | ResultBits.HIT_BEFORE : bits);
         ByteWriter.setInt(results, at + ResultWriter.ITEM_FIXED_BYTES - Integer.BYTES + keyLength, idleSeconds);
     }
 }

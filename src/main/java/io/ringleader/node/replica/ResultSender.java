@@ -1,11 +1,11 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.node.BatchResponse;
+import io.ringleader.node.BatchResult;
 
 /** Sends responses to the routers that have sent the requests. */
-public interface Responder {
+public interface ResultSender {
     /** @param node the node of the router */
-    void respond(int node, BatchResponse response);
+    void sendResult(int node, BatchResult result);
 
     /** Sends all collected responses. Called at the end of each burst of tasks. */
     default void flush() {}

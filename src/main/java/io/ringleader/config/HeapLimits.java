@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
  * With higher limits, a node could accept more data than fits into its heap, and crash. The other replicas have the
  * same data, so they would crash, too.
  */
-public final class HeapRoom {
-    private static final Logger log = LoggerFactory.getLogger(HeapRoom.class);
+public final class HeapLimits {
+    private static final Logger log = LoggerFactory.getLogger(HeapLimits.class);
     private static final long MIB = 1L << 20;
 
     /**
@@ -43,7 +43,7 @@ public final class HeapRoom {
      */
     private static final int CONNECTIONS_SHARE = 12;
 
-    private HeapRoom() {}
+    private HeapLimits() {}
 
     /**
      * Lowers the configured limits to what the heap has room for, on a node with this many partitions. A limit that is

@@ -82,7 +82,10 @@ final class Comparison implements Callable<Integer> {
     }
 
     private static void installOthers() throws IOException, InterruptedException {
-        new ProcessBuilder("src/test/comparison/install.sh").inheritIO().start().waitFor();
+        new ProcessBuilder("src/tools/comparison/install.sh")
+                .inheritIO()
+                .start()
+                .waitFor();
     }
 
     private static void require(boolean holds, String message) {

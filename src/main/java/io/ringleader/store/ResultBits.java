@@ -4,9 +4,9 @@ package io.ringleader.store;
  * What an ITEM result says about the item, as bits. Snapshots contain the results that a partition remembers for
  * repeated batches, so the meaning of a bit must never change.
  */
-public final class Facts {
+public final class ResultBits {
     /**
-     * The item had been accessed before this command. This is one of the {@link Hints}: it differs between replicas, so
+     * The item had been accessed before this command. This is one of the {@link AccessHints}: it differs between replicas, so
      * the partition removes it from the results that it remembers.
      */
     public static final int HIT_BEFORE = 1;
@@ -25,5 +25,5 @@ public final class Facts {
 
     static final int ALL = (NUMBER << 1) - 1;
 
-    private Facts() {}
+    private ResultBits() {}
 }

@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
  * to elect a leader. So the other voters remember the address of node 1, even after a restart. Only the raft loop uses
  * this class, except where a method says otherwise.
  */
-public final class Neighbours {
+public final class PeerDirectory {
     private static final long LOOK_NANOS = 1_000_000_000L;
     private static final String FILE = "nodes";
     private static final Pattern LINE =
@@ -89,7 +89,7 @@ public final class Neighbours {
      * @param ring the newest ring that the node knows
      * @param hasCluster whether the node belonged to its cluster before this start
      */
-    public Neighbours(ClusterConfig config, int self, Environment env, Supplier<RingRecord> ring, boolean hasCluster)
+    public PeerDirectory(ClusterConfig config, int self, Environment env, Supplier<RingRecord> ring, boolean hasCluster)
             throws IOException {
         this.config = config;
         this.self = self;
@@ -309,7 +309,7 @@ public final class Neighbours {
         }
         text = next;
         env.logLoop()
-                .execute(() -> DiskWork.onceThereIsRoom(
+                .execute(() -> DiskWork.onceThereIsSpace(
                         env.logLoop(),
                         "New addresses of nodes cannot be kept",
                         () -> CheckedText.replace(env.disk(), FILE, text)));

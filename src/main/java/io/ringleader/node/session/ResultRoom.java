@@ -6,14 +6,13 @@ package io.ringleader.node.session;
  * keep all values that the other nodes have sent.
  *
  * <p>All clients share one limit. The results of one client may take at most as much memory as is still free. So there
- * is always some room for a client that needs little, even if other clients need very much. Only the client loop uses
- * this class.
+ * is always some room for a client that needs little, even if other clients need very much.
  */
-public final class AnswerRoom {
+public final class ResultRoom {
     private final long maxBytes;
     private long bytes;
 
-    public AnswerRoom(long maxBytes) {
+    public ResultRoom(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 

@@ -6,11 +6,11 @@ import java.util.function.Consumer;
  * A reference to a part of a node that belongs to one loop. The other loops have only this reference, and not the part
  * itself, so they cannot call the part on the wrong thread.
  */
-public final class Owned<T> {
+public final class LoopRef<T> {
     private final Loop loop;
     private T part;
 
-    public Owned(Loop loop) {
+    public LoopRef(Loop loop) {
         this.loop = loop;
     }
 

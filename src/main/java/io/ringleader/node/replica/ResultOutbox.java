@@ -1,0 +1,50 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.loop.LoopRef;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.routing.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Collects the responses of a burst of tasks, and sends them together. Each loop that answers requests has its own
+ * object.
+ */
+public final class ResultOutbox implements ResultSender {
+    private final int self;
+    private final LoopRef<Router> router;
+    private final LoopRef<OtherNodes> others;
+    private List<BatchResult> toRouter = new ArrayList<>();
+    private Map<Integer, List<BatchResult>> toOthers = new TreeMap<>();
+
+    public ResultOutbox(int self, LoopRef<Router> router, LoopRef<OtherNodes> others) {
+        this.self = self;
+        this.router = router;
+        this.others = others;
+    }
+
+    @Override
+    public void sendResult(int node, BatchResult result) {
+        if (node == self) {
+            toRouter.add(result);
+        } else {
+            toOthers.computeIfAbsent(node, any -> new ArrayList<>()).add(result);
+        }
+    }
+
+    @Override
+    public void flush() {
+        if (!toRouter.isEmpty()) {
+            List<BatchResult> collected = toRouter;
+            toRouter = new ArrayList<>();
+            router.run(own -> collected.forEach(own::onBatchResult));
+        }
+        if (!toOthers.isEmpty()) {
+            Map<Integer, List<BatchResult>> collected = toOthers;
+            toOthers = new TreeMap<>();
+            others.run(nodes -> collected.forEach((node, list) -> list.forEach(each -> nodes.send(node, each))));
+        }
+    }
+}
