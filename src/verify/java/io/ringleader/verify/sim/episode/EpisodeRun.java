@@ -154,6 +154,26 @@ public final class EpisodeRun implements LibraryClient.Listener {
         client.fill();
         cluster.runUntil(client::isIdle, SETTLED_MILLIS, "the client has set its keys");
         cluster.runMillis(pick(random, 0, 20, 4_000));
+        switch (plan.focus) {
+            case NONE -> beginAnyTroubles(client, partition);
+            case ABSENT_NODE -> {
+                act(client);
+                begin(List.of(client.node()));
+            }
+            case NO_WRITES -> {
+                begin(cluster.nodes());
+                cluster.runMillis(random.nextLong(longMillis() / 2));
+                act(client);
+            }
+        }
+        cluster.runUntil(() -> troublesLeft == 0, 10 * plan.patienceMillis(), "all troubles end");
+        isOver = true;
+        cluster.start();
+        cluster.runUntil(
+                this::areIdle, SETTLED_MILLIS + plan.pipelineMax * plan.patienceMillis(), "all clients are answered");
+    }
+
+    private void beginAnyTroubles(LibraryClient client, int partition) {
         int node = client.node();
         int count = pick(random, 0, 1, 1, 1, 2, 2, 2, 3);
         if (count == 0 || random.nextInt(3) > 0) {
@@ -177,11 +197,6 @@ public final class EpisodeRun implements LibraryClient.Listener {
                 act(client);
             }
         }
-        cluster.runUntil(() -> troublesLeft == 0, 10 * plan.patienceMillis(), "all troubles end");
-        isOver = true;
-        cluster.start();
-        cluster.runUntil(
-                this::areIdle, SETTLED_MILLIS + plan.pipelineMax * plan.patienceMillis(), "all clients are answered");
     }
 
     /** Lets this client, or all clients, send a pipeline. Returns while the pipeline is probably under way. */
@@ -255,7 +270,7 @@ public final class EpisodeRun implements LibraryClient.Listener {
         }
         boolean standsStill = condition == Condition.PAUSED || condition == Condition.ASLEEP;
         // A node needs a while to notice a full disk.
-        if (random.nextInt(standsStill || condition == Condition.FULL_DISK ? 2 : 12) == 0) {
+        if (plan.focus != Focus.NONE || random.nextInt(standsStill || condition == Condition.FULL_DISK ? 2 : 12) == 0) {
             return longMillis();
         }
         return random.nextLong(pick(random, 100L, 1_000L, 2 * plan.cluster.commandTimeoutMillis));

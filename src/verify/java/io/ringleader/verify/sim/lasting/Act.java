@@ -18,16 +18,14 @@ enum Act {
     META_GET,
     MARK_STALE,
     TRANSACTION,
-    STATS,
-    /** Stores new keys with a time to live, and deletes nearly all of them a little later, see {@link Churn}. */
-    CHURN;
+    STATS;
 
     private static final int VALUE_MAX_BYTES = 15;
     private static final int APPEND_ONE_IN = 4;
     private static final int KEYS_OF_GET = 40;
 
     /** @param keys returns a random key of the client */
-    String command(Random random, Supplier<String> keys, Churn churn) {
+    String command(Random random, Supplier<String> keys) {
         String key = keys.get();
         String value = "7".repeat(1 + random.nextInt(VALUE_MAX_BYTES));
         return switch (this) {
@@ -45,7 +43,6 @@ enum Act {
             case MARK_STALE -> "md " + key + " I T30";
             case TRANSACTION -> transaction(key, value, keys);
             case STATS -> Settings.pick(random, "stats", "stats raft", "stats memory", "stats settings", "stats conns");
-            case CHURN -> churn.next() + "get " + key;
         };
     }
 

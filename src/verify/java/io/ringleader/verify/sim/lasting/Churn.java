@@ -17,7 +17,7 @@ final class Churn {
     private final IntFunction<String> keyOfNumber;
     private int calls;
 
-    /** @param keyOfNumber returns a different key for each number; null if this client has no such keys */
+    /** @param keyOfNumber returns a different key for each number */
     Churn(IntFunction<String> keyOfNumber) {
         this.keyOfNumber = keyOfNumber;
     }
@@ -25,7 +25,7 @@ final class Churn {
     /** Returns the next commands, none of which has an answer. */
     String next() {
         StringBuilder commands = new StringBuilder();
-        if (keyOfNumber == null || ++calls % CALLS_OF_ROUND != 0) {
+        if (++calls % CALLS_OF_ROUND != 0) {
             return "";
         }
         int first = calls / CALLS_OF_ROUND * KEYS_OF_ROUND;

@@ -90,6 +90,9 @@ public final class LastingRun {
         clients.forEach(SteadyClient::next);
         cluster.runMillis(WARM_UP_MILLIS);
         isWarm = true;
+        if (plan.churns) {
+            clients.get(0).churn();
+        }
         restlessUntilMillis = Long.MAX_VALUE;
         open();
         plan.conditions.keySet().forEach(this::begin);
@@ -100,14 +103,13 @@ public final class LastingRun {
     }
 
     private Act act(Random draw) {
-        Act act = isWarm ? plan.acts.get(draw.nextInt(plan.acts.size())) : Settings.pick(draw, Act.values());
-        return act == Act.CHURN && !isWarm ? Act.SET : act;
+        return isWarm ? plan.acts.get(draw.nextInt(plan.acts.size())) : Settings.pick(draw, Act.values());
     }
 
     // ---- the situation
 
     private int anyPartition() {
-        return random.nextInt(cluster.config().partitions());
+        return random.nextInt(plan.usedPartitions);
     }
 
     private void begin(int node) {

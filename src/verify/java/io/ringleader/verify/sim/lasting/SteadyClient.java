@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -27,7 +28,9 @@ final class SteadyClient {
     private final List<String> keys = new ArrayList<>();
     private final Function<Random, Act> acts;
     private final BiConsumer<SteadyClient, String> onError;
-    private final Churn churn;
+    /** Returns commands without answers, which the client sends before its next command. */
+    private Supplier<String> prelude = () -> "";
+
     private TextClient connection;
     private int node;
     private boolean stopped;
@@ -64,8 +67,6 @@ final class SteadyClient {
                     .limit(KEYS_PER_PARTITION)
                     .forEach(keys::add);
         }
-        int first = partitions.iterator().next();
-        churn = new Churn(number == 0 ? i -> cluster.keyOf(first, i) : null);
         connect();
     }
 
@@ -76,6 +77,12 @@ final class SteadyClient {
 
     long acknowledged() {
         return acknowledged;
+    }
+
+    /** From now on, this client also stores and deletes keys, see {@link Churn}. */
+    void churn() {
+        int first = partitions.iterator().next();
+        prelude = new Churn(i -> cluster.keyOf(first, i))::next;
     }
 
     void stop() {
@@ -108,7 +115,8 @@ final class SteadyClient {
             later();
             return;
         }
-        String command = acts.apply(random).command(random, () -> keys.get(random.nextInt(keys.size())), churn);
+        String command =
+                prelude.get() + acts.apply(random).command(random, () -> keys.get(random.nextInt(keys.size())));
         long askedMillis = cluster.nowMillis();
         waitsFor = command;
         connection.send(command, answer -> {
