@@ -22,7 +22,6 @@ import java.util.regex.Pattern;
  */
 final class ImportWorker implements Closeable {
     private static final int ATTEMPTS = 20;
-    private static final long PAUSE_MILLIS = 500;
     /** The worker corrects a copy at most this many times, even if the item continues to change. */
     private static final int CORRECTIONS_MAX = 10;
 
@@ -44,17 +43,16 @@ final class ImportWorker implements Closeable {
     private static final Pattern ANSWER =
             Pattern.compile("(HD|NF|NS|EX).*|CLIENT_ERROR .*|SERVER_ERROR (object too large|out of memory).*");
 
-    private final List<NodeTarget> nodes;
-    private final Optional<String> login;
     private final boolean overwrite;
     private final ImportTally tally;
-    private int node;
+    /** The node for the next connection, as an index into the list of nodes. */
+    private int nextNode;
     /**
      * Reads items from memcached. Null if the items come from a file, because the file already contains their values.
      */
     private final MemcachedValues source;
 
-    private NodeConnection cluster;
+    private final AnyNode cluster;
 
     /** An item and its copy. */
     private static final class Copy {
@@ -78,10 +76,6 @@ final class ImportWorker implements Closeable {
         }
     }
 
-    private interface Call<T> {
-        T ask(NodeConnection node) throws IOException;
-    }
-
     /**
      * @param memcached empty if the items come from a file
      * @param node which node the worker asks first, as an index into {@code nodes}
@@ -93,9 +87,8 @@ final class ImportWorker implements Closeable {
             Optional<String> login,
             boolean overwrite,
             ImportTally tally) {
-        this.nodes = nodes;
-        this.node = node;
-        this.login = login;
+        nextNode = node;
+        cluster = new AnyNode(() -> nodes.get(nextNode++ % nodes.size()), login);
         this.tally = tally;
         this.overwrite = overwrite;
         source = memcached.map(MemcachedValues::new).orElse(null);
@@ -246,24 +239,8 @@ final class ImportWorker implements Closeable {
     }
 
     /** Calls a node of the cluster. If the node fails, calls the next node. */
-    private <T> T askCluster(Call<T> call) throws IOException, InterruptedException {
-        for (int attempt = 1; true; attempt++) {
-            NodeTarget target = nodes.get(node % nodes.size());
-            try {
-                if (cluster == null) {
-                    cluster = new NodeConnection(target, login, NodeConnection.PATIENT_MILLIS);
-                }
-                return call.ask(cluster);
-            } catch (IOException e) {
-                NodeConnection.closeQuietly(cluster);
-                cluster = null;
-                node++;
-                if (attempt == ATTEMPTS) {
-                    throw new IOException(target.name() + ": " + Reason.of(e), e);
-                }
-                Thread.sleep(PAUSE_MILLIS);
-            }
-        }
+    private <T> T askCluster(AnyNode.Call<T> call) throws IOException, InterruptedException {
+        return cluster.ask(call, (attempts, problem) -> attempts < ATTEMPTS);
     }
 
     @Override
@@ -271,6 +248,6 @@ final class ImportWorker implements Closeable {
         if (source != null) {
             source.close();
         }
-        NodeConnection.closeQuietly(cluster);
+        cluster.close();
     }
 }

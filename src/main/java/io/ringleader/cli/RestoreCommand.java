@@ -33,7 +33,6 @@ final class RestoreCommand extends Subcommand {
     /** How long to keep trying while no node accepts the items. An election takes a second or two. */
     private static final long PATIENCE_NANOS = 60_000_000_000L;
 
-    private static final long PAUSE_NANOS = 500_000_000L;
     /**
      * After these answers, the command tries again, because the problem may be over soon. For example, a partition may
      * have no leader for a moment.
@@ -69,10 +68,9 @@ final class RestoreCommand extends Subcommand {
     private boolean oldIsGone;
 
     private ClusterConfig config;
-    /** Null if there is no connection. */
-    private NodeConnection node;
-
-    private NodeTarget target;
+    private AnyNode cluster;
+    /** Whether a node has given a reply after which it is useless to try again. */
+    private boolean isRefused;
     /** Items that no node has acknowledged yet. */
     private final List<ItemRecord> window = new ArrayList<>();
 
@@ -90,6 +88,7 @@ final class RestoreCommand extends Subcommand {
                     + " Or add --old-is-gone, if no node of the old cluster will ever start again.");
         }
         requireEmpty();
+        cluster = new AnyNode(this::servingNode, NodeTarget.login(config));
         Progress progress = new Progress(err(), "restore");
         long casAbove =
                 summary.lastCas() + CAS_GAP + ThreadLocalRandom.current().nextLong(CAS_GAP);
@@ -119,14 +118,13 @@ final class RestoreCommand extends Subcommand {
         try {
             reports = NodeTarget.ask(NodeTarget.of(config), NodeTarget.login(config), TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("the restore was interrupted.");
+            throw interrupted();
         }
         for (NodeReport report : reports) {
-            String cluster = report.settings().getOrDefault("cluster_name", config.name());
-            if (!cluster.equals(config.name())) {
+            String name = report.settings().getOrDefault("cluster_name", config.name());
+            if (!name.equals(config.name())) {
                 throw new CommandFailedException("the node at " + report.address() + " belongs to the cluster "
-                        + cluster + ", but " + file + " describes the cluster " + config.name()
+                        + name + ", but " + file + " describes the cluster " + config.name()
                         + ". Correct the addresses in this file.");
             }
         }
@@ -177,62 +175,46 @@ final class RestoreCommand extends Subcommand {
         windowBytes = 0;
     }
 
-    /** Sends commands to a node and returns the last answer. */
-    private interface Exchange {
-        String with(NodeConnection connection) throws IOException;
-    }
-
     /**
-     * Repeats the exchange until a node gives the expected answer. Suppose a node dies: then the restore continues with
-     * another node. Or suppose a partition has no leader for a moment: then the restore tries again.
+     * Repeats the call until it returns the expected reply.
      *
-     * @throws CommandFailedException if no node gives the expected answer in time, or the cluster cannot store the
-     *     items
+     * @throws CommandFailedException if no node gives this reply in time, or the cluster cannot store the items
      */
-    private void exchange(Exchange exchange, String expected) {
+    private void exchange(AnyNode.Call<String> call, String expected) {
         long beganNanos = System.nanoTime();
-        while (true) {
-            String problem;
-            boolean mayPass = true;
-            try {
-                connect();
-                String answer = exchange.with(node);
-                if (answer.equals(expected)) {
-                    return;
+        try {
+            cluster.ask(node -> require(expected, call.ask(node)), (attempts, problem) -> {
+                boolean triesAgain = !isRefused && System.nanoTime() - beganNanos <= PATIENCE_NANOS;
+                if (triesAgain) {
+                    err().println("The restore tries again. " + problem + ".");
                 }
-                problem = answer.equals("ERROR") ? "it runs release 0.1.0; upgrade it first" : "it answers " + answer;
-                mayPass = PASSING.matcher(answer).lookingAt();
-            } catch (IOException e) {
-                problem = Reason.of(e);
-            }
-            disconnect();
-            String where = target == null ? "no node of " + file + " serves" : target.name() + ": " + problem;
-            if (!mayPass || System.nanoTime() - beganNanos > PATIENCE_NANOS) {
-                throw new CommandFailedException(
-                        "the restore has stopped after " + stored + " items, because of the new cluster. " + where
-                                + ". Empty the new cluster before you try again. " + remedy());
-            }
-            err().println("The restore tries again. " + where + ".");
-            LockSupport.parkNanos(PAUSE_NANOS);
+                return triesAgain;
+            });
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    "the restore has stopped after " + stored + " items, because of the new cluster. " + e.getMessage()
+                            + ". Empty the new cluster before you try again. " + remedy());
+        } catch (InterruptedException e) {
+            throw interrupted();
         }
     }
 
-    /** Connects to a node that serves clients, unless there is already a connection. */
-    private void connect() throws IOException {
-        if (node != null) {
-            return;
+    private String require(String expected, String reply) throws IOException {
+        if (reply.equals(expected)) {
+            return reply;
         }
-        target = NodeTarget.serving(NodeTarget.of(config), reports()).stream()
+        isRefused = !PASSING.matcher(reply).lookingAt();
+        throw new IOException(reply.equals("ERROR") ? "it runs release 0.1.0; upgrade it first" : "it answers " + reply);
+    }
+
+    private NodeTarget servingNode() throws IOException {
+        return NodeTarget.serving(NodeTarget.of(config), reports()).stream()
                 .findFirst()
-                .orElse(null);
-        if (target == null) {
-            throw new IOException("no node serves");
-        }
-        node = new NodeConnection(target, NodeTarget.login(config), NodeConnection.PATIENT_MILLIS);
+                .orElseThrow(() -> new IOException("no node of " + file + " serves"));
     }
 
-    private void disconnect() {
-        NodeConnection.closeQuietly(node);
-        node = null;
+    private static CommandFailedException interrupted() {
+        Thread.currentThread().interrupt();
+        return new CommandFailedException("the restore was interrupted.");
     }
 }

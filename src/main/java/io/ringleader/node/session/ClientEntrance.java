@@ -15,16 +15,16 @@ public final class ClientEntrance {
     private ClientEntrance() {}
 
     /** @throws IOException if a port or the socket cannot be opened; the message says which one and why */
-    public static void open(Listening listening, ClientAccess access, Network network, ClientSession.Shared clients)
+    public static void open(Listening listening, ClientAccess access, Network network, ClientServices services, NodeQueries queries)
             throws IOException {
-        network.listen(listening.client().toSocketAddress(), () -> new ClientSession(clients));
+        network.listen(listening.client().toSocketAddress(), () -> new ClientSession(services, queries));
         if (listening.socket().isPresent()) {
             Listening.LocalSocket socket = listening.socket().get();
-            network.listen(socket.path(), permissions(socket.mode()), () -> new ClientSession(clients));
+            network.listen(socket.path(), permissions(socket.mode()), () -> new ClientSession(services, queries));
         }
-        clients.services().stops().start(clients.services().sessions());
+        services.stops().start(services.sessions());
         if (access.idleMillis() > 0) {
-            new IdleClients(clients.services(), clients.stats(), access.idleMillis()).start();
+            new IdleClients(services, access.idleMillis()).start();
         }
     }
 

@@ -5,79 +5,84 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Credentials;
+import io.ringleader.memcached.Limits;
 import io.ringleader.node.Environment;
 import io.ringleader.node.routing.Router;
+import io.ringleader.store.ByteWriter;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 
 /**
- * The objects that all client sessions of a node share, in addition to the {@link Router}.
+ * The objects and limits that all client sessions of a node share.
  *
+ * @param pipelineMaxCommands limit for the number of commands in the queue of one session
+ * @param outputMaxBytes limit for the output that a client has not read. The results that wait in the queue have a
+ *     limit of the same size
  * @param sessions all open sessions, oldest first; each session adds and removes itself
+ * @param sessionNumbers gives each session a number that no other session of this process has
  * @param admission decides which sessions are served
  * @param resultRoom limits the results that wait in all sessions together
  * @param stops detects that the process was stopped for a while, and then closes all connections
- * @param lastSession an array whose only element is the number of the newest session
  * @param credentials the accounts of clients; empty if clients need no login
  * @param shutdown ends the process; empty if clients are not allowed to do that
  */
 public record ClientServices(
         Loop loop,
         Clock clock,
+        Router router,
+        ClientTransactions transactions,
+        RingOrders ringOrders,
+        KeyDumps dumps,
+        Watchers watchers,
+        ClientStats stats,
+        Limits limits,
+        int pipelineMaxCommands,
+        long outputMaxBytes,
+        ByteWriter scratch,
         Set<ClientSession> sessions,
+        IntSupplier sessionNumbers,
         Admission admission,
         ResultRoom resultRoom,
         StopDetector stops,
-        int[] lastSession,
-        KeyDumps dumps,
-        Watchers watchers,
         Optional<Credentials> credentials,
         Optional<Runnable> shutdown) {
+    private static final int PIPELINE_MAX_COMMANDS = 1024;
 
-    public ClientServices(
-            Loop loop,
-            Clock clock,
-            Admission admission,
-            ResultRoom resultRoom,
-            StopDetector stops,
+    public static ClientServices of(
+            ClusterConfig config,
+            Environment env,
+            Router router,
+            ClientTransactions transactions,
+            RingOrders ringOrders,
             KeyDumps dumps,
             Watchers watchers,
-            Optional<Credentials> credentials,
-            Optional<Runnable> shutdown) {
-        this(
-                loop,
-                clock,
-                new LinkedHashSet<>(),
-                admission,
-                resultRoom,
-                stops,
-                new int[1],
-                dumps,
-                watchers,
-                credentials,
-                shutdown);
-    }
-
-    public static ClientServices of(ClusterConfig config, Environment env, KeyDumps dumps, Watchers watchers) {
+            ClientStats stats) {
         ClientAccess access = config.clientAccess();
         return new ClientServices(
                 env.clientLoop(),
                 env.clock(),
+                router,
+                transactions,
+                ringOrders,
+                dumps,
+                watchers,
+                stats,
+                ClientEntrance.limits(config),
+                PIPELINE_MAX_COMMANDS,
+                config.limits().connectionOutputMaxBytes() / 2,
+                ByteWriter.shared(),
+                new LinkedHashSet<>(),
+                new AtomicInteger()::incrementAndGet,
                 new Admission(config.limits().maxConnections()),
                 new ResultRoom(config.limits().clientQueueMaxBytes()),
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI),
-                dumps,
-                watchers,
                 access.authFile().map(file -> new Credentials(access.passwords())),
                 access.allowShutdownCommand() ? Optional.of(env.shutdown()) : Optional.empty());
-    }
-
-    /** Returns a number that no other session of this process has. */
-    int nextSession() {
-        return ++lastSession[0];
     }
 }

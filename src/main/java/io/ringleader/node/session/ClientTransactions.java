@@ -9,6 +9,7 @@ import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
 import io.ringleader.node.replica.PartitionTimes;
+import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionHolds;
@@ -26,16 +27,6 @@ import java.util.function.Consumer;
  * as several commands ({@link Conversation}).
  */
 public final class ClientTransactions {
-    /** Receives the answer to a transaction. A result is encoded like the results of other commands. */
-    interface Answer {
-        void onResult(byte[] result);
-
-        /** Called when the request has a mistake, which the sentence explains. */
-        void onMistake(String sentence);
-
-        void onFailure(String reason, boolean uncertain);
-    }
-
     /**
      * A transaction as its client has sent it. {@code mistake} says what is wrong with the request; it is empty if the
      * request is correct.
@@ -138,42 +129,40 @@ public final class ClientTransactions {
         return coordinator.haveRoom(next.plan(), 3);
     }
 
-    void begin(Parsed request, Answer answer) {
-        if (!request.mistake().isEmpty()) {
-            answer.onMistake(request.mistake());
-            return;
-        }
+    /** Begins a transaction without a mistake. The handler receives the result, as for any other write. */
+    void begin(Parsed request, ResultHandler handler) {
         coordinator.begin(request.plan(), new Coordinator.Client() {
             @Override
             public void onVerdict(byte verdict, byte[] refusedKey) {
-                answer.onResult(resultOf(verdict));
+                byte[] result = resultOf(verdict);
+                handler.onResult(true, 0, result, 0, result.length);
             }
 
             @Override
             public void onFailure(String reason, boolean uncertain) {
-                answer.onFailure(reason, uncertain);
+                handler.onFailure(true, 0, reason, uncertain);
             }
         });
     }
 
     /** Begins a transaction of several commands. Returns null if too many such transactions are open. */
-    Conversation converse(Conversation.Answers answers) {
-        return room.enter() ? new Conversation(router, coordinator, clock, itemMaxBytes, room, answers) : null;
+    Conversation converse(Steps steps) {
+        return room.enter() ? new Conversation(router, coordinator, clock, itemMaxBytes, room, steps) : null;
     }
 
-    /** Sends the command to all partitions. {@code answer} receives the line for the client. */
-    void askAll(Administration.ForPartitions command, Consumer<byte[]> answer) {
+    /** Sends the command to all partitions. {@code reply} receives the line for the client. */
+    void askAll(Administration.ForPartitions command, Consumer<byte[]> reply) {
         if (command instanceof Administration.RaiseCas && hasOlderNodes.getAsBoolean()) {
-            answer.accept(OLDER_NODES);
+            reply.accept(OLDER_NODES);
             return;
         }
         if (command instanceof Administration.Hold hold && !holds.admits(hold.holder(), hold.millis())) {
-            answer.accept(TOO_MANY_HOLDS);
+            reply.accept(TOO_MANY_HOLDS);
             return;
         }
         holds.askAll(
                 command,
-                failure -> answer.accept(
+                failure -> reply.accept(
                         failure.isEmpty() ? Replies.OK : ("SERVER_ERROR " + failure + "\r\n").getBytes(US_ASCII)));
     }
 

@@ -20,7 +20,6 @@ final class IdleClients {
     private static final int CHECKS = 10;
 
     private final ClientServices services;
-    private final ClientStats stats;
     private final long idleNanos;
     /**
      * For each session, the time when the session last had an unanswered command or used {@code watch}. The idle time
@@ -33,9 +32,8 @@ final class IdleClients {
      */
     private final Set<ClientSession> ending = new HashSet<>();
 
-    IdleClients(ClientServices services, ClientStats stats, long idleMillis) {
+    IdleClients(ClientServices services, long idleMillis) {
         this.services = services;
-        this.stats = stats;
         idleNanos = idleMillis * Clock.NANOS_PER_MILLI;
     }
 
@@ -53,7 +51,7 @@ final class IdleClients {
             long sinceNanos = nowNanos - state.lastCommandNanos();
             long quietNanos = seen == null ? sinceNanos : Math.min(sinceNanos, nowNanos - seen);
             if (quietNanos >= idleNanos && ending.add(session)) {
-                stats.onIdleKick();
+                services.stats().onIdleKick();
                 session.end(true);
             } else if (seen != null) {
                 busy.put(session, seen);

@@ -26,7 +26,7 @@ final class Runs implements Coordinator.RunClient {
 
     private final Steps steps;
     private final CommandQueue queue;
-    private final ClientSession.Shared shared;
+    private final ClientServices services;
 
     /** The number of the first command behind the run that is under way. The run begins at the head of the queue. */
     private long end;
@@ -44,15 +44,15 @@ final class Runs implements Coordinator.RunClient {
     /** When the first command of the queue was first tried in a run; 0 if it was not. Its time limit begins then. */
     private long triedSinceNanos;
 
-    Runs(Steps steps, CommandQueue queue, ClientSession.Shared shared) {
+    Runs(Steps steps, CommandQueue queue, ClientServices services) {
         this.steps = steps;
         this.queue = queue;
-        this.shared = shared;
+        this.services = services;
     }
 
     /** Begins a run as the next step. Returns false if a run is impossible now or not worth its cost. */
     boolean begin() {
-        end = queue.size() >= WRITE_STEPS_MIN && shared.transactions().mayRun() ? endOfRun() : queue.head();
+        end = queue.size() >= WRITE_STEPS_MIN && services.transactions().mayRun() ? endOfRun() : queue.head();
         if (end == queue.head()) {
             return false;
         }
@@ -65,13 +65,13 @@ final class Runs implements Coordinator.RunClient {
                 plan.addToRun(next.partition, next, resultBytes);
             }
         }
-        if (!shared.transactions().admitsRun(plan)) {
+        if (!services.transactions().admitsRun(plan)) {
             return false;
         }
         partitions = plan.partitions();
         triedSinceNanos = sinceNanos();
         steps.endAt(end);
-        shared.transactions().run(plan, this, triedSinceNanos);
+        services.transactions().run(plan, this, triedSinceNanos);
         return true;
     }
 
@@ -98,7 +98,7 @@ final class Runs implements Coordinator.RunClient {
                 break;
             }
             // A step also ends when the results of its gats could fill the output buffer and the room for results.
-            if (!step.admits(next) || (next.expectedBytes > 0 && expectedBytes >= 2 * shared.outputMaxBytes())) {
+            if (!step.admits(next) || (next.expectedBytes > 0 && expectedBytes >= 2 * services.outputMaxBytes())) {
                 step.clear();
                 expectedBytes = 0;
                 writeSteps += next.isWrite() ? 1 : 0;
@@ -112,7 +112,7 @@ final class Runs implements Coordinator.RunClient {
     }
 
     private long sinceNanos() {
-        return triedSinceNanos == 0 ? shared.services().clock().monotonicNanos() : triedSinceNanos;
+        return triedSinceNanos == 0 ? services.clock().monotonicNanos() : triedSinceNanos;
     }
 
     /** Called when a command is sent without a run. Returns the time at which its time limit begins. */

@@ -13,7 +13,7 @@ class IdleClientsTest {
     private final ClientSide side = new ClientSide();
 
     IdleClientsTest() {
-        new IdleClients(side.shared.services(), side.stats, 1_000).start();
+        new IdleClients(side.services, 1_000).start();
     }
 
     @Test

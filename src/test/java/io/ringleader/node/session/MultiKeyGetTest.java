@@ -161,7 +161,7 @@ class MultiKeyGetTest {
     @Test
     void aChangedValueIsRefusedEvenIfTheChangeWasFirstSeenInAnIgnoredResult() {
         hear();
-        ResultRoom room = side.shared.services().resultRoom();
+        ResultRoom room = side.services.resultRoom();
         String value = "x".repeat(100);
         client.says("get " + one + " " + one + " " + two + " " + two + "\r\n");
         // Only the first key has room. The get is accepted when all keys have arrived.

@@ -112,7 +112,7 @@ class StepsTest {
 
     @Test
     void aRepeatedMetaGetDoesNotReportItsOwnFirstRead() {
-        side.shared.services().resultRoom().add(ClientSide.ANSWER_ROOM_BYTES);
+        side.services.resultRoom().add(ClientSide.ANSWER_ROOM_BYTES);
         client.says("get " + other + "\r\nmg " + key + " h l\r\n");
         Asked first = side.next();
         side.respond(BatchResult.ok(side.next().request().id(), 1, item(0, 70)));

@@ -13,7 +13,7 @@ class StopDetectorTest {
     private final String command = "set " + side.key(0, 0) + " 0 0 3\r\nold\r\n";
 
     StopDetectorTest() {
-        ClientServices services = side.shared.services();
+        ClientServices services = side.services;
         services.stops().start(services.sessions());
         side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 1_000);
         side.settle(); // the process continues, and notices that it was stopped
