@@ -111,7 +111,7 @@ class UpgradeIT {
         awaitLeader(upgraded);
         requireLocked("new", "old");
 
-        startLoads(load("mixed", 4).besideOlderNodes());
+        startLoads(load("mixed", 4));
         upgrade(cluster.node(2));
         upgrade(cluster.node(3));
         requireRightAnswers();
@@ -154,6 +154,7 @@ class UpgradeIT {
         }
         cluster.awaitEqualReplicas();
         for (ClientLoad load : loads) {
+            load.verifyAt(cluster.clientAddresses().get(0));
             assertThat(load.wrongAnswers(Duration.ofSeconds(20))).isEmpty();
         }
     }

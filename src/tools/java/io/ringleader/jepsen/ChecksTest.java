@@ -74,20 +74,6 @@ class ChecksTest {
     }
 
     @Test
-    void twoHoldersOfALockThatReadTheSameValueHaveLostAWrite() {
-        asked("data1", Command.set("1 after 0"), Answer.stored());
-        unknown("data1", Command.set("2 after 1"));
-        notApplied("data1", Command.set("3 after 2"));
-        asked("data1", Command.set("4 after 2"), Answer.stored());
-        asked("data2", Command.set("5 after 0"), Answer.stored());
-        assertThat(LockCheck.check(history()).validity()).isEqualTo(Validity.VALID);
-        asked("data1", Command.set("6 after 1"), Answer.stored());
-        Finding finding = LockCheck.check(history());
-        assertThat(finding.validity()).isEqualTo(Validity.INVALID);
-        assertThat(finding.details()).containsEntry("lost", 1L).containsEntry("turns", 5L);
-    }
-
-    @Test
     void aTransactionOfWhichOnlyAPartIsSeenIsWrong() {
         asked("shared1", Command.add("1 "), Answer.stored());
         asked("shared2", Command.add("2 "), Answer.stored());
@@ -136,54 +122,6 @@ class ChecksTest {
         stored(one);
         stored(other);
         assertThat(RegisterCheck.check(history()).validity()).isEqualTo(Validity.INVALID);
-    }
-
-    private void audit(int sum) {
-        asked("bank1.audit", Command.set(sum + " 1"), Answer.stored());
-    }
-
-    private void account(int number, int balance) {
-        asked("bank1." + number, Command.get(), Answer.hit(balance + " 1"));
-    }
-
-    @Test
-    void anAuditFindsThatOnlyHalfOfATransferWasSeen() {
-        audit(500);
-        unknown("bank1.audit", Command.set("499 2"));
-        assertThat(BankCheck.check(history()).validity()).isEqualTo(Validity.VALID);
-        asked("bank1.audit", Command.get(), Answer.hit("499 2"));
-        assertThat(BankCheck.check(history()).validity()).isEqualTo(Validity.INVALID);
-    }
-
-    @Test
-    void aBankHasAllItsMoneyInTheEnd() {
-        account(0, 90); // a read between the two halves of a transfer
-        asked("bank1.4", Command.cas("110 2", 1), Answer.stored());
-        account(0, 90);
-        for (int other = 1; other < 4; other++) {
-            account(other, 100);
-        }
-        account(4, 110);
-        assertThat(BankCheck.check(history()).validity()).isEqualTo(Validity.VALID);
-        account(4, 100);
-        assertThat(BankCheck.check(history()).validity()).isEqualTo(Validity.INVALID);
-    }
-
-    @Test
-    void aGetOfAllAccountsFindsAllTheMoney() {
-        int[] balances = {90, 100, 100, 100, 110};
-        for (int last : new int[] {110, 100}) {
-            balances[4] = last;
-            int[] gets = IntStream.range(0, Bank.ACCOUNTS)
-                    .map(account -> recorder.invoke(1, "bank1." + account, Command.get(), nanos++))
-                    .toArray();
-            unknown("bank1.4", Command.append(" 2"));
-            for (int account = 0; account < Bank.ACCOUNTS; account++) {
-                recorder.completed(gets[account], Answer.hit(balances[account] + " 1"), nanos++);
-            }
-            assertThat(BankCheck.check(history()).validity())
-                    .isEqualTo(last == 110 ? Validity.VALID : Validity.INVALID);
-        }
     }
 
     private void setOfOneTwoAndPerhapsThree() {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** One client of a run. It has a thread of its own, and any thread may stop it. */
 final class Client {
@@ -65,7 +66,7 @@ final class Client {
                 continue;
             }
             int count = habits.pipelines() ? 1 + random.nextInt(PIPELINE_MAX) : 1;
-            ask(workload.burst(random, memory, count));
+            ask(Stream.generate(() -> workload.next(random, memory)).limit(count).toList());
             LockSupport.parkNanos((long) (2 * PAUSE_NANOS * count * random.nextDouble()));
         }
         disconnect();

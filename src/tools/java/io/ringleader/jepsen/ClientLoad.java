@@ -21,7 +21,7 @@ public final class ClientLoad implements AutoCloseable {
     private final long seed;
     private final List<Client> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private boolean areGetsWhole = true;
+    private final SideLoad side;
     /** The number of troubles that {@link #newTroubles} has returned. */
     private int troublesSeen;
 
@@ -39,12 +39,7 @@ public final class ClientLoad implements AutoCloseable {
         this.nodes = nodes;
         this.patience = patience;
         this.seed = seed;
-    }
-
-    /** Call this if some nodes are of release 0.1.0, where a get of several keys may show a part of a transaction. */
-    public ClientLoad besideOlderNodes() {
-        areGetsWhole = false;
-        return this;
+        side = new SideLoad(work, new RealTarget(nodes, patience, journal), new Random(seed));
     }
 
     public void start() {
@@ -56,19 +51,29 @@ public final class ClientLoad implements AutoCloseable {
             };
             Client client = new Client(i, nodes, i % nodes.size(), habits, work, journal, new Random(seed + i));
             clients.add(client);
-            Thread thread = new Thread(client::run, "client-" + i);
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
+            start(client::run, "client-" + i);
         }
+        start(side::run, "side-clients");
+    }
+
+    private void start(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.start();
+        threads.add(thread);
     }
 
     public void stop() throws InterruptedException {
-        clients.forEach(Client::stop);
+        close();
         for (Thread thread : threads) {
             thread.join(JOIN_MILLIS);
         }
         threads.clear();
+    }
+
+    /** Lets the side clients make their final checks at a node that serves. Call this method after {@link #stop}. */
+    public void verifyAt(InetSocketAddress node) {
+        side.verify(node);
     }
 
     int clients() {
@@ -108,7 +113,7 @@ public final class ClientLoad implements AutoCloseable {
     public List<String> wrongAnswers(Duration limit) throws InterruptedException {
         History history = journal.history();
         LinearizableCheck linearizable = new LinearizableCheck(work.toleranceMillis(), journal.faults(), limit);
-        List<Finding> findings = new ArrayList<>(ofCertainKeys(history, journal.faults(), areGetsWhole));
+        List<Finding> findings = new ArrayList<>(ofCertainKeys(history));
         findings.add(linearizable.check(history));
         return Stream.concat(
                         findings.stream()
@@ -121,21 +126,20 @@ public final class ClientLoad implements AutoCloseable {
     /**
      * The results of the checks that are made for certain workloads. Checks without keys in the history are left out.
      */
-    static List<Finding> ofCertainKeys(History history, List<Journal.FaultSpan> faults, boolean areGetsWhole) {
-        return Stream.of(
-                        CounterCheck.check(history),
-                        SetCheck.check(history),
-                        ExpiryCheck.check(history, faults),
-                        LockCheck.check(history),
-                        TransactionCheck.check(history),
-                        RegisterCheck.check(history),
-                        BankCheck.check(history, areGetsWhole))
-                .filter(Finding::hasSubjects)
+    List<Finding> ofCertainKeys(History history) {
+        Stream<Finding> ofHistory = Stream.of(
+                CounterCheck.check(history),
+                SetCheck.check(history),
+                ExpiryCheck.check(history, journal.faults()),
+                TransactionCheck.check(history),
+                RegisterCheck.check(history));
+        return Stream.concat(ofHistory.filter(Finding::hasSubjects), side.findings().stream())
                 .toList();
     }
 
     @Override
     public void close() {
         clients.forEach(Client::stop);
+        side.stop();
     }
 }

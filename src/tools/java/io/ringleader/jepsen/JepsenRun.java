@@ -148,6 +148,8 @@ final class JepsenRun {
                     : List.of();
             if (!unread.isEmpty()) {
                 problems.add("when all was healed, " + node + " could not read " + unread);
+            } else if (node.isAlive()) {
+                clients.verifyAt(node.clientAddress());
             }
         }
     }
@@ -220,7 +222,9 @@ final class JepsenRun {
         List<Finding> findings = new ArrayList<>();
         findings.add(StatsCheck.check(history, journal.functions()));
         findings.add(linearizable.check(history));
-        findings.addAll(ClientLoad.ofCertainKeys(history, journal.faults(), true));
+        if (clients != null) {
+            findings.addAll(clients.ofCertainKeys(history));
+        }
         findings.add(nemesis());
         findings.add(cluster());
         Result result = new Result(

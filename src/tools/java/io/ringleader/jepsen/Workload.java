@@ -1,6 +1,9 @@
 package io.ringleader.jepsen;
 
 import io.ringleader.verify.linearizability.Answer.Status;
+import io.ringleader.verify.sim.Coverage;
+import io.ringleader.verify.sim.Target;
+import io.ringleader.verify.sim.workload.SideClients;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +22,6 @@ interface Workload {
         final Map<String, String> values = new HashMap<>();
         /** Keys that were missing when this client last wanted to change them. */
         final Set<String> missing = new HashSet<>();
-        /**
-         * The lock that this client holds, or null, and the value that it has read under this lock. The value is null
-         * if the read failed.
-         */
-        String lock;
-
-        String protectedValue;
 
         /** Remembers the values and CAS ids of a read, and forgets older ones. A missing key has an empty value. */
         void read(Invocation request, List<Heard> heard) {
@@ -45,12 +41,9 @@ interface Workload {
 
     Invocation next(Random random, Memory memory);
 
-    /**
-     * The next commands to send together. There are {@code count} commands, unless the workload always sends certain
-     * commands together.
-     */
-    default List<Invocation> burst(Random random, Memory memory, int count) {
-        return Stream.generate(() -> next(random, memory)).limit(count).toList();
+    /** Further clients, which are not in the history. */
+    default List<SideClients> sideClients(Target cluster, Random random, Coverage coverage) {
+        return List.of();
     }
 
     /** Receives the answers, one for each operation of the request. */

@@ -2,6 +2,9 @@ package io.ringleader.jepsen;
 
 import io.ringleader.verify.linearizability.Answer.Status;
 import io.ringleader.verify.linearizability.Operation.Outcome;
+import io.ringleader.verify.sim.Coverage;
+import io.ringleader.verify.sim.Target;
+import io.ringleader.verify.sim.workload.SideClients;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -87,9 +90,13 @@ final class Workloads {
     }
 
     /** {@code gets}, {@code set}, {@code cas} with the id that was read last, {@code delete}. */
-    private static final class Register extends OfPool {
+    private static class Register extends OfPool {
         Register() {
-            super(new KeyPool("register", 6, 60));
+            this("register");
+        }
+
+        Register(String prefix) {
+            super(new KeyPool(prefix, 6, 60));
         }
 
         @Override
@@ -103,6 +110,30 @@ final class Workloads {
                 return Invocation.set(key, "v" + nextValue(), 0);
             }
             return roll == 11 ? Invocation.delete(key) : Invocation.read(key);
+        }
+    }
+
+    /** The locks of the simulator. The history has only the registers beside them. */
+    private static final class Locks extends Register {
+        Locks() {
+            super("beside-locks");
+        }
+
+        @Override
+        public List<SideClients> sideClients(Target cluster, Random random, Coverage coverage) {
+            return SideClients.locks(cluster, random, coverage);
+        }
+    }
+
+    /** The bank of the simulator. The history has only the registers beside it. */
+    private static final class Bank extends Register {
+        Bank() {
+            super("beside-bank");
+        }
+
+        @Override
+        public List<SideClients> sideClients(Target cluster, Random random, Coverage coverage) {
+            return SideClients.bank(cluster, random, coverage);
         }
     }
 

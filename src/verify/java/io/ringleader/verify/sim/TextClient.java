@@ -2,7 +2,7 @@ package io.ringleader.verify.sim;
 
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
-import java.net.InetSocketAddress;
+import io.ringleader.verify.trace.TraceRecorder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A memcached client of a {@link SimCluster}: one connection that speaks the text protocol. */
+/** A memcached client of a {@link Target}: one connection that speaks the text protocol. */
 public final class TextClient implements ConnectionHandler {
     /** The answer that is reported if the connection ends before the real answer arrives. */
     public static final String LOST = "(connection lost)";
@@ -24,7 +24,7 @@ public final class TextClient implements ConnectionHandler {
         void answered(String answer, long waitedMillis);
     }
 
-    private final VirtualWorld world;
+    private final World world;
     private final long patienceMillis;
     private final Supplier<String> traceOnFailure;
     private final Tracing tracing;
@@ -46,19 +46,16 @@ public final class TextClient implements ConnectionHandler {
     private long waitsSinceMillis;
 
     /** @param patienceMillis how long {@link #ask} waits for an answer before it fails */
-    TextClient(
-            VirtualWorld world,
-            VirtualProcess process,
-            InetSocketAddress node,
-            long patienceMillis,
-            Supplier<String> traceOnFailure,
-            Tracing tracing) {
+    public TextClient(World world, long patienceMillis) {
+        this(world, patienceMillis, () -> "", new Tracing(TraceRecorder.OFF, null, null, 0, 0));
+    }
+
+    TextClient(World world, long patienceMillis, Supplier<String> traceOnFailure, Tracing tracing) {
         this.world = world;
         this.patienceMillis = patienceMillis;
         this.traceOnFailure = traceOnFailure;
         this.tracing = tracing;
         number = tracing.clientIsThere();
-        process.network(process.loop("client", 0), Long.MAX_VALUE).connect(node, this);
     }
 
     /** Returns a {@code set} command with its value. */
@@ -66,7 +63,7 @@ public final class TextClient implements ConnectionHandler {
         return "set " + key + " 0 " + exptime + " " + value.length() + "\r\n" + value;
     }
 
-    void inform(Listener newListener) {
+    public void inform(Listener newListener) {
         listener = newListener;
     }
 

@@ -1,7 +1,7 @@
 package io.ringleader.verify.sim.workload;
 
 import io.ringleader.verify.sim.Coverage;
-import io.ringleader.verify.sim.SimCluster;
+import io.ringleader.verify.sim.Target;
 import io.ringleader.verify.sim.TextClient;
 import io.ringleader.verify.sim.workload.KeyGroup.Content;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * <p>An audit reads all balances. Then a transaction checks that no balance has changed in the meantime. If this
  * transaction succeeds, all balances were valid at the same moment, so their sum must be right.
  */
-final class Accounts extends PausingClients implements Backups.Witness {
+final class Accounts extends PausingClients<Target> implements Backups.Witness {
     private static final int ACCOUNTS = 5;
     private static final int OPENED_WITH = 1_000;
     private static final int CLIENTS = 3;
@@ -48,7 +48,7 @@ final class Accounts extends PausingClients implements Backups.Witness {
     private int perhapsPaid;
 
     /** @param letterMaxBytes the largest size of a letter, see {@link #LETTERS}; 0 if transfers write no letters */
-    Accounts(SimCluster cluster, Random random, Coverage coverage, int letterMaxBytes) {
+    Accounts(Target cluster, Random random, Coverage coverage, int letterMaxBytes) {
         super(cluster, random, CLIENTS);
         this.coverage = coverage;
         this.letterMaxBytes = letterMaxBytes;

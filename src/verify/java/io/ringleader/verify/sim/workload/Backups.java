@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * <p>Sometimes the client disappears during the hold. Then transactions must wait until the time of the hold is over,
  * and succeed after that.
  */
-final class Backups extends PausingClients {
+final class Backups extends PausingClients<SimCluster> {
     /** Checks whether a backup has the right items. */
     interface Witness {
         /** Called when a backup begins. Returns a check that receives the items of the finished backup. */

@@ -11,7 +11,7 @@ import java.util.Random;
  * as the end of all answers, and the client goes on to use the connection. Each value must belong to a key that the
  * client has asked for last.
  */
-final class LibraryClients extends PausingClients {
+final class LibraryClients extends PausingClients<SimCluster> {
     private static final int CLIENTS = 2;
     private static final int KEYS = 12;
     private static final int KEYS_AT_ONCE = 4;

@@ -16,7 +16,7 @@ import java.util.Set;
  * <p>An item may live too long for two reasons. The time of its partition stands still while no majority of the
  * replicas is up and awake. And after a restart, this time may go back by up to a minute.
  */
-final class Lifetimes extends PausingClients {
+final class Lifetimes extends PausingClients<SimCluster> {
     private static final int CLIENTS = 3;
     private static final int LIVES_MAX = 40;
     private static final int BEGUN_ONE_IN = 4;

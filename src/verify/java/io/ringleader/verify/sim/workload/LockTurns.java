@@ -1,7 +1,7 @@
 package io.ringleader.verify.sim.workload;
 
 import io.ringleader.verify.sim.Coverage;
-import io.ringleader.verify.sim.SimCluster;
+import io.ringleader.verify.sim.Target;
 import io.ringleader.verify.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +36,14 @@ final class LockTurns implements SideClients {
         }
     }
 
-    private final SimCluster cluster;
+    private final Target cluster;
     private final Random random;
     private final Coverage coverage;
     private final TextClient[] clients = new TextClient[CLIENTS];
     private final List<Pair> pairs = new ArrayList<>();
     private boolean stopped;
 
-    LockTurns(SimCluster cluster, Random random, Coverage coverage) {
+    LockTurns(Target cluster, Random random, Coverage coverage) {
         this.cluster = cluster;
         this.random = random;
         this.coverage = coverage;
@@ -99,8 +99,8 @@ final class LockTurns implements SideClients {
             return pairs.get(random.nextInt(pairs.size()));
         }
         Pair last = pairs.isEmpty() ? null : pairs.get(pairs.size() - 1);
-        if (last == null || cluster.nowMillis() - last.heldMillis > STUCK_MILLIS) {
-            last = new Pair(pairs.size(), cluster.nowMillis());
+        if (last == null || cluster.world().wallMillis() - last.heldMillis > STUCK_MILLIS) {
+            last = new Pair(pairs.size(), cluster.world().wallMillis());
             pairs.add(last);
         }
         return last;
@@ -125,7 +125,7 @@ final class LockTurns implements SideClients {
         if (!held) {
             return;
         }
-        pair.heldMillis = cluster.nowMillis();
+        pair.heldMillis = cluster.world().wallMillis();
         String write = "";
         if (answer.equals("END") || answer.startsWith("VALUE ")) {
             requireLast(pair, answer.equals("END") ? 0 : Integer.parseInt(TextClient.valueOf(answer)));

@@ -1,20 +1,20 @@
 package io.ringleader.verify.sim.workload;
 
-import io.ringleader.verify.sim.SimCluster;
+import io.ringleader.verify.sim.Target;
 import io.ringleader.verify.sim.TextClient;
 import java.util.Random;
 
 /** Clients that each do one task after another, with pauses in between. */
-abstract class PausingClients implements SideClients {
+abstract class PausingClients<T extends Target> implements SideClients {
     private static final int PAUSE_MAX_MILLIS = 80;
 
-    final SimCluster cluster;
+    final T cluster;
     final Random random;
     final TextClient[] clients;
     private int underWay;
     private boolean stopped;
 
-    PausingClients(SimCluster cluster, Random random, int count) {
+    PausingClients(T cluster, Random random, int count) {
         this.cluster = cluster;
         this.random = random;
         clients = new TextClient[count];

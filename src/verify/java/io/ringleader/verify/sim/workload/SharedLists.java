@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * <p>A transaction in one request has a name, so that it takes effect only once. The client repeats it until the
  * outcome is known. At the end, there must be one order of all operations that explains all answers.
  */
-final class SharedLists extends PausingClients {
+final class SharedLists extends PausingClients<SimCluster> {
     private static final int LISTS = 6;
     private static final int REGISTERS = 2;
     private static final String REGISTER = "register";
