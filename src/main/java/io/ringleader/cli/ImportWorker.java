@@ -2,7 +2,6 @@ package io.ringleader.cli;
 
 import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.ItemReader.Found;
-import io.ringleader.loop.Reason;
 import io.ringleader.store.ItemRecord;
 import java.io.Closeable;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import io.ringleader.backup.ItemRestorer;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
-import io.ringleader.loop.Reason;
 import io.ringleader.store.ItemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -204,7 +202,8 @@ final class RestoreCommand extends Subcommand {
             return reply;
         }
         isRefused = !PASSING.matcher(reply).lookingAt();
-        throw new IOException(reply.equals("ERROR") ? "it runs release 0.1.0; upgrade it first" : "it answers " + reply);
+        throw new IOException(
+                reply.equals("ERROR") ? "it runs release 0.1.0; upgrade it first" : "it answers " + reply);
     }
 
     private NodeTarget servingNode() throws IOException {

@@ -39,7 +39,7 @@ public final class HttpPort implements AutoCloseable {
     /**
      * The number of connections that this port uses only to refuse requests, when all its other connections are in use.
      * So the clients learn that there are too many requests. At each request, this port also disconnects
-     * clients that do not read their answers.
+     * clients that do not read their replies.
      */
     private static final int SPARE_CONNECTIONS = 2;
 
@@ -132,7 +132,7 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /**
-     * Answers one request. If the answer cannot be completed, this method must throw an exception. It must not close
+     * Answers one request. If the reply cannot be completed, this method must throw an exception. It must not close
      * the exchange, because the server of the JDK would then count the connection as open until the process ends.
      */
     private void handle(HttpExchange exchange) throws IOException {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Asks the node for its state, for HTTP requests. If several requests come at the same time, the node is asked only
- * once, and all of these requests get the same answer. So the loops of the node have at most one such question to
+ * once, and all of these requests get the same reply. So the loops of the node have at most one such question to
  * answer at a time, and at most 20 in a second. This is true even if there are many clients, or if a loop hangs. Any
  * thread may use it.
  */
@@ -19,7 +19,7 @@ final class SharedFacts {
     private static final class Question {
         final CountDownLatch answered = new CountDownLatch(1);
         /**
-         * The node's answer. Like {@link #answeredNanos}, this field is written before the latch {@link #answered} is
+         * The node's reply. Like {@link #answeredNanos}, this field is written before the latch {@link #answered} is
          * opened. So each thread that has waited for the latch sees the facts.
          */
         NodeFacts facts;

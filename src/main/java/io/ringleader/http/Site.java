@@ -12,7 +12,7 @@ import java.util.function.Function;
 /** Answers the requests for all paths, except for the paths of {@link Events}. Any thread may use it. */
 final class Site {
     /**
-     * How long a request waits for the loops of the node. The liveness probe in {@code deploy} waits 5 s for an answer,
+     * How long a request waits for the loops of the node. The liveness probe in {@code deploy} waits 5 s for a reply,
      * so this must be shorter.
      */
     private static final long LOOPS_SECONDS = 4;

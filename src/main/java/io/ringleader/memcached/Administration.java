@@ -16,7 +16,7 @@ import java.util.Set;
  * something has changed.
  */
 public sealed interface Administration {
-    /** A command whose answer is this fixed line. The array must not be changed. */
+    /** A command whose reply is this fixed line. The array must not be changed. */
     record FixedReply(byte[] line) implements Administration {}
 
     /** {@code lru_crawler metadump}: list all keys. */
@@ -48,7 +48,7 @@ public sealed interface Administration {
      * {@code backup}: send all items of a partition as they are during the {@linkplain Hold hold}, in the format of a
      * backup file.
      *
-     * @param hasCasIds whether the first line of the answer ends with the last cas id of the partition. Release 0.1.0
+     * @param hasCasIds whether the first line of the reply ends with the last cas id of the partition. Release 0.1.0
      *     neither requests nor sends this id
      */
     record Backup(int partition, int holder, boolean hasCasIds) implements Administration {}
@@ -71,7 +71,7 @@ public sealed interface Administration {
      * {@code begin}, {@code commit} or {@code rollback}: one step of a transaction that the client sends in several
      * commands.
      *
-     * @param noreply whether the client wants no answer
+     * @param noreply whether the client wants no reply
      */
     record Transact(Step step, boolean noreply) implements Administration {}
 

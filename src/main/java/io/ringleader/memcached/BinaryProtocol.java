@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * <p>If a request is not allowed, for example because its key is too long, the client gets an error, and the body of
  * the request is dropped. If the lengths in a header contradict each other or are absurd, the beginning of the next
- * request is unknown, so the connection is closed after the answer. The connection is also closed if a client that has
+ * request is unknown, so the connection is closed after the reply. The connection is also closed if a client that has
  * not logged in yet sends any command other than a login or {@code version}.
  */
 final class BinaryProtocol implements Protocol {
@@ -30,7 +30,7 @@ final class BinaryProtocol implements Protocol {
         PACKET,
         /** Dropping the body of a refused request. {@code swallowBytes} bytes of the body must still be dropped. */
         SWALLOW,
-        /** The client has sent quit. The answer, if any, was written, and the connection will be closed. */
+        /** The client has sent quit. The reply, if any, was written, and the connection will be closed. */
         QUIT,
         /**
          * The connection will be closed, because the input is not valid or the client has not logged in. The field
@@ -135,7 +135,7 @@ final class BinaryProtocol implements Protocol {
             return BinaryStatus.INVALID;
         }
         if (opcode.isSasl()) {
-            // memcached gives this answer when authentication is off.
+            // memcached gives this reply when authentication is off.
             return login == null ? BinaryStatus.UNKNOWN_COMMAND : SaslLogin.refusal(keyBytes, valueBytes);
         }
         if (opcode.operation() == Operation.FLUSH_ALL && limits.refusesFlushAll()) {
@@ -280,7 +280,7 @@ final class BinaryProtocol implements Protocol {
     }
 
     /**
-     * Builds an {@link ItemCommand} for the store, unless the classic command is enough. Most binary answers contain
+     * Builds an {@link ItemCommand} for the store, unless the classic command is enough. Most binary replies contain
      * the new cas id of the item, and the store does not return this id for a classic command.
      */
     private void prepare(ByteBuffer in, int extrasAt) {

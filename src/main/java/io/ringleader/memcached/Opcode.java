@@ -112,7 +112,7 @@ enum Opcode {
         return quiet;
     }
 
-    /** Whether the answer contains the key, even for a miss. */
+    /** Whether the reply contains the key, even for a miss. */
     boolean returnsKey() {
         return returnsKey;
     }

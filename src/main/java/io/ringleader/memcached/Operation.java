@@ -5,7 +5,7 @@ import io.ringleader.memcached.RequestHandler.Kind;
 /** What a {@link Request} does with one key, or with all keys ({@link #FLUSH_ALL}). */
 public enum Operation {
     GET(Kind.READ),
-    /** A get whose answer contains the cas id. */
+    /** A get whose reply contains the cas id. */
     GETS(Kind.READ),
     /** Get and touch. This is a write, because it changes the expiry. */
     GAT(Kind.WRITE),
@@ -36,13 +36,13 @@ public enum Operation {
     }
 
     /**
-     * Whether the answer has a {@code VALUE} block for each key that was found, and one {@code END} after the last key.
+     * Whether the reply has a {@code VALUE} block for each key that was found, and one {@code END} after the last key.
      */
     public boolean isRetrieval() {
         return this == GET || this == GETS || this == GAT || this == GATS;
     }
 
-    /** Whether a {@code VALUE} line of the answer ends with the cas id. */
+    /** Whether a {@code VALUE} line of the reply ends with the cas id. */
     public boolean returnsCas() {
         return this == GETS || this == GATS;
     }

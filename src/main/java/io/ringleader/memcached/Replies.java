@@ -32,7 +32,7 @@ public final class Replies {
     public static final byte[] BAD_SHUTDOWN_MODE = line("CLIENT_ERROR invalid shutdown mode");
     public static final byte[] TOO_MANY_WATCHERS = line("WATCHER_TOO_MANY log watcher limit reached");
 
-    /** The answer to mn. */
+    /** The reply to mn. */
     public static final byte[] META_NOTHING = line("MN");
 
     public static final byte[] DUPLICATE_FLAG = line("CLIENT_ERROR duplicate flag");

@@ -48,7 +48,7 @@ public final class Request implements Encodable {
      * null.
      */
     ItemCommand itemCommand;
-    /** Writes the answer if the command is binary, or if it is a refused {@code set}; null for other commands. */
+    /** Writes the reply if the command is binary, or if it is a refused {@code set}; null for other commands. */
     Reply reply;
 
     Request() {}
@@ -130,7 +130,7 @@ public final class Request implements Encodable {
         return delta;
     }
 
-    /** Whether the client wants no answer, not even an error. */
+    /** Whether the client wants no reply, not even an error. */
     public boolean noreply() {
         return noreply;
     }
@@ -147,7 +147,7 @@ public final class Request implements Encodable {
     }
 
     /**
-     * Whether the answer may tell when the item was last read, as for the meta command {@code me}. Such an answer depends
+     * Whether the reply may tell when the item was last read, as for the meta command {@code me}. Such a reply depends
      * on the node that serves the command.
      */
     public boolean showsAccesses() {
@@ -190,7 +190,7 @@ public final class Request implements Encodable {
         return meta == null ? op.isRetrieval() : meta.returnsValue();
     }
 
-    /** The object that writes the answer. */
+    /** The object that writes the reply. */
     public Reply reply() {
         if (reply != null) {
             return reply;
@@ -199,7 +199,7 @@ public final class Request implements Encodable {
     }
 
     /**
-     * Turns a set whose value is too large into a removal of the old item. The client still gets the answer that the
+     * Turns a set whose value is too large into a removal of the old item. The client still gets the reply that the
      * set was refused.
      */
     void becomeRemoval(byte[] refusal) {

@@ -1,7 +1,7 @@
 package io.ringleader.memcached;
 
 /**
- * Handles the requests of one connection, in the order in which they were sent. The answers must have the same order.
+ * Handles the requests of one connection, in the order in which they were sent. The replies must have the same order.
  * Called only from within {@link Protocol#consume}, on its thread.
  *
  * <p>Each request begins with a call of {@link #begin} or {@link #beginLocal}. If {@link #begin} returns true,
@@ -43,13 +43,13 @@ public interface RequestHandler {
     void command(Request request);
 
     /**
-     * Called when all keys of a get, gets, gat or gats line were passed. The answer to this line ends with
+     * Called when all keys of a get, gets, gat or gats line were passed. The reply to this line ends with
      * {@link Replies#END}.
      */
     void endOfKeys();
 
     /**
-     * Receives an answer that is known immediately, such as an error. The answer may be empty if the client sent
+     * Receives a reply that is known immediately, such as an error. The reply may be empty if the client sent
      * noreply.
      */
     void reply(byte[] bytes);
@@ -58,7 +58,7 @@ public interface RequestHandler {
     default void suppressedError(byte[] error) {}
 
     /**
-     * Called when a value was too large and is dropped. The answer to the client, if there is one, is a separate call.
+     * Called when a value was too large and is dropped. The reply to the client, if there is one, is a separate call.
      */
     default void tooLarge() {}
 
@@ -67,7 +67,7 @@ public interface RequestHandler {
 
     /**
      * Called when a client has tried to log in. The handler must send {@code reply} to the client. It may delay the
-     * answer to a wrong password, and refuse all later requests until the answer is sent.
+     * reply to a wrong password, and refuse all later requests until the reply is sent.
      */
     void login(boolean accepted, byte[] reply);
 
@@ -87,17 +87,17 @@ public interface RequestHandler {
     void nodes(VersionWriter writer);
 
     /**
-     * Receives a command about this server. But if the command is an {@link Administration.Answer}, {@link #reply} is
+     * Receives a command about this server. But if the command is an {@link Administration.FixedReply}, {@link #reply} is
      * called instead, with the fixed line. After a {@code watch}, no more requests are read.
      */
     void administer(Administration administration);
 
-    /** Called for {@code quit}. Closes the connection after all earlier answers. Nothing is read any more. */
+    /** Called for {@code quit}. Closes the connection after all earlier replies. Nothing is read any more. */
     void quit();
 
     /**
      * Called when the client does not speak this protocol, or must log in but sends other requests. Closes the
-     * connection after all earlier answers, without another answer. Nothing is read any more. The reason is a sentence
+     * connection after all earlier replies, without another reply. Nothing is read any more. The reason is a sentence
      * for the log.
      */
     void close(String reason);

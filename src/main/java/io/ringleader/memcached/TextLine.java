@@ -28,14 +28,14 @@ final class TextLine {
          * A list of {@link #keyCount} keys. The bytes [{@link #keysStart}, {@link #keysEnd}) of the line contain them.
          */
         KEYS,
-        /** Answer with {@link #error}, then drop {@link #dataBytes} bytes behind the line. */
+        /** Reply with {@link #error}, then drop {@link #dataBytes} bytes behind the line. */
         ERROR,
         STATS,
         VERSION,
         VERBOSITY,
-        /** Answer with the list of nodes, in the form that {@link #nodesAsValue} selects. */
+        /** Reply with the list of nodes, in the form that {@link #nodesAsValue} selects. */
         NODES,
-        /** The meta command mn, which does nothing but has an answer. */
+        /** The meta command mn, which does nothing but has a reply. */
         NOTHING,
         ADMINISTRATION,
         QUIT,
@@ -159,7 +159,7 @@ final class TextLine {
         return readKeys(words.start(2));
     }
 
-    /** Checks all keys before the first one is used. So if a key is too long, the answer is only an error. */
+    /** Checks all keys before the first one is used. So if a key is too long, the reply is only an error. */
     private Action readKeys(int from) {
         keyCount = 0;
         int at = Words.skipSpaces(array, from, end);

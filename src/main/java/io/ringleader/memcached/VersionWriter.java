@@ -18,7 +18,7 @@ public interface VersionWriter {
         return out.toByteArray();
     }
 
-    /** Returns the answer as a new array. */
+    /** Returns the reply as a new array. */
     default byte[] written(String text) {
         ByteWriter out = new ByteWriter();
         write(text, out);

@@ -3,12 +3,12 @@
  * no socket, thread or clock.
  *
  * <p>{@link io.ringleader.memcached.TextProtocol} reads the text protocol, classic and meta commands, and calls a
- * {@link io.ringleader.memcached.RequestHandler}. {@link io.ringleader.memcached.TextReplies} writes the answers.
+ * {@link io.ringleader.memcached.RequestHandler}. {@link io.ringleader.memcached.TextReplies} writes the replies.
  * {@link io.ringleader.memcached.BinaryProtocol} reads the binary protocol and calls the same handler; a
- * {@link io.ringleader.memcached.Reply} writes each answer in the right protocol.
+ * {@link io.ringleader.memcached.Reply} writes each reply in the right protocol.
  *
  * <p>The reference is {@code doc/protocol.txt} and the behaviour of memcached 1.6.45. Where memcached has a clear bug,
  * this package does what the protocol says. For example, if the key of a {@code get} is too long, memcached drops all
- * answers that it has not sent yet, even the answers to earlier commands. This package keeps them.
+ * replies that it has not sent yet, even the replies to earlier commands. This package keeps them.
  */
 package io.ringleader.memcached;

@@ -6,7 +6,7 @@ import io.ringleader.store.PartitionStore;
 import java.util.List;
 
 /**
- * The answer to a {@link BatchRequest}.
+ * The result of a {@link BatchRequest}.
  *
  * @param leader the leader, as far as the answering node knows; {@code Servers.NO_NODE} if that node knows no leader.
  *     Only set with {@link Status#NOT_LEADER} and {@link Status#LOST}
@@ -82,14 +82,14 @@ public record BatchResult(
     }
 
     /**
-     * Returns a copy of this answer with the replica's applied index, the time of the partition, and the last changes
+     * Returns a copy of this result with the replica's applied index, the time of the partition, and the last changes
      * of the keys, see {@link #changedAt}.
      */
     public BatchResult at(long index, long partitionMillis, long[] lastChanges) {
         return new BatchResult(requestId, status, leader, answered, results, index, partitionMillis, lastChanges);
     }
 
-    /** Returns the same answer for another request id. */
+    /** Returns the same result for another request id. */
     public BatchResult to(long otherRequestId) {
         return new BatchResult(otherRequestId, status, leader, answered, results, appliedIndex, timeMillis, changes);
     }
@@ -108,7 +108,7 @@ public record BatchResult(
     }
 
     /**
-     * Returns an answer with {@link Status#STALE}.
+     * Returns a result with {@link Status#STALE}.
      *
      * @param incarnation the highest {@linkplain Environment#incarnation() incarnation} of the asking node that the
      *     partition knows
@@ -119,7 +119,7 @@ public record BatchResult(
     }
 
     /**
-     * Returns the incarnation that a {@link Status#STALE} answer contains; 0 if the answer is from a node of release
+     * Returns the incarnation that a {@link Status#STALE} result contains; 0 if the result is from a node of release
      * 0.1.0.
      */
     public long higherIncarnation() {

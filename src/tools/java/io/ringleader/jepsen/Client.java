@@ -66,7 +66,9 @@ final class Client {
                 continue;
             }
             int count = habits.pipelines() ? 1 + random.nextInt(PIPELINE_MAX) : 1;
-            ask(Stream.generate(() -> workload.next(random, memory)).limit(count).toList());
+            ask(Stream.generate(() -> workload.next(random, memory))
+                    .limit(count)
+                    .toList());
             LockSupport.parkNanos((long) (2 * PAUSE_NANOS * count * random.nextDouble()));
         }
         disconnect();

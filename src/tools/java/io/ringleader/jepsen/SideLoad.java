@@ -74,7 +74,7 @@ final class SideLoad {
         details.put("seen", seen);
         details.put("wrong", new ArrayList<>(wrong));
         boolean isUnknown = wrong.isEmpty() && seen.isEmpty();
-        return List.of(
-                new Finding("side-clients", isUnknown ? Finding.Validity.UNKNOWN : Finding.of(wrong.isEmpty()), details));
+        return List.of(new Finding(
+                "side-clients", isUnknown ? Finding.Validity.UNKNOWN : Finding.of(wrong.isEmpty()), details));
     }
 }

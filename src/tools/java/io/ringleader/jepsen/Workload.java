@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Chooses the next commands of all clients of a run. Any thread may use this interface. */
 interface Workload {

@@ -86,7 +86,7 @@ public final class Relay implements Router.Sender {
     }
 
     /**
-     * Called when another node has answered a request. Passes the response on to the node whose router has sent the
+     * Called when another node has answered a request. Passes the result on to the node whose router has sent the
      * request: this node or another one.
      */
     void onBatchResult(BatchResult result) {

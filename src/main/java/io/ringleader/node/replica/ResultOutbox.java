@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Collects the responses of a burst of tasks, and sends them together. Each loop that answers requests has its own
+ * Collects the results of a burst of tasks, and sends them together. Each loop that answers requests has its own
  * object.
  */
 public final class ResultOutbox implements ResultSender {

@@ -2,11 +2,11 @@ package io.ringleader.node.replica;
 
 import io.ringleader.node.BatchResult;
 
-/** Sends responses to the routers that have sent the requests. */
+/** Sends results to the routers that have sent the requests. */
 public interface ResultSender {
     /** @param node the node of the router */
     void sendResult(int node, BatchResult result);
 
-    /** Sends all collected responses. Called at the end of each burst of tasks. */
+    /** Sends all collected results. Called at the end of each burst of tasks. */
     default void flush() {}
 }

@@ -15,7 +15,7 @@ public final class ResultDispatcher {
     private final ResultReader results = new ResultReader();
 
     /**
-     * Gives the results of the response to the handlers of the commands, and removes these commands from the batch.
+     * Gives the result of each command to the handler of the command, and removes these commands from the batch.
      * Returns how many commands were answered.
      */
     int dispatch(boolean write, Batch batch, BatchResult result, long nowNanos) {

@@ -18,7 +18,7 @@ public final class ClientDrain {
     private static final long LOOK_NANOS = 5_000_000L;
     /**
      * Before the node stops, it waits until the clients have closed their ends of the connections, too. But it does not
-     * wait for a client that has received all its answers and has sent nothing for this long. Such a client notices
+     * wait for a client that has received all its replies and has sent nothing for this long. Such a client notices
      * later that its connection is closed.
      */
     private static final long SILENT_NANOS = 1_000_000_000L;

@@ -15,7 +15,8 @@ public final class ClientEntrance {
     private ClientEntrance() {}
 
     /** @throws IOException if a port or the socket cannot be opened; the message says which one and why */
-    public static void open(Listening listening, ClientAccess access, Network network, ClientServices services, NodeQueries queries)
+    public static void open(
+            Listening listening, ClientAccess access, Network network, ClientServices services, NodeQueries queries)
             throws IOException {
         network.listen(listening.client().toSocketAddress(), () -> new ClientSession(services, queries));
         if (listening.socket().isPresent()) {

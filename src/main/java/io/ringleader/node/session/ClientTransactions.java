@@ -38,7 +38,7 @@ public final class ClientTransactions {
     }
 
     /**
-     * The answer to {@link Administration.RaiseCas} while nodes of release 0.1.0 belong to the cluster. Such a node
+     * The reply to {@link Administration.RaiseCas} while nodes of release 0.1.0 belong to the cluster. Such a node
      * does not know the log entry of this command, and would stop when it reads the entry.
      */
     private static final byte[] OLDER_NODES =

@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * Closes the connections of clients that have sent nothing for some time. Suppose a client vanishes without closing its
  * connection. Without this class, the connection would stay open until the keepalive of TCP notices it, usually after
- * more than two hours. A client that waits for an answer, or uses {@code watch}, is not idle.
+ * more than two hours. A client that waits for a reply, or uses {@code watch}, is not idle.
  */
 final class IdleClients {
     /**

@@ -1,7 +1,7 @@
 package io.ringleader.node.session;
 
 /**
- * Decides how long the answer to a wrong password is delayed. On each connection, each delay is twice as long as the
+ * Decides how long the reply to a wrong password is delayed. On each connection, each delay is twice as long as the
  * previous one, up to a limit.
  */
 final class LoginPauses {
@@ -15,7 +15,7 @@ final class LoginPauses {
         return paused;
     }
 
-    /** Called when a login has failed. Returns how many nanoseconds to wait before the answer. */
+    /** Called when a login has failed. Returns how many nanoseconds to wait before the reply. */
     long begin() {
         paused = true;
         return FIRST_PAUSE_NANOS << Math.min(failures++, DOUBLINGS_MAX);

@@ -1,7 +1,7 @@
 package io.ringleader.node.session;
 
 /**
- * Limits the memory for results that cannot be sent yet, because an earlier command of the same client has no answer.
+ * Limits the memory for results that cannot be sent yet, because an earlier command of the same client has no reply.
  * Suppose a node dies, and 5,000 clients have each sent a get of 100 keys. Until the election ends, this node has to
  * keep all values that the other nodes have sent.
  *

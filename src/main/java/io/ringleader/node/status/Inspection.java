@@ -41,7 +41,7 @@ public final class Inspection {
             boolean areWritesRefused) {}
 
     /**
-     * Passes the facts to {@code onDone} on the client loop. If a loop hangs, the answer comes only when that loop
+     * Passes the facts to {@code onDone} on the client loop. If a loop hangs, the reply comes only when that loop
      * continues.
      */
     public void inspect(Consumer<NodeFacts> onDone) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Writes the answer to {@code config get cluster}: a line with the version of the list, and a line that lists all
+ * Writes the reply to {@code config get cluster}: a line with the version of the list, and a line that lists all
  * nodes, each as {@code host|address|port}. Clients of hosted memcached services know the address of one node, and ask
  * it for the other nodes in this way.
  */
@@ -24,7 +24,7 @@ final class NodeList {
     private NodeList() {}
 
     /**
-     * Returns the answer with the nodes of the ring. The field {@code address} contains the host name again, not an IP
+     * Returns the reply with the nodes of the ring. The field {@code address} contains the host name again, not an IP
      * address, so that clients look up the name for each connection. A newer ring gives a higher version, and so does
      * each node that runs at another address than the ring says. So a client keeps the newest list.
      *

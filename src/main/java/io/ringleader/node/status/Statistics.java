@@ -41,7 +41,7 @@ public final class Statistics implements NodeQueries {
     private final Environment env;
     private final ClientServices services;
     private final ItemStatistics itemStatistics;
-    /** The answer to {@code version}; null until the first client asks. */
+    /** The reply to {@code version}; null until the first client asks. */
     private String version;
 
     private final SharedCalculation<Map<String, String>> digests = new SharedCalculation<>(this::calculateDigests);
@@ -109,7 +109,7 @@ public final class Statistics implements NodeQueries {
         });
     }
 
-    /** Gets the facts from the store loop, and then makes the answer on the client loop. */
+    /** Gets the facts from the store loop, and then makes the reply on the client loop. */
     private void withStores(Consumer<byte[]> reply, Function<StoreHost.StoreFacts, byte[]> made) {
         env.storeLoop().execute(() -> {
             StoreHost.StoreFacts stores = parts.store().facts();
@@ -237,7 +237,7 @@ public final class Statistics implements NodeQueries {
     }
 
     /**
-     * Answers {@code stats ring} with the ring in force, for {@code ringleader ring} and other tools. The answer is
+     * Answers {@code stats ring} with the ring in force, for {@code ringleader ring} and other tools. The reply is
      * empty if the node does not belong to a cluster yet.
      */
     private byte[] ring(StatsWriter writer) {

@@ -3,7 +3,7 @@ package io.ringleader.node.status;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.store.ByteWriter;
 
-/** The answer to one {@code stats} command, in the protocol of its client. This class is not thread-safe. */
+/** The reply to one {@code stats} command, in the protocol of its client. This class is not thread-safe. */
 public final class StatsLines {
     private final StatsWriter writer;
     private final ByteWriter out = new ByteWriter();
@@ -20,7 +20,7 @@ public final class StatsLines {
         writer.stat(name, value, out);
     }
 
-    /** Ends the answer after the last line, and returns the whole answer. */
+    /** Ends the reply after the last line, and returns the whole reply. */
     public byte[] end() {
         writer.end(out);
         return out.toByteArray();
