@@ -56,7 +56,7 @@ final class HealthReports {
         if (!now.stopping() && (now.diskFull() != before.diskFull() || now.syncs() != before.syncs())) {
             log.info(
                     "{}",
-                    now.fitness().hasDiskTrouble()
+                    !now.hasFastDisk()
                             ? "Transfers its leaderships, because this node " + now.troubles()
                             : "This node may lead again");
         }
@@ -80,6 +80,11 @@ final class HealthReports {
 
     Fitness fitness(int node, long nowNanos) {
         return node == self || others.isConnected(node) ? of(node, nowNanos).fitness() : Fitness.GONE;
+    }
+
+    /** Returns whether another node is connected, and reports no trouble with its disk. */
+    boolean hasFastDisk(int node, long nowNanos) {
+        return others.isConnected(node) && of(node, nowNanos).hasFastDisk();
     }
 
     /** Returns for how long another node has been connected without reporting any trouble. */

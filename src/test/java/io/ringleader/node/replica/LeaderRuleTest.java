@@ -68,6 +68,11 @@ class LeaderRuleTest {
     }
 
     @Test
+    void aSlowDiskIsBetterThanALogThatIsNotApplied() {
+        assertThat(shouldLead(1, voters(BEHIND, SLOW_DISK, SLOW_DISK))).isEqualTo(2);
+    }
+
+    @Test
     void votersTakeTurnsInTheOrderOfTheirFitnessAndThenOfTheRing() {
         List<Voter> voters = voters(GONE, BEHIND, SOUND, SOUND, NO_DISK);
         assertThat(voters.stream().map(voter -> LeaderRule.turn(voters, voter))).containsExactly(4, 2, 0, 1, 3);
