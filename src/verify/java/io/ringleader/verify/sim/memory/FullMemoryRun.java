@@ -208,7 +208,10 @@ public final class FullMemoryRun {
         for (int node : cluster.nodes()) {
             if (cluster.isUp(node)) {
                 RetainedHeap heap = cluster.heap(node);
-                if (heap.bytes() > heapBytes / 100 * USABLE_PERCENT) {
+                // Real sockets have a limit for the buffers of all clients, which simulated connections lack.
+                long excessBytes = Math.max(
+                        0, heap.inputBytes() - cluster.config().limits().clientBuffersMaxBytes());
+                if (heap.bytes() - excessBytes > heapBytes / 100 * USABLE_PERCENT) {
                     throw cluster.failure(
                             "Node " + node + " has a heap of " + heapBytes + " bytes, and needs " + heap.bytes()
                                     + " for " + heap.largest(),
