@@ -11,6 +11,7 @@ package io.ringleader.net;
  *     waited for the next turn
  * @param bytesIn bytes read from all connections, including connections that this node has dialled
  * @param bytesOut bytes written to all connections
+ * @param writes how often a connection passed its output to the kernel
  * @param buffersInUseBytes size of the buffers that hold pending input and output
  */
 public record NetStats(
@@ -21,4 +22,5 @@ public record NetStats(
         long readsCutShort,
         long bytesIn,
         long bytesOut,
+        long writes,
         long buffersInUseBytes) {}

@@ -20,7 +20,7 @@ final class HttpCluster extends SimCluster {
         ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
     }
 
-    static final NetStats TRAFFIC = new NetStats(3, 5, 2, 0, 0, 1_000, 2_000, 4_096);
+    static final NetStats TRAFFIC = new NetStats(3, 5, 2, 0, 0, 1_000, 2_000, 10, 4_096);
     private static final int PORT = 8_000;
 
     private final Map<Integer, Site> sites = new HashMap<>();

@@ -124,6 +124,7 @@ public final class LogWriter implements Closeable {
     private final LoopRef<? extends Listener> listener;
     private final LoopRef<SnapshotKeeper> snapshots;
     private final Durations syncs = new Durations();
+    private volatile long syncCount;
     private long bufferedToken;
     private long durableToken;
     /** Bytes written since the last {@link #tidy}. */
@@ -165,6 +166,11 @@ public final class LogWriter implements Closeable {
     public LogFacts look() {
         reportSpace();
         return new LogFacts(space, wal.totalBytes(), syncs.copy(), setAsideMillis());
+    }
+
+    /** Returns how many syncs have ended. Any thread may call this. */
+    public long syncCount() {
+        return syncCount;
     }
 
     private long setAsideMillis() {
@@ -209,6 +215,7 @@ public final class LogWriter implements Closeable {
             long beganNanos = clock.monotonicNanos();
             wal.sync();
             syncs.add(clock.monotonicNanos() - beganNanos);
+            syncCount = syncCount + 1;
             durableToken = bufferedToken;
             long token = durableToken;
             listener.run(notified -> notified.onDurable(token));
