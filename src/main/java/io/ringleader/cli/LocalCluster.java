@@ -184,7 +184,7 @@ final class LocalCluster {
                     new HostPort("127.0.0.1", port + PEER_PORT_OFFSET),
                     LocalFile.zone(id, zones)));
         }
-        return new RingRecord(now.version(), now.partitions(), replicas, now.virtualNodes(), now.loadFactor(), members);
+        return now.withNodes(replicas, members);
     }
 
     private static int defaultReplicas(int nodes) {

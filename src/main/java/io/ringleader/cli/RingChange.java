@@ -122,6 +122,9 @@ record RingChange(
         StringBuilder text = new StringBuilder();
         without(after, before).forEach(node -> text.append(", adds node ").append(node));
         removed().forEach(node -> text.append(", removes node ").append(node));
+        if (after.layout() != before.layout()) {
+            text.append(", changes the placement to ").append(after.layout().word());
+        }
         return text.append('.').toString();
     }
 

@@ -60,6 +60,7 @@ public record ClusterConfig(
                 replicas,
                 ringConfig.virtualNodes(),
                 ringConfig.loadFactor(),
+                ringConfig.layout(),
                 nodes.stream()
                         .map(node -> new RingRecord.Member(node.id(), node.client(), node.peer(), node.zone()))
                         .toList());

@@ -1,5 +1,6 @@
 package io.ringleader.config;
 
+import io.ringleader.ring.Layout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -126,8 +127,8 @@ public final class ConfigFile {
                 new RingConfig(
                         ring.number(Schema.RING_VERSION),
                         (int) ring.number(Schema.VIRTUAL_NODES),
-                        ring.decimal(
-                                "load_factor", Schema.LOAD_FACTOR, Schema.LOAD_FACTOR_MIN, Schema.LOAD_FACTOR_MAX)),
+                        ring.decimal("load_factor", Schema.LOAD_FACTOR, Schema.LOAD_FACTOR_MIN, Schema.LOAD_FACTOR_MAX),
+                        ring.text("placement", ConfigFile::layout).orElse(Layout.SPREAD)),
                 timeouts(timeouts),
                 new ReadPolicy(cluster.text("reads", ConfigFile::isLease).orElse(false), (int)
                         timeouts.number(Schema.CLOCK_DRIFT)),
@@ -400,6 +401,15 @@ public final class ConfigFile {
             default ->
                 throw new BadValueException("There are no \"" + text + "\" reads.", "Write \"index\" or \"lease\".");
         };
+    }
+
+    private static Layout layout(String text) throws BadValueException {
+        for (Layout layout : Layout.values()) {
+            if (layout.word().equals(text)) {
+                return layout;
+            }
+        }
+        throw new BadValueException("There is no placement \"" + text + "\".", "Write \"spread\" or \"copysets\".");
     }
 
     private static String secret(String text) throws BadValueException {

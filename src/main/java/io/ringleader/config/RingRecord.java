@@ -1,5 +1,6 @@
 package io.ringleader.config;
 
+import io.ringleader.ring.Layout;
 import io.ringleader.ring.Ring;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,11 +28,20 @@ import org.tomlj.Toml;
  * @param virtualNodes number of tokens of each node on the ring
  * @param loadFactor limits how many partitions a node may store or lead: its fair share times this factor. The factor
  *     is at least 1
+ * @param layout which nodes may share a partition
  * @param nodes in ascending order of their ids
  */
 public record RingRecord(
-        long version, int partitions, int replicas, int virtualNodes, double loadFactor, List<Member> nodes) {
-    private static final int FORMAT = 1;
+        long version,
+        int partitions,
+        int replicas,
+        int virtualNodes,
+        double loadFactor,
+        Layout layout,
+        List<Member> nodes) {
+    private static final int SPREAD_FORMAT = 1;
+    /** The same fields as {@link #SPREAD_FORMAT}. Earlier releases refuse this number, so they compute no wrong ring. */
+    private static final int COPYSETS_FORMAT = 2;
 
     /**
      * A node.
@@ -85,13 +95,29 @@ public record RingRecord(
         }
     }
 
+    /** A record with the default layout. */
+    public RingRecord(
+            long version, int partitions, int replicas, int virtualNodes, double loadFactor, List<Member> nodes) {
+        this(version, partitions, replicas, virtualNodes, loadFactor, Layout.SPREAD, nodes);
+    }
+
     public boolean has(int node) {
         return nodes.stream().anyMatch(member -> member.id == node);
     }
 
     /** The same record with another version. */
     public RingRecord withVersion(long other) {
-        return new RingRecord(other, partitions, replicas, virtualNodes, loadFactor, nodes);
+        return new RingRecord(other, partitions, replicas, virtualNodes, loadFactor, layout, nodes);
+    }
+
+    /** The same record with another number of replicas and other nodes. */
+    public RingRecord withNodes(int otherReplicas, List<Member> others) {
+        return new RingRecord(version, partitions, otherReplicas, virtualNodes, loadFactor, layout, others);
+    }
+
+    /** The same record with another layout. */
+    public RingRecord withLayout(Layout other) {
+        return new RingRecord(version, partitions, replicas, virtualNodes, loadFactor, other, nodes);
     }
 
     /**
@@ -152,7 +178,7 @@ public record RingRecord(
     }
 
     private Ring ring(Map<Integer, String> zones) {
-        Ring ring = Ring.build(nodeIds(), zones, partitions, replicas, virtualNodes, loadFactor);
+        Ring ring = Ring.build(nodeIds(), zones, partitions, replicas, virtualNodes, loadFactor, layout);
         return isOnOneMachine() ? ring.ledTogether() : ring;
     }
 
@@ -171,7 +197,7 @@ public record RingRecord(
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(FORMAT);
+            out.writeByte(layout == Layout.SPREAD ? SPREAD_FORMAT : COPYSETS_FORMAT);
             out.writeLong(version);
             out.writeShort(partitions);
             out.writeByte(replicas);
@@ -198,10 +224,11 @@ public record RingRecord(
     public static RingRecord decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int format = in.readUnsignedByte();
-            if (format != FORMAT) {
-                throw new IllegalArgumentException(
-                        "It has format " + format + ", and this release reads format " + FORMAT + ".");
+            if (format != SPREAD_FORMAT && format != COPYSETS_FORMAT) {
+                throw new IllegalArgumentException("It has format " + format + ", and this release reads formats "
+                        + SPREAD_FORMAT + " and " + COPYSETS_FORMAT + ".");
             }
+            Layout layout = format == SPREAD_FORMAT ? Layout.SPREAD : Layout.COPYSETS;
             long version = in.readLong();
             int partitions = in.readUnsignedShort();
             int replicas = in.readUnsignedByte();
@@ -218,7 +245,7 @@ public record RingRecord(
             if (in.available() > 0) {
                 throw new IllegalArgumentException("There are " + in.available() + " bytes behind its end.");
             }
-            return new RingRecord(version, partitions, replicas, virtualNodes, loadFactor, nodes);
+            return new RingRecord(version, partitions, replicas, virtualNodes, loadFactor, layout, nodes);
         } catch (EOFException e) {
             throw new IllegalArgumentException(
                     "A ring record cannot be read: it is cut off after " + bytes.length + " bytes.", e);
@@ -243,6 +270,9 @@ public record RingRecord(
         text.append("\n\n[ring]\nversion = ").append(version);
         text.append("\nvirtual_nodes = ").append(virtualNodes);
         text.append("\nload_factor = ").append(loadFactor).append('\n');
+        if (layout != Layout.SPREAD) { // nodes of earlier releases refuse a file with this key
+            text.append("placement = ").append(quoted(layout.word())).append('\n');
+        }
         for (Member node : nodes) {
             text.append("\n[[node]]\nid = ").append(node.id);
             text.append("\nclient = ").append(quoted(node.client.toString()));

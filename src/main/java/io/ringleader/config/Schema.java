@@ -70,7 +70,7 @@ final class Schema {
                             "allow_shutdown_command",
                             "refused_set_removes",
                             "refuse_flush_all"),
-            "ring", List.of("version", "virtual_nodes", "load_factor"),
+            "ring", List.of("version", "virtual_nodes", "load_factor", "placement"),
             "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, CLOCK_DRIFT),
             "limits",
                     names(

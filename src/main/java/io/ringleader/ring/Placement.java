@@ -13,16 +13,12 @@ import java.util.stream.IntStream;
  * {@link Zones}. In this class, the number of a node is the index of its id in the sorted list of ids. Used once, by
  * one thread, to build a {@link Ring}.
  *
- * <p>The first step places the replicas, one partition after the other. Each partition walks the ring clockwise from
+ * <p>The partitions are placed one after the other. Each partition walks the ring clockwise from
  * its own position. The partition takes the first R different nodes that hold fewer than {@link #replicaBounds}
  * replicas and whose zones may have one more replica of this partition.
  *
- * <p>The second step chooses the preferred leader of each partition among its nodes. This is the first node, in the
- * order of the walk, that leads fewer than {@link #leadershipBounds} partitions and whose zone leads fewer than
- * {@link #zoneLeadershipBounds}.
- *
- * <p>For the last partitions, a step may find no node that is below its bound. Then it makes room by moving replicas or
- * leaderships of earlier partitions. {@link #makeRoom} and {@link #handOver} explain why this always succeeds.
+ * <p>The last partitions may find no node that is below its bound. Then replicas of earlier partitions move to make
+ * room. {@link #makeRoom} explains why this always succeeds.
  */
 final class Placement {
     private static final long NODE_SEED = 0x6E6F6465L; // "node"
@@ -30,79 +26,53 @@ final class Placement {
     private static final int NONE = -1;
 
     private final int nodeCount;
-    private final int partitions;
     private final int replicas;
 
     private final Zones zones;
 
-    /**
-     * The most replicas that each node may hold: ceil(load factor × partitions × the node's {@link Zones.Share}), but
-     * not more than there are partitions.
-     */
-    final int[] replicaBounds;
-
-    /**
-     * For each node, the highest number of partitions that may prefer this node as their leader: ceil(load factor ×
-     * partitions × the node's {@link Zones.Share} / R), but not more than there are partitions. R is the number of
-     * replicas of a partition.
-     */
-    final int[] leadershipBounds;
-
-    /** For each zone, the highest number of partitions that may have their preferred leader in this zone. */
-    private final int[] zoneLeadershipBounds;
+    /** The most replicas that each node may hold. */
+    private final int[] replicaBounds;
 
     private final long[] tokens;
     private final int[] tokenOwners;
 
     /**
-     * The nodes of each partition: first the preferred leader, then the other nodes in the order of the walk. Where
-     * {@link #makeRoom} has moved a replica, the new node has the position of the old node.
+     * The nodes of each partition, in the order of the walk. Where {@link #makeRoom} has moved a replica, the new node
+     * has the position of the old node.
      */
     final int[][] placed;
 
     private final int[] replicaCounts;
     private final BitSet[] held;
 
-    private final int[] leaders;
-    private final int[] leadCounts;
-    private final int[] zoneLeadCounts;
-
     Placement(int[] sortedNodeIds, Zones zones, int partitions, int replicas, int virtualNodes, double loadFactor) {
         this.nodeCount = sortedNodeIds.length;
-        this.partitions = partitions;
         this.replicas = replicas;
         this.zones = zones;
-        this.replicaBounds = new int[nodeCount];
-        this.leadershipBounds = new int[nodeCount];
-        for (int node = 0; node < nodeCount; node++) {
-            Zones.Share share = zones.shareOf(node);
-            long shared = partitions * share.replicas();
-            replicaBounds[node] = Math.min(partitions, bound(loadFactor, shared, share.nodes()));
-            leadershipBounds[node] = Math.min(partitions, bound(loadFactor, shared, share.nodes() * replicas));
-        }
+        this.replicaBounds = bounds(zones, partitions, loadFactor, 1);
         this.tokens = new long[nodeCount * virtualNodes];
         this.tokenOwners = new int[tokens.length];
         this.placed = new int[partitions][replicas];
         this.replicaCounts = new int[nodeCount];
         this.held = new BitSet[nodeCount];
-        this.leaders = new int[partitions];
-        this.leadCounts = new int[nodeCount];
-        this.zoneLeadCounts = new int[zones.count()];
-        this.zoneLeadershipBounds = new int[zones.count()];
         Arrays.setAll(held, node -> new BitSet(partitions));
-        Arrays.fill(leaders, NONE);
         Arrays.stream(placed).forEach(nodes -> Arrays.fill(nodes, NONE));
         layTokens(sortedNodeIds, virtualNodes);
         for (int partition = 0; partition < partitions; partition++) {
             placeReplicas(partition);
         }
-        boundLeadershipsOfZones(loadFactor);
-        for (int partition = 0; partition < partitions; partition++) {
-            chooseLeader(partition);
-        }
-        for (int partition = 0; partition < partitions; partition++) {
-            moveToFront(placed[partition], leaders[partition]);
-        }
+    }
+
+    /**
+     * Returns for each node ceil(load factor × partitions × the node's {@link Zones.Share} / divisor), but not more than
+     * there are partitions.
+     */
+    static int[] bounds(Zones zones, int partitions, double loadFactor, int divisor) {
+        return IntStream.range(0, zones.zoneOf.length)
+                .mapToObj(zones::shareOf)
+                .mapToInt(share -> bound(loadFactor, partitions * share.replicas(), share.nodes() * divisor))
+                .map(bound -> Math.min(partitions, bound))
+                .toArray();
     }
 
     /**
@@ -267,124 +237,6 @@ final class Placement {
         return low % tokens.length;
     }
 
-    /**
-     * Computes {@link #zoneLeadershipBounds}. Each bound is at least the number of replicas in the zone, divided by the
-     * number of replicas of a partition. If the bound were smaller, {@link #handOver} might find no leader for a
-     * partition.
-     */
-    private void boundLeadershipsOfZones(double loadFactor) {
-        int[] holds = new int[zones.count()];
-        for (int node = 0; node < nodeCount; node++) {
-            holds[zones.zoneOf[node]] += replicaCounts[node];
-        }
-        for (int zone = 0; zone < holds.length; zone++) {
-            Zones.Share share = zones.shareOfZone(zone);
-            int bound = bound(loadFactor, partitions * share.replicas(), share.nodes() * replicas);
-            zoneLeadershipBounds[zone] = Math.max(bound, (holds[zone] + replicas - 1) / replicas);
-        }
-    }
-
-    private void chooseLeader(int partition) {
-        for (int node : placed[partition]) {
-            if (mayLeadOneMore(node) && mayZoneLeadOneMore(node)) {
-                lead(partition, node);
-                return;
-            }
-        }
-        handOver(partition);
-    }
-
-    private boolean mayLeadOneMore(int node) {
-        return leadCounts[node] < leadershipBounds[node];
-    }
-
-    private boolean mayZoneLeadOneMore(int node) {
-        int zone = zones.zoneOf[node];
-        return zoneLeadCounts[zone] < zoneLeadershipBounds[zone];
-    }
-
-    /**
-     * Chooses the preferred leader of the partition if all of its nodes, or their zones, already lead as many
-     * partitions as they may. Suppose the partition is on node 1. Then node 1 leads it, and hands another partition
-     * over to node 2. If node 2 may not lead one more, it hands a partition over to node 3, and so on. This method
-     * finds the shortest such chain that ends at a node with room (an augmenting path, found breadth first).
-     *
-     * <p>There is always such a chain. Imagine that leaderships could be split, and each of the R nodes of a partition
-     * led 1/R of it. Then a node with n replicas would lead n/R partitions. That is never more than its leadership
-     * bound, and the same is true for each zone. All bounds are whole numbers, so each partition can also have a single
-     * leader without exceeding a bound. Augmenting paths find such leaders.
-     */
-    private void handOver(int partition) {
-        int[] wantedBy = new int[nodeCount];
-        int[] wantedFrom = new int[nodeCount];
-        Arrays.fill(wantedBy, NONE);
-        ArrayDeque<Integer> queue = new ArrayDeque<>();
-        for (int node : placed[partition]) {
-            wantedBy[node] = partition;
-            queue.add(node);
-        }
-        while (!queue.isEmpty()) {
-            int node = queue.remove();
-            if (mayLeadOneMore(node) && mayZoneLeadOneMore(node)) {
-                shiftLeaderships(partition, node, wantedBy, wantedFrom);
-                return;
-            }
-            // Suppose this node may lead one more partition, but its zone may not. Then the zone has to give up a
-            // partition, and any node of the zone can hand over one of its partitions.
-            boolean anyOfZone = mayLeadOneMore(node);
-            for (int other = 0; other < nodeCount; other++) {
-                if (other == node || anyOfZone && zones.zoneOf[other] == zones.zoneOf[node]) {
-                    wantLeadershipsOf(other, node, wantedBy, wantedFrom, queue);
-                }
-            }
-        }
-        throw new IllegalStateException("No node can lead partition " + partition + " with " + nodeCount
-                + " nodes and at most " + Arrays.toString(leadershipBounds) + " leaderships on them.");
-    }
-
-    /**
-     * Adds to the queue each node that could take over a partition from {@code leader}, so that {@code node} may lead
-     * one more partition. Usually, {@code leader} is {@code node} itself. If only the zone of {@code node} has reached
-     * its bound, {@code leader} can be any node of this zone.
-     */
-    private void wantLeadershipsOf(int leader, int node, int[] wantedBy, int[] wantedFrom, ArrayDeque<Integer> queue) {
-        for (int led = held[leader].nextSetBit(0); led >= 0; led = held[leader].nextSetBit(led + 1)) {
-            if (leaders[led] != leader) {
-                continue;
-            }
-            for (int other : placed[led]) {
-                if (wantedBy[other] == NONE) {
-                    wantedBy[other] = led;
-                    wantedFrom[other] = node;
-                    queue.add(other);
-                }
-            }
-        }
-    }
-
-    private void shiftLeaderships(int partition, int nodeWithRoom, int[] wantedBy, int[] wantedFrom) {
-        int node = nodeWithRoom;
-        while (true) {
-            int moved = wantedBy[node];
-            int before = leaders[moved];
-            if (before != NONE) {
-                leadCounts[before]--;
-                zoneLeadCounts[zones.zoneOf[before]]--;
-            }
-            lead(moved, node);
-            if (moved == partition) {
-                return;
-            }
-            node = wantedFrom[node];
-        }
-    }
-
-    private void lead(int partition, int node) {
-        leaders[partition] = node;
-        leadCounts[node]++;
-        zoneLeadCounts[zones.zoneOf[node]]++;
-    }
-
     private void give(int partition, int node) {
         held[node].set(partition);
         replicaCounts[node]++;
@@ -401,15 +253,6 @@ final class Placement {
                 nodes[i] = to;
             }
         }
-    }
-
-    private static void moveToFront(int[] nodes, int node) {
-        int at = 0;
-        while (nodes[at] != node) {
-            at++;
-        }
-        System.arraycopy(nodes, 0, nodes, 1, at);
-        nodes[0] = node;
     }
 
     private static void putInt(byte[] target, int offset, int value) {

@@ -13,7 +13,7 @@ import java.util.Map;
  * <p>Balance is guaranteed: no node holds more replicas than {@link #replicaBound} or is the preferred leader of more
  * partitions than {@link #leadershipBound}.
  *
- * <p>When you add or remove a node, about one fair share of the replicas moves. A fair share is partitions × replicas /
+ * <p>When you add or remove a node of the {@link Layout#SPREAD} layout, about one fair share of the replicas moves. A fair share is partitions × replicas /
  * nodes. This number of nodes includes the node that you add or remove. At most {@value #MOVED_FAIR_SHARES} fair shares
  * plus {@value #MOVED_EXTRA} replicas move. With a load factor near 1, the balance is better, but more replicas move.
  *
@@ -35,6 +35,8 @@ public final class Ring {
     static final int MOVED_EXTRA = 16;
 
     private static final long KEY_SEED = 0;
+    /** The load factor with which each node has at most its fair share, rounded up. */
+    private static final double EVEN = 1.0;
 
     private final List<Integer> nodes;
     private final int partitions;
@@ -75,17 +77,22 @@ public final class Ring {
         this.leadershipsByNode = Map.copyOf(leaderships);
     }
 
-    private static Ring of(int[] ids, Placement placement) {
+    /** @param loadFactor no node of {@code placed} has more than this multiple of its fair share */
+    private static Ring of(int[] ids, Zones zones, int[][] placed, double loadFactor) {
         return new Ring(
                 Arrays.stream(ids).boxed().toList(),
                 false,
-                Arrays.stream(placement.replicaBounds).max().orElseThrow(),
-                Arrays.stream(placement.leadershipBounds).max().orElseThrow(),
-                Arrays.stream(placement.placed)
+                highest(Placement.bounds(zones, placed.length, loadFactor, 1)),
+                highest(Placement.bounds(zones, placed.length, loadFactor, placed[0].length)),
+                Arrays.stream(placed)
                         .map(holders -> Arrays.stream(holders)
                                 .mapToObj(node -> ids[node])
                                 .toList())
                         .toList());
+    }
+
+    private static int highest(int[] bounds) {
+        return Arrays.stream(bounds).max().orElseThrow();
     }
 
     /**
@@ -104,9 +111,9 @@ public final class Ring {
                         .toList());
     }
 
-    /** Places all partitions on nodes that have no zones. */
+    /** Spreads all partitions over nodes that have no zones. */
     public static Ring build(List<Integer> nodeIds, int partitions, int replicas, int virtualNodes, double loadFactor) {
-        return build(nodeIds, Map.of(), partitions, replicas, virtualNodes, loadFactor);
+        return build(nodeIds, Map.of(), partitions, replicas, virtualNodes, loadFactor, Layout.SPREAD);
     }
 
     /**
@@ -121,6 +128,7 @@ public final class Ring {
      * @param replicas the number of replicas of each partition, from 1 to the number of nodes
      * @param virtualNodes tokens per node, 1 to {@link #MAX_VIRTUAL_NODES}
      * @param loadFactor the highest load of a node, as a multiple of its fair share; at least 1
+     * @param layout with {@link Layout#COPYSETS}, each node gets its fair share, rounded up or down
      * @throws IllegalArgumentException if a value is out of range
      */
     public static Ring build(
@@ -129,7 +137,8 @@ public final class Ring {
             int partitions,
             int replicas,
             int virtualNodes,
-            double loadFactor) {
+            double loadFactor,
+            Layout layout) {
         int[] ids = nodeIds.stream().mapToInt(Integer::intValue).sorted().toArray();
         requireRange("Number of nodes", ids.length, 1, MAX_NODE_ID);
         for (int i = 0; i < ids.length; i++) {
@@ -144,9 +153,16 @@ public final class Ring {
         if (!(loadFactor >= 1.0 && loadFactor <= 1_000.0)) {
             throw new IllegalArgumentException("Load factor is " + loadFactor + " but must be 1 to 1000.");
         }
-        return of(
-                ids,
-                new Placement(ids, new Zones(ids, zones, replicas), partitions, replicas, virtualNodes, loadFactor));
+        Zones shares = new Zones(ids, zones, replicas);
+        int[][] spread = new Placement(ids, shares, partitions, replicas, virtualNodes, loadFactor).placed;
+        if (layout == Layout.SPREAD) {
+            PreferredLeaders.putFirst(spread, shares, loadFactor);
+            return of(ids, shares, spread, loadFactor);
+        }
+        int[][] grouped = Copysets.place(shares, spread);
+        PreferredLeaders.putFirst(grouped, shares, EVEN);
+        Copysets.alternateSuccessors(grouped, ids.length);
+        return of(ids, shares, grouped, EVEN);
     }
 
     private static void requireRange(String what, int value, int min, int max) {

@@ -2,6 +2,7 @@ package io.ringleader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.ring.Layout;
 import io.ringleader.ring.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,12 +25,18 @@ class DefaultPlacementTest {
     private static final int REPLICAS = 3;
     private static final int ZONES = 3;
 
-    private static Ring ring(int nodes, int zones, int partitions, double loadFactor) {
+    private static Ring ring(int nodes, int zones, int partitions, double loadFactor, Layout layout) {
         Map<Integer, String> zoneOf = IntStream.rangeClosed(1, nodes)
                 .boxed()
                 .collect(Collectors.toMap(Function.identity(), node -> "zone" + node % zones));
         return Ring.build(
-                IntStream.rangeClosed(1, nodes).boxed().toList(), zoneOf, partitions, REPLICAS, 128, loadFactor);
+                IntStream.rangeClosed(1, nodes).boxed().toList(),
+                zoneOf,
+                partitions,
+                REPLICAS,
+                128,
+                loadFactor,
+                layout);
     }
 
     /** The number of replicas that are copied when a node is added, divided by the fair share of this node. */
@@ -42,28 +49,30 @@ class DefaultPlacementTest {
         return (double) moved * after.nodes().size() / (before.partitions() * REPLICAS);
     }
 
-    private static double worst(int partitions, double loadFactor, int zones, ToDoubleFunction<Ring> measure) {
+    private static double worst(
+            int partitions, double loadFactor, Layout layout, int zones, ToDoubleFunction<Ring> measure) {
         return IntStream.rangeClosed(NODES_MIN, NODES_MAX)
-                .mapToDouble(
-                        nodes -> measure.applyAsDouble(ring(nodes, Math.min(nodes, zones), partitions, loadFactor)))
+                .mapToDouble(nodes ->
+                        measure.applyAsDouble(ring(nodes, Math.min(nodes, zones), partitions, loadFactor, layout)))
                 .max()
                 .orElseThrow();
     }
 
-    private static String row(int partitions, double loadFactor) {
+    private static String row(int partitions, double loadFactor, Layout layout) {
         double worstMoved = IntStream.range(NODES_MIN, NODES_MAX)
                 .mapToDouble(nodes -> moved(
-                        ring(nodes, nodes, partitions, loadFactor), ring(nodes + 1, nodes + 1, partitions, loadFactor)))
+                        ring(nodes, nodes, partitions, loadFactor, layout),
+                        ring(nodes + 1, nodes + 1, partitions, loadFactor, layout)))
                 .max()
                 .orElseThrow();
         return String.format(
                 Locale.ROOT,
                 "| %d | %s | %.2f | %.2f | %.2f | %.2f |%n",
                 partitions,
-                loadFactor,
-                worst(partitions, loadFactor, NODES_MAX, Ring::replicaImbalance),
-                worst(partitions, loadFactor, ZONES, Ring::replicaImbalance),
-                worst(partitions, loadFactor, NODES_MAX, Ring::leadershipImbalance),
+                layout == Layout.SPREAD ? loadFactor : layout.word(),
+                worst(partitions, loadFactor, layout, NODES_MAX, Ring::replicaImbalance),
+                worst(partitions, loadFactor, layout, ZONES, Ring::replicaImbalance),
+                worst(partitions, loadFactor, layout, NODES_MAX, Ring::leadershipImbalance),
                 worstMoved);
     }
 
@@ -71,10 +80,13 @@ class DefaultPlacementTest {
     void theDocumentsTellHowEvenlyPartitionsLie() throws IOException {
         StringBuilder table = new StringBuilder();
         for (double loadFactor : new double[] {1.05, Schema.LOAD_FACTOR, 1.25, 1.5}) {
-            table.append(row(ClusterConfig.DEFAULT_PARTITIONS, loadFactor));
+            table.append(row(ClusterConfig.DEFAULT_PARTITIONS, loadFactor, Layout.SPREAD));
         }
         for (int partitions : new int[] {8, 32, 64, 128, 256}) {
-            table.append(row(partitions, Schema.LOAD_FACTOR));
+            table.append(row(partitions, Schema.LOAD_FACTOR, Layout.SPREAD));
+        }
+        for (int partitions : new int[] {16, 64, 256}) {
+            table.append(row(partitions, Schema.LOAD_FACTOR, Layout.COPYSETS));
         }
         assertThat(Files.readString(Path.of("docs", "configuration.md"))).contains(table);
     }

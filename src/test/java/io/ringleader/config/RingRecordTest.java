@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.RingRecord.Member;
+import io.ringleader.ring.Layout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,6 +102,7 @@ class RingRecordTest {
                 .asHexString()
                 .isEqualTo("01" + "0000000000000102" + "0010" + "01" + "0080" + "3FF4000000000000" + "0001" + "0005"
                         + "000E" + hex("10.0.0.5:11211") + "000B" + hex("[::1]:12215") + "0001" + hex("b"));
+        assertThat(one.withLayout(Layout.COPYSETS).encode()).isEqualTo(changed(one.encode(), 0, 2));
     }
 
     private static String hex(String text) {
@@ -116,7 +118,7 @@ class RingRecordTest {
             assertRefused(Arrays.copyOf(bytes, length), "it is cut off after " + length + " bytes.");
         }
         assertRefused(Arrays.copyOf(bytes, bytes.length + 2), "There are 2 bytes behind its end.");
-        assertRefused(changed(bytes, 0, 9), "It has format 9, and this release reads format 1.");
+        assertRefused(changed(bytes, 0, 9), "It has format 9, and this release reads formats 1 and 2.");
         assertRefused(changed(bytes, 10, 0), "cluster.partitions is 0 but must be 1 to 4096.");
         assertRefused(changed(bytes, 11, 4), "4 replicas need as many nodes, but there are 3.");
         assertRefused(changed(bytes, 25, 3), "Node 3 is there twice.");
@@ -160,9 +162,10 @@ class RingRecordTest {
                         Arbitraries.integers().between(1, nodes.size()),
                         Arbitraries.integers().between(1, 200),
                         loadFactor,
-                        Arbitraries.of("", "a", "rack-2", "B.1_x").list().ofSize(nodes.size()))
-                .as((version, partitions, replicas, virtualNodes, factor, zones) ->
-                        new RingRecord(version, partitions, replicas, virtualNodes, factor, members(nodes, zones))));
+                        Arbitraries.of("", "a", "rack-2", "B.1_x").list().ofSize(nodes.size()),
+                        Arbitraries.of(Layout.class))
+                .as((version, partitions, replicas, virtualNodes, factor, zones, layout) -> new RingRecord(
+                        version, partitions, replicas, virtualNodes, factor, layout, members(nodes, zones))));
     }
 
     private static List<Member> members(List<Integer> ids, List<String> zones) {

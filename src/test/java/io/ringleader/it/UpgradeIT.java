@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,7 @@ class UpgradeIT {
         upgrade(cluster.node(1));
         awaitLeader(cluster.node(1));
         awaitAnswers(0);
+        requireCopysetsRefused("nodes [2, 3] have an earlier release");
 
         ProcessNode replaced = cluster.node(3);
         step("an old node loses its disk, and a new one fills it", replaced, () -> {
@@ -157,6 +159,17 @@ class UpgradeIT {
             load.verifyAt(cluster.clientAddresses().get(0));
             assertThat(load.wrongAnswers(Duration.ofSeconds(20))).isEmpty();
         }
+    }
+
+    private void requireCopysetsRefused(String reason) throws IOException {
+        Path file = cluster.directory.resolve("copysets.toml");
+        Map<String, Object> settings = new HashMap<>(SETTINGS);
+        settings.putAll(Map.of("ring.version", 2, "ring.placement", "\"copysets\""));
+        cluster.writeConfig(file, settings);
+        Path log = cluster.directory.resolve("apply.log");
+        assertThat(Processes.awaitExit(processes.start(Processes.java(64, "apply", file.toString()), log)))
+                .isNotZero();
+        assertThat(log).content().contains(reason);
     }
 
     private void upgrade(ProcessNode node) throws IOException {

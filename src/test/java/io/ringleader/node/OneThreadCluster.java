@@ -61,21 +61,18 @@ public final class OneThreadCluster extends SimCluster {
      */
     public void apply(int replicas, Integer... nodes) {
         RingRecord now = ring();
-        RingRecord next = new RingRecord(
-                now.version() + 1,
-                now.partitions(),
-                replicas,
-                now.virtualNodes(),
-                now.loadFactor(),
-                Stream.of(nodes).map(this::member).toList());
-        for (int node : nodes) {
+        apply(now.withVersion(now.version() + 1)
+                .withNodes(replicas, Stream.of(nodes).map(this::member).toList()));
+    }
+
+    void apply(RingRecord next) {
+        RingRecord now = ring();
+        for (int node : next.nodeIds()) {
             if (!nodes().contains(node) || !(isUp(node) || now.nodes().contains(member(node)))) {
                 use(node, file(next));
                 start(node);
             }
         }
-        byte[] order = RingOrder.of(next, config().name(), config().peerSecret());
-        String command = "append " + RingOrder.KEY + " 0 0 " + order.length + "\r\n" + new String(order, ISO_8859_1);
         int up = Stream.concat(now.nodeIds().stream(), nodes().stream())
                 .filter(this::isUp)
                 .findFirst()
@@ -83,12 +80,19 @@ public final class OneThreadCluster extends SimCluster {
         runUntil(() -> node(up).ring().isPresent(), 5_000, "node " + up + " belongs to the cluster");
         String answer = "";
         for (int tries = 0; tries < 20 && !answer.equals("STORED"); tries++) {
-            answer = client(up).ask(command);
+            answer = order(up, next);
             runMillis(100); // the other nodes may not reach a new node yet
         }
         if (!answer.equals("STORED")) {
             throw failure("Ring " + next.version() + " was not put into force: " + answer, null);
         }
+    }
+
+    /** Asks a node once to put the ring into force, and returns its answer. */
+    String order(int node, RingRecord next) {
+        byte[] order = RingOrder.of(next, config().name(), config().peerSecret());
+        return client(node)
+                .ask("append " + RingOrder.KEY + " 0 0 " + order.length + "\r\n" + new String(order, ISO_8859_1));
     }
 
     /** Returns a node without a replica of the partition, if there are more nodes than replicas. */

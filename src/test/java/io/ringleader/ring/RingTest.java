@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,16 @@ class RingTest {
                         List.of(5, 2, 3));
         Ring wide = Ring.build(IntStream.rangeClosed(1, 100).boxed().toList(), 4096, 5, 64, 1.1);
         assertThat(digest(wide)).isEqualTo("23E34D96F8C0128E");
+    }
+
+    @Test
+    void theCopysetsNeverChange() {
+        List<Integer> ids = IntStream.rangeClosed(1, 100).boxed().toList();
+        Map<Integer, String> zones = Map.of(1, "a", 2, "a", 3, "a", 4, "a", 5, "b", 6, "b");
+        assertThat(digest(Ring.build(ids.subList(0, 8), zones, 16, 3, 128, 1.1, Layout.COPYSETS)))
+                .isEqualTo("B45F7FF4C3A4B74B");
+        assertThat(digest(Ring.build(ids, zones, 4096, 5, 64, 1.1, Layout.COPYSETS)))
+                .isEqualTo("AB6942ABAAE9E4DB");
     }
 
     @Test

@@ -22,13 +22,19 @@ import org.junit.jupiter.api.Test;
 
 class ZonesPropertyTest {
     /** @param zones the zone of each node. Nodes without a zone are missing */
-    record Input(List<Integer> nodeIds, Map<Integer, String> zones, int partitions, int replicas, double loadFactor) {
+    record Input(
+            List<Integer> nodeIds,
+            Map<Integer, String> zones,
+            int partitions,
+            int replicas,
+            double loadFactor,
+            Layout layout) {
         Ring build() {
-            return Ring.build(nodeIds, zones, partitions, replicas, 32, loadFactor);
+            return Ring.build(nodeIds, zones, partitions, replicas, 32, loadFactor, layout);
         }
 
         Input with(Map<Integer, String> others) {
-            return new Input(nodeIds, others, partitions, replicas, loadFactor);
+            return new Input(nodeIds, others, partitions, replicas, loadFactor, layout);
         }
 
         String zoneOf(int node) {
@@ -112,12 +118,13 @@ class ZonesPropertyTest {
     void zonesOfTheSameSizeLeadEquallyManyUpToTheLoadFactor(
             @ForAll @IntRange(min = 3, max = 5) int zones,
             @ForAll @IntRange(min = 1, max = 5) int nodesPerZone,
-            @ForAll @IntRange(min = 1, max = 128) int partitions) {
+            @ForAll @IntRange(min = 1, max = 128) int partitions,
+            @ForAll Layout layout) {
         Map<Integer, String> zoneOf = new HashMap<>();
         for (int node = 1; node <= zones * nodesPerZone; node++) {
             zoneOf.put(node, "zone " + node % zones);
         }
-        Ring ring = Ring.build(List.copyOf(zoneOf.keySet()), zoneOf, partitions, 3, 128, 1.0);
+        Ring ring = Ring.build(List.copyOf(zoneOf.keySet()), zoneOf, partitions, 3, 128, 1.0, layout);
         int[] holds = new int[zones];
         int[] leads = new int[zones];
         zoneOf.keySet().forEach(node -> holds[node % zones] += ring.replicaCount(node));
@@ -146,7 +153,7 @@ class ZonesPropertyTest {
     @Test
     void threeRacksOfTwoNodesHoldAReplicaEach() {
         Map<Integer, String> racks = Map.of(1, "a", 2, "a", 3, "b", 4, "b", 5, "c", 6, "c");
-        Ring ring = Ring.build(List.of(1, 2, 3, 4, 5, 6), racks, 16, 3, 128, 1.0);
+        Ring ring = Ring.build(List.of(1, 2, 3, 4, 5, 6), racks, 16, 3, 128, 1.0, Layout.SPREAD);
         for (int partition = 0; partition < 16; partition++) {
             assertThat(ring.replicas(partition).stream().map(racks::get)).containsExactlyInAnyOrder("a", "b", "c");
         }
@@ -157,7 +164,7 @@ class ZonesPropertyTest {
     @Test
     void aRackWithOneNodeHoldsMoreWhereItIsNeeded() {
         Map<Integer, String> rack = Map.of(1, "a", 2, "a", 3, "a", 4, "a");
-        Ring ring = Ring.build(List.of(1, 2, 3, 4, 5, 6), rack, 16, 3, 128, 1.0);
+        Ring ring = Ring.build(List.of(1, 2, 3, 4, 5, 6), rack, 16, 3, 128, 1.0, Layout.SPREAD);
         assertThat(ring.nodes().stream().map(ring::replicaCount)).containsExactly(4, 4, 4, 4, 16, 16);
         assertThat(ring.nodes()).allMatch(node -> ring.preferredLeaderships(node) <= (node > 4 ? 6 : 2));
     }
@@ -168,6 +175,10 @@ class ZonesPropertyTest {
 
     @Provide
     Arbitrary<Input> inputs() {
+        return Arbitraries.of(Layout.class).flatMap(ZonesPropertyTest::inputs);
+    }
+
+    static Arbitrary<Input> inputs(Layout layout) {
         Arbitrary<List<Integer>> nodes = Arbitraries.integers()
                 .between(1, Ring.MAX_NODE_ID)
                 .list()
@@ -192,7 +203,7 @@ class ZonesPropertyTest {
                             zones.put(ids.get(i), "zone " + zoneOf.get(i));
                         }
                     }
-                    return new Input(new ArrayList<>(ids), zones, partitions, replicas, loadFactor);
+                    return new Input(new ArrayList<>(ids), zones, partitions, replicas, loadFactor, layout);
                 }));
     }
 }

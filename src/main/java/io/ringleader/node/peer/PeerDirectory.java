@@ -11,6 +11,7 @@ import io.ringleader.node.Servers;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.replica.RaftTimes;
+import io.ringleader.ring.Layout;
 import io.ringleader.storage.CheckedText;
 import io.ringleader.storage.DiskWork;
 import io.ringleader.store.ByteWriter;
@@ -27,6 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Knows to which nodes this node must connect, and the address of the newest process of each node. This class writes
@@ -55,6 +57,8 @@ public final class PeerDirectory {
     private static final int RUNS_SINCE_VERSION = 7;
     /** Nodes that speak this version know the newest rules, see {@link CommandBatch#RULES}. */
     private static final int RULES_SINCE_VERSION = 8;
+    /** Nodes that speak this version read a ring record with copysets. */
+    private static final int COPYSETS_SINCE_VERSION = 8;
     /** If the memory of a node changes by more than 1 / MEMORY_SHARE, this node writes it to the file again. */
     private static final int MEMORY_SHARE = 8;
 
@@ -70,11 +74,14 @@ public final class PeerDirectory {
     /** Null until {@link #start}. */
     private RaftHost replicas;
 
-    private Set<Integer> needed = Set.of();
+    private volatile Set<Integer> needed = Set.of();
     /** By node: the newest version of the protocol that the node has spoken, according to the file or since then. */
     private final Map<Integer, Integer> versions = new TreeMap<>();
 
     private volatile boolean doAllKnowRuns;
+    /** The other nodes that are known to read a ring with copysets. */
+    private volatile Set<Integer> knowCopysets = Set.of();
+
     /** By node: how much memory it has for items, according to the file. */
     private final Map<Integer, Long> memory = new TreeMap<>();
     /** Whether the address book has changed since it was last written to the file. */
@@ -189,6 +196,28 @@ public final class PeerDirectory {
     }
 
     /**
+     * Returns the nodes that would have to read the next ring, and perhaps cannot, because their release is too old or
+     * unknown. Any thread may call this.
+     */
+    public List<Integer> unableToRead(RingRecord next) {
+        if (next.layout() == Layout.SPREAD) {
+            return List.of();
+        }
+        Set<Integer> readers = new TreeSet<>(next.nodeIds());
+        RingRecord now = ring.get();
+        if (now.layout() == next.layout()) {
+            // The members were checked when this layout came into force. Suppose this node has a new disk, and has
+            // never seen a member that is dead: the operator must still be able to change the ring.
+            now.nodeIds().forEach(readers::remove);
+        } else {
+            readers.addAll(needed);
+        }
+        readers.remove(self);
+        readers.removeAll(knowCopysets);
+        return List.copyOf(readers);
+    }
+
+    /**
      * Finds out what all nodes of the cluster can read in their logs. This node remembers the versions in a file. So if
      * it restarts while another node is down, its pipelines are as fast as before.
      */
@@ -204,10 +233,17 @@ public final class PeerDirectory {
                 .min()
                 .orElse(RULES_SINCE_VERSION);
         doAllKnowRuns = oldest >= RUNS_SINCE_VERSION;
+        knowCopysets = peers.nodes().stream()
+                .filter(node -> lastVersion(node) >= COPYSETS_SINCE_VERSION)
+                .collect(Collectors.toUnmodifiableSet());
         // If any node has seen an incarnation of a node, that node has been upgraded.
         clocks.setOlderNodes(needed.stream()
                 .anyMatch(node -> versions.getOrDefault(node, 0) == OLDEST_VERSION && book.incarnation(node) == 0));
         replicas.useRules(oldest >= RULES_SINCE_VERSION ? CommandBatch.RULES : 0);
+    }
+
+    private int lastVersion(int node) {
+        return peers.isConnected(node) ? peers.version(node) : versions.getOrDefault(node, 0);
     }
 
     /**

@@ -91,7 +91,8 @@ public final class Settings {
     /** Describes the settings that this class draws. */
     public static String describe(ClusterOptions options) {
         return options.nodes + " nodes, " + options.partitions + " partitions, "
-                + Math.min(options.nodes, options.replicas) + " replicas, " + options.zones + " zones, "
+                + Math.min(options.nodes, options.replicas) + " replicas, " + options.layout.word() + ", "
+                + options.zones + " zones, "
                 + options.loopThreads + " loop threads, command timeout " + options.commandTimeoutMillis + " ms, "
                 + (options.reads.lease()
                         ? "leases for a drift of " + options.reads.clockDriftMaxPercent() + " %, "

@@ -50,8 +50,8 @@ public final class Operators {
         if (!scene.atlas().expect(next)) {
             return;
         }
-        cluster.note(
-                "ring " + next.version() + " is ordered: " + next.replicas() + " replicas, nodes " + next.nodeIds());
+        cluster.note("ring " + next.version() + " is ordered: " + next.replicas() + " replicas, "
+                + next.layout().word() + ", nodes " + next.nodeIds());
         ordered.add(next);
         use(next);
         ask(next, TIMES_ASKED);

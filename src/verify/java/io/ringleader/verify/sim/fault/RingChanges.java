@@ -2,6 +2,7 @@ package io.ringleader.verify.sim.fault;
 
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
+import io.ringleader.ring.Layout;
 import io.ringleader.verify.sim.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +30,8 @@ final class RingChanges {
 
     /** Returns the next version of the ring, with these nodes and the present addresses of their machines. */
     private static RingRecord next(Scene scene, RingRecord now, int replicas, List<Integer> nodes) {
-        return new RingRecord(
-                now.version() + 1,
-                now.partitions(),
-                replicas,
-                now.virtualNodes(),
-                now.loadFactor(),
-                nodes.stream().map(scene.cluster()::member).toList());
+        return now.withVersion(now.version() + 1)
+                .withNodes(replicas, nodes.stream().map(scene.cluster()::member).toList());
     }
 
     static RingRecord withTrueAddresses(Scene scene, RingRecord now) {
@@ -120,6 +116,12 @@ final class RingChanges {
                 ? Optional.empty()
                 : Optional.of(next(scene, now, replicas, now.nodeIds()));
     }
+
+    /** Changes the placement from spread to copysets, or back. */
+    static final Fault OTHER_PLACEMENT = ordered("another placement", (scene, now) -> {
+        Layout other = now.layout() == Layout.SPREAD ? Layout.COPYSETS : Layout.SPREAD;
+        return Optional.of(withTrueAddresses(scene, now).withLayout(other));
+    });
 
     /**
      * Cancels a change of the ring, usually before the replicas have moved: applies the former ring again, with a
