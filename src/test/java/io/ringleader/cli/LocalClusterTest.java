@@ -133,7 +133,8 @@ class LocalClusterTest {
 
     @Test
     void replicasFollowTheNumberOfNodesUnlessSomebodyHasChosenThem() {
-        open(directory, new Flags(1, null, null, null, null));
+        assertThat(open(directory, new Flags(1, null, null, null, null)).replicas())
+                .isEqualTo(1);
         assertThat(open(directory, new Flags(5, null, null, null, null)).replicas())
                 .isEqualTo(3);
         assertThat(open(directory, new Flags(null, null, null, 5, null)).replicas())
@@ -166,12 +167,6 @@ class LocalClusterTest {
                 "--base-port is 11311, but " + directory + "/cluster.toml was made with 11211.");
         assertRefused(new Flags(null, null, 65, null, null), "--partitions is 65, but");
         assertRefused(new Flags(null, null, null, 4, null), "--replicas is 4 but must be 1 to 3.");
-    }
-
-    @Test
-    void fewerThanThreeNodesHoldOneReplicaEach() {
-        assertThat(open(directory, new Flags(1, null, null, null, null)).replicas())
-                .isEqualTo(1);
     }
 
     @Test

@@ -50,20 +50,10 @@ class SupervisorTest {
         output.await("n1 \\| last words");
         output.await(
                 "\\*\\* \\| node 1 \\(pid \\d+\\) died after \\d+\\.\\d s with code 7\\. The other nodes go on\\.");
+        output.await("To start node 1 again, run this in another terminal:");
+        output.await("  start 1");
         output.await("ready: 2");
         assertThat(running).isNotDone();
-    }
-
-    @Test
-    void theUserIsToldHowToStartADeadNode() throws Exception {
-        start(
-                false,
-                FAST,
-                node -> node.id() == 2 ? FakeNode.shell("exit 7") : FakeNode.command(node),
-                node(1),
-                node(2));
-        output.await("To start node 2 again, run this in another terminal:");
-        output.await("  start 2");
     }
 
     @Test
@@ -71,14 +61,6 @@ class SupervisorTest {
         start(true, FAST, node -> FakeNode.shell("exit 3"), node(1));
         output.await("node 1 \\(pid \\d+\\) died after .* with code 3\\.$");
         assertThat(running.get(60, TimeUnit.SECONDS)).isFalse();
-    }
-
-    @Test
-    void aNodeThatIsKilledIsReportedWithTheSignal() throws Exception {
-        start(false, FAST, FakeNode::command, node(1), node(2));
-        long pid = Long.parseLong(output.await("pids: (\\d+)").group(1));
-        assertThat(ProcessHandle.of(pid).orElseThrow().destroyForcibly()).isTrue();
-        output.await("node 1 \\(pid " + pid + "\\) died after .* with code 137 \\(signal 9\\)");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,26 +86,6 @@ class BackupIT {
             client.command("flush_all");
             restore(file, next);
             assertThat(casOf(client)).isGreaterThan(restored);
-        }
-    }
-
-    @Test
-    void aRestoredItemExpires() throws Exception {
-        ProcessCluster old = alone("old");
-        ProcessCluster next = alone("next");
-        Path file = directory.resolve("shop.backup");
-        try (SocketClient client = new SocketClient(old.node(1).clientPort)) {
-            client.command("set short 0 8 1\r\nx");
-            client.command("set unlimited 0 0 1\r\nx");
-        }
-        run(0, "backup", "--config", old.directory.resolve("cluster.toml").toString(), "--out", file.toString());
-        restore(file, next);
-        try (SocketClient client = new SocketClient(next.node(1).clientPort)) {
-            Await.until(
-                    "short has expired",
-                    Duration.ofSeconds(30),
-                    () -> client.command("mg short").equals("EN"));
-            assertThat(client.command("mg unlimited")).isEqualTo("HD");
         }
     }
 

@@ -34,8 +34,8 @@ class CatchUpIT {
     @Test
     @Timeout(180)
     void aNodeThatWasAwayTooLongForTheLogCatchesUpBySnapshots() throws Exception {
-        ProcessCluster cluster =
-                ProcessCluster.started(processes, Map.of("limits.snapshot_log_bytes", SNAPSHOT_LOG_BYTES));
+        ProcessCluster cluster = ProcessCluster.started(
+                processes, Map.of("limits.snapshot_log_bytes", SNAPSHOT_LOG_BYTES, "limits.loop_threads", 2));
         ProcessNode away = cluster.node(3);
         write(cluster.node(1), 1_000);
         cluster.awaitEqualReplicas();

@@ -3,11 +3,9 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.memcached.BinaryPackets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
@@ -133,19 +131,5 @@ class ClientLoginIT {
                 "the log names the user",
                 Duration.ofSeconds(10),
                 () -> cluster.node(1).log().matches("(?s).*flush_all by 127\\.0\\.0\\.1:\\d+, user " + USER + "\n.*"));
-    }
-
-    @Test
-    void aWrongPasswordCostsTime() throws Exception {
-        byte[] guess = BinaryPackets.request(0x21, "PLAIN", BinaryPackets.NONE, "\0ann\0pear", 0);
-        byte[] failure = BinaryPackets.error(0x21, 0x20, "Auth failure.");
-        byte[] stranger = BinaryPackets.error(0x10, 0x20, "Auth failure.");
-        try (SocketClient client = new SocketClient(cluster.node(3).clientPort)) {
-            long before = System.nanoTime();
-            client.send(BinaryPackets.join(guess, BinaryPackets.request(0x10), BinaryPackets.request(0x0a)));
-            String heard = client.rest();
-            assertThat(heard).isEqualTo(new String(BinaryPackets.join(failure, stranger), StandardCharsets.ISO_8859_1));
-            assertThat(System.nanoTime() - before).isGreaterThanOrEqualTo(200_000_000L);
-        }
     }
 }

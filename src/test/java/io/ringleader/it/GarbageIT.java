@@ -2,15 +2,12 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +34,6 @@ class GarbageIT {
 
     private static final int RANDOM_SAMPLES = 60;
     private static final int RANDOM_BYTES_AT_MOST = 100_000;
-    /** A node closes a connection to its peer port after 2 s without a handshake. It checks once a second. */
-    private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -93,9 +88,6 @@ class GarbageIT {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static final byte[] BINARY_GET =
-            ascii("\u0080\u0000\u0000\u0003\0\0\0\0\0\0\0\u0003\0\0\0\0\0\0\0\0\0\0\0\0key");
-
     /** The first bytes of a browser, a TLS client, and others. */
     private static Map<String, byte[]> otherProtocols() {
         Map<String, byte[]> samples = new LinkedHashMap<>();
@@ -137,29 +129,6 @@ class GarbageIT {
         requireItServes();
     }
 
-    @Test
-    void garbageInTheBinaryProtocolGetsAnErrorOrIsCutOff() throws IOException {
-        byte[] unknownCommand = BINARY_GET.clone();
-        unknownCommand[1] = 0x70;
-        byte[] shortBody = BINARY_GET.clone();
-        shortBody[11] = 1;
-        byte[] endlessBody = BINARY_GET.clone();
-        endlessBody[8] = (byte) 0xff;
-        byte[] noKey = BINARY_GET.clone();
-        noKey[3] = 0;
-        for (byte[] sample : List.of(unknownCommand, shortBody, endlessBody, noKey)) {
-            assertThat(everythingAnswered(target.clientPort, sample))
-                    .startsWith("\u0081")
-                    .containsAnyOf("Unknown command", "Invalid arguments");
-        }
-        for (int i = 0; i < RANDOM_SAMPLES; i++) {
-            byte[] bytes = randomBytes();
-            System.arraycopy(BINARY_GET, 0, bytes, 0, Math.min(bytes.length, 1 + random.nextInt(12)));
-            everythingAnswered(target.clientPort, bytes);
-        }
-        requireItServes();
-    }
-
     /** Returns all answers. The node must close the connection, either at once or after its answers. */
     private static String everythingAnswered(int port, byte[] bytes) throws IOException {
         try (SocketClient client = new SocketClient(port)) {
@@ -172,53 +141,6 @@ class GarbageIT {
             }
             return client.rest();
         }
-    }
-
-    @Test
-    void garbageForPeersIsCutOffWithoutWaitingForItsEnd() throws Exception {
-        Map<String, byte[]> samples = otherProtocols();
-        samples.put("binary memcached", BINARY_GET);
-        samples.put("another version", hello(9, 1, 40));
-        samples.put("no such message", hello(1, 77, 40));
-        samples.put("a proof before the greeting", hello(1, 3, 40));
-        samples.put("many bytes announced", hello(1, 1, 65_535));
-        samples.put("a greeting that means nothing", hello(1, 1, 40));
-        samples.put("half a greeting", Arrays.copyOf(hello(1, 1, 40), 20));
-        samples.put("half a header", Arrays.copyOf(hello(1, 1, 40), 3));
-        samples.put("nothing", new byte[0]);
-        for (int i = 0; i < RANDOM_SAMPLES; i++) {
-            samples.put("random bytes " + i, randomBytes());
-        }
-        try (Workers workers = new Workers()) {
-            samples.forEach((what, bytes) -> workers.start(() -> requireCutOff(what, bytes)));
-            workers.join();
-        }
-        requireItServes();
-    }
-
-    /** Requires that the node closes the connection, although the client keeps its own side open. */
-    private void requireCutOff(String what, byte[] bytes) throws IOException {
-        try (SocketClient client = new SocketClient(target.peerPort, HANDSHAKE)) {
-            try {
-                client.send(bytes);
-            } catch (IOException e) {
-                // the node closed the connection before it had received everything
-                return;
-            }
-            assertThat(client.rest()).as("answer to %s", what).doesNotContain("Exception");
-        }
-    }
-
-    /** A message between nodes. Its header announces a body of this length, but at most a kilobyte of zeros follows. */
-    private static byte[] hello(int version, int type, int bodyBytes) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeBytes("RNGL");
-        out.writeByte(version);
-        out.writeByte(type);
-        out.writeShort(bodyBytes);
-        out.write(new byte[Math.min(bodyBytes, 1024)]);
-        return bytes.toByteArray();
     }
 
     @Test

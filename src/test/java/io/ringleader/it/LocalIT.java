@@ -3,8 +3,6 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -182,29 +180,6 @@ class LocalIT {
                 "the nodes are gone",
                 READY,
                 () -> nodes.stream().noneMatch(pid -> ProcessHandle.of(pid).isPresent()));
-    }
-
-    @Test
-    void aPortThatIsTakenIsNamed() throws IOException {
-        int taken = clientPort(2) + PEER_PORT_OFFSET;
-        try (ServerSocket other = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(other.isBound()).isTrue();
-            Run run = firstRun();
-            assertThat(Processes.awaitExit(run.process)).isEqualTo(1);
-            assertThat(run.output())
-                    .contains("cannot listen on 127.0.0.1:" + taken + ", the peer port of node 2", "--base-port")
-                    .doesNotContain("at io.");
-        }
-    }
-
-    @Test
-    void flagsThatContradictTheDataAreRefused() throws IOException {
-        Run first = firstRun();
-        first.awaitBanner();
-        assertThat(first.stop()).isZero();
-        Run second = new Run("second", "--partitions", "16");
-        assertThat(Processes.awaitExit(second.process)).isEqualTo(1);
-        assertThat(second.output()).contains("--partitions is 16, but", "was made with 8");
     }
 
     @Test

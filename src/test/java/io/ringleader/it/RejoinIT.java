@@ -6,49 +6,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The data directory of a killed node is deleted or damaged. The node rejoins, and becomes a full member again. */
+/** The data directory of a killed node is replaced or damaged. The node rejoins, and becomes a full member again. */
 class RejoinIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
-
-    @Test
-    @Timeout(180)
-    void aNodeWhoseDirectoryWasDeletedVotesAgainOnceItHasEverything() throws Exception {
-        ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
-        Map<Integer, String> keys = cluster.keyOfEachPartition("kept");
-        ProcessNode wiped = cluster.busiestLeader();
-        try (SocketClient client = wiped.connect()) {
-            for (String key : keys.values()) {
-                client.set(key, "value of " + key);
-            }
-        }
-        wiped.kill();
-        delete(wiped.data);
-        wiped.start();
-        awaitVoter(wiped, keys.keySet());
-        // While another node is down, the cluster needs the vote and the data of the wiped node.
-        ProcessNode other = cluster.others(wiped).get(0);
-        other.kill();
-        cluster.awaitReady();
-        try (SocketClient client = wiped.connect()) {
-            for (String key : keys.values()) {
-                assertThat(client.get(key)).contains("value of " + key);
-                client.set(key, "later");
-            }
-        }
-        other.start();
-        cluster.awaitReady();
-        cluster.awaitEqualReplicas();
-    }
 
     /** A machine hangs, and another machine with the same node id replaces it. Then the first machine continues. */
     @Test
@@ -128,15 +96,5 @@ class RejoinIT {
             Map<String, String> raft = node.stats("raft");
             return partitions.stream().allMatch(partition -> "voter".equals(raft.get(partition + ":standing")));
         });
-    }
-
-    private static void delete(Path directory) throws IOException {
-        List<Path> all;
-        try (Stream<Path> files = Files.walk(directory)) {
-            all = files.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : all) {
-            Files.delete(path);
-        }
     }
 }

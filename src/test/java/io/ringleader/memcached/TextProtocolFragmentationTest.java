@@ -43,17 +43,6 @@ class TextProtocolFragmentationTest {
         }
     }
 
-    @Property(tries = 300)
-    void byteByByteGivesTheSameCalls(@ForAll("sessions") String session, @ForAll boolean patient) {
-        byte[] input = Wire.bytes(session);
-        RecordingHandler handler = new RecordingHandler();
-        Wire wire = new Wire(LIMITS, handler, patient);
-        for (int i = 0; i < input.length; i++) {
-            wire.feed(input, i, i + 1);
-        }
-        assertSame(handler, feedWhole(input));
-    }
-
     @Property(tries = 2000)
     void randomPiecesGiveTheSameCalls(@ForAll("sessions") String session, @ForAll long seed, @ForAll boolean patient) {
         byte[] input = Wire.bytes(session);

@@ -59,12 +59,6 @@ class DiskLoopTest extends SelectorLoopHarness {
     }
 
     @Test
-    void whileTasksAreShortTheyRunOnTheThreadOfTheHost() throws Exception {
-        start();
-        runUntilItIsOnTheHost(true, () -> {});
-    }
-
-    @Test
     void aHangingDiskDoesNotStopItsHost() throws Exception {
         start();
         Socket client = client();

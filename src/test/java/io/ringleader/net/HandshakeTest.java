@@ -119,27 +119,15 @@ class HandshakeTest {
     void twoNodesOfOneClusterFindEachOther() {
         for (String secret : new String[] {null, "open sesame"}) {
             Result result = run(identity(1, secret), 2, identity(2, secret));
-            assertThat(((Done) result.dialler()).peer()).isEqualTo(2);
-            assertThat(((Done) result.acceptor()).peer()).isEqualTo(1);
+            Done atDialler = (Done) result.dialler();
+            Done atAcceptor = (Done) result.acceptor();
+            assertThat(atDialler)
+                    .extracting(Done::peer, Done::address, Done::incarnation, Done::newestHere)
+                    .containsExactly(2, address(2), 20L, newest(1));
+            assertThat(atAcceptor)
+                    .extracting(Done::peer, Done::address, Done::incarnation, Done::newestHere)
+                    .containsExactly(1, address(1), 10L, newest(2));
         }
-    }
-
-    @Test
-    void nodesExchangeTheirAddresses() {
-        Result result = run(identity(1, "s"), 2, identity(2, "s"));
-        assertThat(((Done) result.dialler()).address()).isEqualTo(address(2));
-        assertThat(((Done) result.acceptor()).address()).isEqualTo(address(1));
-    }
-
-    @Test
-    void nodesExchangeTheirIncarnations() {
-        Result result = run(identity(1, "s"), 2, identity(2, "s"));
-        Done atDialler = (Done) result.dialler();
-        Done atAcceptor = (Done) result.acceptor();
-        assertThat(atDialler.incarnation()).isEqualTo(20);
-        assertThat(atDialler.newestHere()).isEqualTo(newest(1));
-        assertThat(atAcceptor.incarnation()).isEqualTo(10);
-        assertThat(atAcceptor.newestHere()).isEqualTo(newest(2));
     }
 
     @Test

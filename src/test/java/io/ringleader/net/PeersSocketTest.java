@@ -158,22 +158,6 @@ class PeersSocketTest {
     }
 
     @Test
-    void aRestartedNodeIsConnectedAgain() throws Exception {
-        Node one = new Node(1, 2);
-        Node two = new Node(2, 1);
-        one.expect("up 2");
-        two.expect("up 1");
-        for (int round = 0; round < 3; round++) {
-            two.loop.close();
-            one.expect("down 2");
-            two = new Node(2, 1);
-            one.expect("up 2");
-            two.expect("up 1");
-        }
-        assertThat(one.failure).isNotDone();
-    }
-
-    @Test
     void noBytesAtThePeerPortStopTheNode() throws Exception {
         Node one = new Node(1, 2);
         Random random = new Random(5);

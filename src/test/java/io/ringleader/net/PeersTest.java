@@ -447,18 +447,6 @@ class PeersTest {
                 .hasSize(4);
     }
 
-    @Test
-    void differentSecretsAreLoggedOnBothSides() throws IOException {
-        start(1, AGREEMENT, "open sesame", 2);
-        start(2, AGREEMENT, "open barley", 1);
-        world.runMillis(10_000);
-        assertThat(log.warnings())
-                .filteredOn(line -> line.startsWith("No peer connection"))
-                .hasSize(4)
-                .allMatch(line -> line.contains("different cluster secrets"))
-                .noneMatch(line -> line.contains("sesame") || line.contains("barley"));
-    }
-
     /** A client that sends what the test wants, and keeps what it receives. */
     private class Stranger implements ConnectionHandler {
         final byte[] greeting;

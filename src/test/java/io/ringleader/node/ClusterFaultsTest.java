@@ -147,6 +147,21 @@ class ClusterFaultsTest {
     }
 
     @Test
+    void withoutAMajorityAPipelineIsRefusedInTheTimeOfOneCommand() {
+        OneThreadCluster cluster = cluster(25);
+        cluster.crash(2);
+        cluster.crash(3);
+        cluster.runMillis(2_000);
+        TextClient client = cluster.client(1);
+        List<String> replies = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            client.send(TextClient.set("key" + i, 0, "v"), replies::add);
+        }
+        cluster.runUntil(() -> replies.size() == 200, 3_100, "all is answered");
+        assertThat(replies).allMatch(text -> text.startsWith("SERVER_ERROR not applied: partition "));
+    }
+
+    @Test
     void withoutAMajorityEveryCommandIsAnsweredWithTheReasonInTime() {
         OneThreadCluster cluster = cluster(25);
         cluster.crash(2);

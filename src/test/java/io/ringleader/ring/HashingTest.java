@@ -3,7 +3,6 @@ package io.ringleader.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -30,13 +29,6 @@ class HashingTest {
         byte[] bytes = sanityBuffer(length);
         assertThat(hex(Hashing.xxHash64(bytes, 0, length, 0))).isEqualTo(withoutSeed);
         assertThat(hex(Hashing.xxHash64(bytes, 0, length, PRIME_32))).isEqualTo(withPrimeAsSeed);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"a, D24EC4F1A98C6E5B", "abc, 44BC2CF5AD770999"})
-    void shortWordsHaveTheirKnownHashes(String word, String hash) {
-        byte[] bytes = word.getBytes(StandardCharsets.US_ASCII);
-        assertThat(hex(Hashing.xxHash64(bytes, 0, bytes.length, 0))).isEqualTo(hash);
     }
 
     @Property

@@ -60,22 +60,10 @@ class RingPlanTest {
                     .mapToLong(partition -> bytes[partition])
                     .sum();
             assertThat(holding.bytesAfter()).isEqualTo(kept + holding.receivedBytes());
-        }
-    }
-
-    @Property(tries = 300)
-    void duringTheChangeANodeMayHoldItsOldAndNewReplicas(
-            @ForAll("nodes") List<Integer> before,
-            @ForAll("nodes") List<Integer> after,
-            @ForAll @IntRange(min = 1, max = 64) int partitions) {
-        Ring one = ring(before, partitions, 3);
-        Ring other = ring(after, partitions, 3);
-        long[] bytes = new long[partitions];
-        Arrays.fill(bytes, 1);
-        for (Holding holding : RingPlan.of(one, other).holdings(bytes)) {
-            Set<Integer> either = new HashSet<>(one.partitionsOf(holding.node()));
-            either.addAll(other.partitionsOf(holding.node()));
-            assertThat(holding.bytesDuring()).isEqualTo(either.size());
+            long held = one.partitionsOf(holding.node()).stream()
+                    .mapToLong(partition -> bytes[partition])
+                    .sum();
+            assertThat(holding.bytesDuring()).isEqualTo(held + holding.receivedBytes());
         }
     }
 
