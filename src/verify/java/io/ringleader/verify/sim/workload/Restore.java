@@ -38,7 +38,8 @@ final class Restore {
         this.items = items;
         this.lastCas = lastCas;
         this.unixMillis = unixMillis;
-        cluster = new SimCluster(seed, options);
+        // The old cluster may have grown, and then it had more memory than its first nodes.
+        cluster = new SimCluster(seed, options.copy(roomy -> roomy.memoryBytes *= options.nodes + options.spares));
         random = cluster.world().random();
     }
 
@@ -50,10 +51,10 @@ final class Restore {
             cluster.world().after(DOWN_MILLIS, () -> cluster.start(victim));
         });
         int tries = 0;
-        while (!isDone()) {
+        for (String answer = attempt(); !answer.equals("MN"); answer = attempt()) {
             tries++;
             if (tries == TRIES) {
-                throw cluster.failure("A backup cannot be restored", null);
+                throw cluster.failure("A backup cannot be restored: " + answer, null);
             }
             cluster.runMillis(AGAIN_MILLIS);
         }
@@ -63,16 +64,19 @@ final class Restore {
         cluster.nodes().forEach(this::requireAll);
     }
 
-    private boolean isDone() {
+    /** Returns the first answer that is an error; otherwise the answer to the last command. */
+    private String attempt() {
         TextClient client = cluster.client(cluster.anyNode(random));
-        boolean isEmpty = client.ask("flush_all").equals("OK")
-                && client.ask("backup raise " + lastCas).equals("OK");
-        if (isEmpty) {
-            items.forEach(item -> send(client, item));
+        String answer = client.ask("flush_all");
+        if (answer.equals("OK")) {
+            answer = client.ask("backup raise " + lastCas);
         }
-        boolean isDone = isEmpty && client.ask("mn").equals("MN");
+        if (answer.equals("OK")) {
+            items.forEach(item -> send(client, item));
+            answer = client.ask("mn");
+        }
         client.close();
-        return isDone;
+        return answer;
     }
 
     private void send(TextClient client, ItemRecord item) {
