@@ -1,6 +1,7 @@
 package io.ringleader.comparison;
 
 import io.ringleader.comparison.Figures.Row;
+import io.ringleader.ring.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,22 +120,30 @@ final class Comparison implements Callable<Integer> {
         Stream<Ringleader> clusters =
                 Stream.of(new Ringleader(3), Ringleader.withClientsAtLeader(3), new Ringleader(1));
         Stream<Candidate> others = Stream.of(new Memcached(1024), new Redis(false), new Redis(true), new Etcd());
-        return Stream.concat(
-                        clusters.flatMap(cluster -> oldProgram == null
-                                ? Stream.of(cluster)
-                                : Stream.of(cluster.of("old", oldProgram), cluster.of("new", Ringleader.PROGRAM))),
-                        others)
-                .toList();
+        Stream<Candidate> builds = clusters.flatMap(cluster -> oldProgram == null
+                ? Stream.of(cluster)
+                : Stream.of(cluster.of("old", oldProgram), cluster.of("new", Ringleader.PROGRAM)));
+        // an old build may not know copysets
+        Stream<Candidate> scaled = ScaledCluster.ALL.stream()
+                .flatMap(cluster -> oldProgram == null || cluster.layout != Layout.SPREAD
+                        ? Stream.of(cluster)
+                        : Stream.of(cluster.of("old", oldProgram), cluster.of("new", Ringleader.PROGRAM)));
+        return Stream.of(builds, others, scaled).flatMap(systems -> systems).toList();
     }
 
     /** Returns false if all measurements have failed. */
     private boolean compare(List<Row> rows, List<Candidate> systems) throws IOException, InterruptedException {
-        if (systems.stream().anyMatch(system -> !(system instanceof Ringleader))) {
+        if (systems.stream().anyMatch(system -> !(system instanceof Ringleader || system instanceof ScaledCluster))) {
             installOthers();
         }
         List<Candidate> installed =
                 systems.stream().filter(system -> system.version() != null).toList();
-        Rounds measured = new Rounds(installed, rows, seconds, work);
+        List<ScaledCluster> scaled = installed.stream()
+                .filter(ScaledCluster.class::isInstance)
+                .map(ScaledCluster.class::cast)
+                .toList();
+        Rounds measured = new Rounds(
+                installed.stream().filter(system -> !scaled.contains(system)).toList(), rows, seconds, work);
         systems.stream()
                 .filter(system -> !installed.contains(system))
                 .forEach(system -> measured.problem(system.name + " is not installed and was left out."));
@@ -145,6 +154,7 @@ final class Comparison implements Callable<Integer> {
         for (int round = 1; old == null && round <= rounds; round++) {
             measured.run(round, whole && round == 1);
         }
+        new ScaleOut(measured, rows, rounds, seconds, work).run(scaled);
         if (measured.figures.rows().isEmpty()) {
             System.err.println("Nothing could be measured. See above what went wrong.");
             return false;

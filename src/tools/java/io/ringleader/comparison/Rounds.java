@@ -82,8 +82,8 @@ final class Rounds {
     }
 
     /** Suppose the machine becomes slower and slower. In a fixed order, the last system would always seem slower. */
-    private static List<Candidate> inTurn(List<Candidate> systems, int round) {
-        List<Candidate> turn = new ArrayList<>(systems);
+    static <S extends Candidate> List<S> inTurn(List<S> systems, int round) {
+        List<S> turn = new ArrayList<>(systems);
         if (round % 2 == 0) {
             Collections.reverse(turn);
         }

@@ -52,8 +52,11 @@ final class Rows {
             transactions("2 keys of one partition, 1 connection", Kind.TRANSACTIONS_IN_A_PARTITION, 1, 1),
             transactions("2 keys of one partition, 50 connections", Kind.TRANSACTIONS_IN_A_PARTITION, 50, 1));
 
-    static final List<Row> ALL = Stream.concat(
-                    Stream.of(SYNC, SYNC_OF_THREE), LOADS.stream().flatMap(load -> load.rows().stream()))
+    static final List<Row> ALL = Stream.of(
+                    Stream.of(SYNC, SYNC_OF_THREE),
+                    LOADS.stream().flatMap(load -> load.rows().stream()),
+                    ScaleOut.ROWS.stream())
+            .flatMap(rows -> rows)
             .toList();
 
     private Rows() {}
@@ -86,6 +89,9 @@ final class Rows {
 
     /** Whether some of these rows are measured for a system. */
     static boolean areFor(Candidate system, List<Row> rows) {
+        if (system instanceof ScaledCluster) {
+            return !Collections.disjoint(ScaleOut.ROWS, rows);
+        }
         return rows.contains(SYNC)
                 || rows.contains(SYNC_OF_THREE)
                 || !loads(rows, system).isEmpty();

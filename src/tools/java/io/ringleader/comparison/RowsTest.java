@@ -70,6 +70,14 @@ class RowsTest {
     }
 
     @Test
+    void onlyScaledClustersFillTheRowsOfScaleOut() {
+        Candidate scaled = ScaledCluster.ALL.get(0);
+        assertThat(Rows.areFor(scaled, Rows.matching("^scale-out"))).isTrue();
+        assertThat(Rows.areFor(scaled, Rows.matching("^(?!scale-out)"))).isFalse();
+        assertThat(Rows.areFor(CLUSTER, Rows.matching("^scale-out"))).isFalse();
+    }
+
+    @Test
     void similarLoadsShareAWarmUp() {
         Stream<Load> loads = Rows.loads(Rows.matching("^[sg]et, 50 connections, p50"), CLUSTER).stream();
         assertThat(loads.map(Load::warmUp).distinct()).hasSize(1);
