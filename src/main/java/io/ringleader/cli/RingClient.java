@@ -51,7 +51,7 @@ final class RingClient {
                 } else if (answer.startsWith("CLIENT_ERROR ")) {
                     // Ask the next node, too. Suppose the disk of this node was full when the ring last changed. Then
                     // this node knows only the former ring, and refuses the version of the new one.
-                    refusals.add(answer.substring("CLIENT_ERROR ".length()));
+                    refusals.add(answer.substring("CLIENT_ERROR ".length()).replaceFirst("\\.$", ""));
                 }
                 problems.add("node " + target.id() + " at " + target.name() + ": " + answer);
             } catch (IOException e) {
