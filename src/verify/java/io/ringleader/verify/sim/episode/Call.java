@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -69,15 +70,18 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
                         quiet,
                         state -> state.putIfAbsent(key, word),
                         by(key, "NOT_STORED", "STORED"));
-            case APPEND ->
-                store(
+            case APPEND -> {
+                Predicate<Map<String, String>> fits =
+                        state -> state.containsKey(key) && (state.get(key) + word).length() <= options.itemMaxBytes;
+                yield store(
                         "append",
                         key,
                         0,
                         word,
                         quiet,
-                        state -> state.computeIfPresent(key, (any, old) -> old + word),
-                        by(key, "STORED", "NOT_STORED"));
+                        state -> state.computeIfPresent(key, (any, old) -> fits.test(state) ? old + word : old),
+                        state -> fits.test(state) ? "STORED" : "NOT_STORED");
+            }
             case DELETE -> line("delete " + key, quiet, state -> state.remove(key), by(key, "DELETED", "NOT_FOUND"));
             case TOUCH -> line("touch " + key + " " + SECONDS, quiet, state -> {}, by(key, "TOUCHED", "NOT_FOUND"));
             case GET -> read("get", keys);

@@ -384,6 +384,9 @@ public final class EpisodeRun implements LibraryClient.Listener {
             }
             cluster.runMillis(200);
         }
+        if (troubles.stream().anyMatch(trouble -> trouble.condition == Condition.FULL_DISK)) {
+            cluster.runMillis(200); // the report that a disk has space again may be on its way to the other nodes
+        }
         for (int node : cluster.nodes()) {
             for (String answer = ""; !answer.equals("END"); cluster.runMillis(answer.equals("END") ? 0 : 200)) {
                 if (cluster.nowMillis() > deadlineMillis) {
