@@ -49,8 +49,8 @@ ONLY ?=
 test-clients: build ## Let client libraries loose on a cluster, and kill a node under them (ARGS=--write: tables into docs, ONLY=regex: kill only, ONLY=locks: lock libraries)
 	@ONLY='$(ONLY)' src/test/clients/run.sh $(ARGS)
 
-mutants: ## Break the source in every way listed and show which test notices (ONLY=regex of names)
-	$(MVN) -Dtest=MutantGate -Dringleader.mutants.only="$(ONLY)" test
+mutants: ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
+	$(MVN) -Dtest=$(if $(TABLE),MutantTableGate,MutantGate) -Dringleader.mutants.only="$(ONLY)" -Dringleader.mutants.seconds=$(or $(SECONDS),2) test
 
 put-back: ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 each)
 	$(MVN) -Dtest=PutBackGate -Dringleader.mutants.only="$(ONLY)" -Dringleader.putback.minutes=$(MINUTES) test

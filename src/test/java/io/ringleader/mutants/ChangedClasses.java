@@ -49,9 +49,8 @@ final class ChangedClasses extends URLClassLoader {
      * @param test the class below {@code io.ringleader} and the method, such as {@code raft.RaftTest#aLeader...}
      * @throws AssertionError if the test fails
      */
-    void run(String test) throws ClassNotFoundException {
-        String[] names = test.split("#");
-        NamedTests.run(loadClass(PACKAGE + names[0]), names[1]);
+    void run(String test) {
+        NamedTests.run(this, test);
     }
 
     @Override

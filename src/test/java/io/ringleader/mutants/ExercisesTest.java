@@ -42,7 +42,7 @@ class ExercisesTest {
      */
     @ParameterizedTest(name = "{0}")
     @MethodSource("exercises")
-    void aCopyFailsItsTestsUntilTheRuleIsWritten(Exercise exercise) throws IOException, ClassNotFoundException {
+    void aCopyFailsItsTestsUntilTheRuleIsWritten(Exercise exercise) throws IOException {
         ExerciseCopy.write(exercise.name(), List.of(exercise), directory);
         Path classes = directory.resolve("classes");
         new MutantCompiler(LIBRARIES).compile("The exercise " + exercise, sources(directory), classes);
@@ -178,7 +178,7 @@ class ExercisesTest {
     }
 
     /** Runs the tests that know the rule. */
-    private static void runTests(Exercise exercise, ChangedClasses classes) throws IOException, ClassNotFoundException {
+    private static void runTests(Exercise exercise, ChangedClasses classes) throws IOException {
         try (classes) {
             for (String test : exercise.tests()) {
                 classes.run("raft." + test.replace('.', '#'));

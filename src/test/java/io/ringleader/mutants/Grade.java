@@ -145,12 +145,11 @@ final class Grade {
         private Tests() {}
 
         /** @param arguments the file for the verdicts, and the tests */
-        public static void main(String[] arguments) throws IOException, ClassNotFoundException {
+        public static void main(String[] arguments) throws IOException {
             for (String test : List.of(arguments).subList(1, arguments.length)) {
-                String[] names = test.split("\\.");
                 String verdict = "passed ";
                 try {
-                    NamedTests.run(Class.forName("io.ringleader.raft." + names[0]), names[1]);
+                    NamedTests.run(Tests.class.getClassLoader(), "raft." + test.replace('.', '#'));
                 } catch (AssertionError e) {
                     verdict = "failed ";
                 }

@@ -97,6 +97,11 @@ record Mutant(String name, String breaks, List<Edit> edits, List<String> tests) 
         return name;
     }
 
+    /** Whether a part of the name matches this regular expression. */
+    boolean isSelectedBy(String only) {
+        return name.matches(".*(" + only + ").*");
+    }
+
     /** The changed package, without the common prefix. */
     String packageName() {
         String file = edits.get(0).file();

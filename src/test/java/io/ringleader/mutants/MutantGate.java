@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the tests of {@link Harness} against every mutant, each in a process of its own, and prints a table. It takes
+ * Runs a {@link Trial} of every mutant, and prints a table. It takes
  * minutes, so it runs only on request: {@code make mutants}. {@code ONLY=regex} selects mutants by name.
  */
 class MutantGate {
@@ -51,7 +51,7 @@ class MutantGate {
     void everyMutantIsCaught() throws Exception {
         String only = System.getProperty("ringleader.mutants.only", "");
         List<Mutant> mutants = Mutant.all().stream()
-                .filter(each -> each.name().matches(".*(" + only + ").*"))
+                .filter(each -> each.isSelectedBy(only))
                 .toList();
         if (only.isEmpty()) {
             assertThat(trial(Optional.empty()))
@@ -97,11 +97,12 @@ class MutantGate {
         Path output = directory.resolve(mutant.map(Mutant::name).orElse("original") + ".txt");
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-ea",
                 "-Xmx1g",
                 "-cp",
                 classPath,
                 Trial.class.getName()));
-        mutant.map(Mutant::packageName).ifPresent(command::add);
+        mutant.map(Mutant::name).ifPresent(command::add);
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -27,9 +27,23 @@ class MutantsTest {
         }
     }
 
+    /** If this fails after you have renamed or deleted a test, run {@code make mutants TABLE=1}. */
+    @Test
+    void aTestThatNoticedAMutantStillExists() throws IOException {
+        MutantTable table = new MutantTable(MutantTable.FILE);
+        for (Mutant mutant : Mutant.all()) {
+            List<String> tests = table.noticing(mutant.name());
+            if (!tests.isEmpty()) {
+                assertThat(tests)
+                        .as("the tests of %s in %s", mutant, MutantTable.FILE)
+                        .anyMatch(test -> NamedTests.find(getClass().getClassLoader(), test).isPresent());
+            }
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("faults")
-    void theTestsOfAFaultNoticeIt(Mutant fault) throws IOException, ClassNotFoundException {
+    void theTestsOfAFaultNoticeIt(Mutant fault) throws IOException {
         new MutantCompiler(ChangedClasses.CLASS_PATH).compile(fault, directory);
         assertThat(fault.tests()).isNotEmpty();
         for (String test : fault.tests()) {

@@ -2,10 +2,13 @@ package io.ringleader.mutants;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process that runs the tests of {@link Harness} on the classes of its class path. It prints a line with the first
+ * A process that runs the tests of {@link Harness} and of the {@link MutantTable} on the classes of its class path. It prints a line with the first
  * failure, or that there is none.
  */
 final class Trial {
@@ -14,26 +17,37 @@ final class Trial {
 
     private Trial() {}
 
-    /** @param args the changed package; without it, all tests run */
-    public static void main(String[] args) {
+    /** @param args the name of the mutant; without it, all random tests run */
+    public static void main(String[] args) throws IOException {
         ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
+        Optional<Mutant> mutant = args.length == 0 ? Optional.empty() : Optional.of(Mutant.named(args[0]));
         for (Harness harness : Harness.values()) {
-            if (args.length > 0 && !harness.runs(args[0])) {
-                continue;
-            }
-            long begunNanos = System.nanoTime();
-            for (int seed = 1; seed <= harness.seeds(); seed++) {
-                try {
-                    harness.run(seed);
-                } catch (Throwable failure) {
-                    double seconds = (System.nanoTime() - begunNanos) / 1e9;
-                    System.out.printf("%s\t%s\t%d\t%.1f\t%s%n", CAUGHT, harness, seed, seconds, reason(failure));
-                    System.exit(0);
+            // The simulator takes minutes if it notices nothing, so the named tests run before it.
+            if (harness == Harness.SIMULATION && mutant.isPresent()) {
+                for (String test : new MutantTable(MutantTable.FILE).noticing(args[0])) {
+                    NamedTests.find(Trial.class.getClassLoader(), test)
+                            .ifPresent(method -> exitIfCaught(test, 1, seed -> NamedTests.run(method)));
                 }
+            }
+            if (mutant.isEmpty() || harness.runs(mutant.get().packageName())) {
+                exitIfCaught(harness.toString(), harness.seeds(), harness::run);
             }
         }
         System.out.println(SURVIVED);
         System.exit(0);
+    }
+
+    private static void exitIfCaught(String name, int seeds, LongConsumer test) {
+        long begunNanos = System.nanoTime();
+        for (int seed = 1; seed <= seeds; seed++) {
+            try {
+                test.accept(seed);
+            } catch (Throwable failure) {
+                double seconds = (System.nanoTime() - begunNanos) / 1e9;
+                System.out.printf("%s\t%s\t%d\t%.1f\t%s%n", CAUGHT, name, seed, seconds, reason(failure));
+                System.exit(0);
+            }
+        }
     }
 
     /** The first sentence of the innermost message, which says what failed. */
