@@ -62,8 +62,8 @@ final class TableRun {
     }
 
     private List<FastTest> fastTests() throws IOException, InterruptedException {
-        // A new or changed mutant needs new probes, and therefore a new journal.
-        int version = mutants.stream().map(Mutant::edits).toList().toString().hashCode();
+        // A new mutant needs a new probe, and therefore a new journal.
+        int version = mutants.stream().map(Mutant::name).toList().hashCode();
         Journal journal = new Journal(WORK.resolve("reached-" + Integer.toHexString(version) + ".tsv"));
         List<FastTest> tests = new ArrayList<>();
         for (String test : NamedTests.fast()) {
