@@ -21,7 +21,9 @@ final class Journal {
         this.file = file;
         Files.createDirectories(file.getParent());
         if (Files.exists(file)) {
-            Files.readAllLines(file).stream().map(line -> line.split("\t", 2)).forEach(each -> results.put(each[0], each[1]));
+            Files.readAllLines(file).stream()
+                    .map(line -> line.split("\t", 2))
+                    .forEach(each -> results.put(each[0], each[1]));
         }
     }
 

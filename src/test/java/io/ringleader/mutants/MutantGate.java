@@ -50,9 +50,8 @@ class MutantGate {
     @Test
     void everyMutantIsCaught() throws Exception {
         String only = System.getProperty("ringleader.mutants.only", "");
-        List<Mutant> mutants = Mutant.all().stream()
-                .filter(each -> each.isSelectedBy(only))
-                .toList();
+        List<Mutant> mutants =
+                Mutant.all().stream().filter(each -> each.isSelectedBy(only)).toList();
         if (only.isEmpty()) {
             assertThat(trial(Optional.empty()))
                     .as("without a mutation nothing fails")

@@ -28,7 +28,9 @@ final class MutantTable {
             if (!line.startsWith("#")) {
                 List<String> cells = List.of(line.split("\t"));
                 List<String> noticing = cells.subList(3, cells.size());
-                rows.put(cells.get(0), new Row(Integer.parseInt(cells.get(1)), Integer.parseInt(cells.get(2)), noticing));
+                rows.put(
+                        cells.get(0),
+                        new Row(Integer.parseInt(cells.get(1)), Integer.parseInt(cells.get(2)), noticing));
             }
         }
     }

@@ -36,7 +36,8 @@ class MutantsTest {
             if (!tests.isEmpty()) {
                 assertThat(tests)
                         .as("the tests of %s in %s", mutant, MutantTable.FILE)
-                        .anyMatch(test -> NamedTests.find(getClass().getClassLoader(), test).isPresent());
+                        .anyMatch(test -> NamedTests.find(getClass().getClassLoader(), test)
+                                .isPresent());
             }
         }
     }

@@ -136,7 +136,8 @@ final class TableRun {
                 noticing.add(test.name());
             }
         }
-        return new MutantTable.Row(reaching.size(), run, noticing.stream().sorted().toList());
+        return new MutantTable.Row(
+                reaching.size(), run, noticing.stream().sorted().toList());
     }
 
     private void load(String what, List<SourceText> sources, String name) throws IOException {

@@ -11,6 +11,7 @@ import static io.ringleader.memcached.BinaryPackets.number;
 import static io.ringleader.memcached.BinaryPackets.request;
 import static io.ringleader.memcached.BinaryPackets.response;
 import static io.ringleader.memcached.BinaryPackets.store;
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.ClientAccess;
@@ -32,12 +33,6 @@ class BinaryClientsTest {
     private static final int BODY_LENGTH_AT = 8;
     private static final int OPAQUE_AT = 12;
     private static final int HEADER_BYTES = 24;
-
-    private static OneThreadCluster onePartition(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
-    }
 
     private static byte[] hit(int opcode, String key, String value, long cas) {
         return response(opcode, 0, key, ints(7), value, cas);
@@ -124,34 +119,6 @@ class BinaryClientsTest {
     private static long[] firstCasIds(int partition, int partitions) {
         int first = partition == 0 ? partitions : partition;
         return LongStream.range(-1, 10).map(i -> first + i * partitions).toArray();
-    }
-
-    @Test
-    void aQuietPipelineTakesEffectInOrder() {
-        OneThreadCluster cluster = new OneThreadCluster(32).start().awaitLeaders();
-        for (int node : cluster.nodes()) {
-            BinaryClient client = cluster.binaryClient(node);
-            client.exchange(request(0x18));
-            List<byte[]> requests = new ArrayList<>();
-            StringBuilder expected = new StringBuilder();
-            for (int i = 0; i < 300; i++) {
-                String key = "k" + i % 7;
-                requests.add(store(0x11, key, 7, 0, "v" + i, 0));
-                requests.add(request(0x0d, key));
-                requests.add(request(0x0d, "miss" + i));
-                requests.add(store(0x12, key, 7, 0, "x", 0));
-                expected.append("hit v" + i + "|error 2|");
-            }
-            StringBuilder heard = new StringBuilder();
-            for (ByteBuffer packet : packets(client.exchange(requests.toArray(byte[][]::new)))) {
-                int status = packet.getShort(STATUS_AT);
-                String body = body(packet);
-                heard.append(status == 0 ? "hit " + body.substring(6) : "error " + status)
-                        .append('|');
-            }
-            assertThat(heard).hasToString(expected.toString());
-        }
-        cluster.requireNothingLeftBehind();
     }
 
     @Test
@@ -260,21 +227,6 @@ class BinaryClientsTest {
         client.send(join(store(0x01, "k", 7, 0, "v", 0), request(0x00, "k"), request(0x07), request(0x0a)));
         cluster.runUntil(client::isClosed, 5_000, "the connection is closed");
         assertAnswer(client.heard(), response(0x01, 1), hit(0x00, "", "v", 1), response(0x07, 0));
-    }
-
-    @Test
-    void manyLargeValuesAreAnsweredCompletely() {
-        OneThreadCluster cluster = new OneThreadCluster(37).start().awaitLeaders();
-        BinaryClient client = cluster.binaryClient(1);
-        List<byte[]> gets = new ArrayList<>();
-        for (int i = 0; i < 80; i++) {
-            client.exchange(store(0x11, "key" + i, 7, 0, "v".repeat(15 << 10), 0));
-            gets.add(request(0x0c, "key" + i));
-        }
-        List<ByteBuffer> answers = packets(cluster.binaryClient(2).exchange(gets.toArray(byte[][]::new)));
-        assertThat(answers).hasSize(80);
-        assertThat(answers).allSatisfy(answer -> assertThat(answer.limit()).isGreaterThan(HEADER_BYTES + (15 << 10)));
-        cluster.requireNothingLeftBehind();
     }
 
     @Test

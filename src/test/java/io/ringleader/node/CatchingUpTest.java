@@ -3,7 +3,6 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Raft;
-import io.ringleader.verify.sim.TextClient;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that restart, and need some seconds to read and apply their logs. */
@@ -38,8 +37,7 @@ class CatchingUpTest {
     /** Writes an item, and returns how long this took. */
     private long write(int node, int number) {
         long beganMillis = cluster.nowMillis();
-        assertThat(cluster.client(node).ask(TextClient.set("key" + number, 0, "v".repeat(300) + number)))
-                .isEqualTo("STORED");
+        cluster.set(node, "key" + number, "v".repeat(300) + number);
         return cluster.nowMillis() - beganMillis;
     }
 

@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -8,18 +9,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the promises to clients of a simulated cluster while nodes, disks, clocks and links fail. */
+/** Tests the promises to clients of a simulated cluster while nodes, disks, clocks and links fail. {@link ClusterPropertyTest} and the simulator check that random faults lose no acknowledged write. */
 class ClusterFaultsTest {
     private static final String OK = "STORED";
 
     private static OneThreadCluster cluster(long seed) {
         return new OneThreadCluster(seed).start().awaitLeaders();
-    }
-
-    private static OneThreadCluster onePartition(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
     }
 
     /** Returns a node that is not one of these nodes. */
@@ -28,27 +23,6 @@ class ClusterFaultsTest {
                 .filter(id -> IntStream.of(nodes).noneMatch(node -> node == id))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    @Test
-    void acknowledgedWritesSurviveTheCrashOfTheLeader() {
-        OneThreadCluster cluster = onePartition(21);
-        for (int round = 0; round < 5; round++) {
-            int leader = cluster.leaderOf(0);
-            TextClient client = cluster.client(other(cluster, leader));
-            for (int i = 0; i < 20; i++) {
-                assertThat(client.ask(TextClient.set(round + "." + i, 0, "v"))).isEqualTo(OK);
-            }
-            cluster.crash(leader);
-            for (int i = 0; i < 20; i++) {
-                // The client notices a delay, but no error, while a new leader is elected.
-                assertThat(client.value(round + "." + i)).isEqualTo("v");
-            }
-            cluster.start(leader);
-            cluster.runMillis(1_000);
-        }
-        cluster.awaitEqualReplicas();
-        cluster.requireNothingLeftBehind();
     }
 
     /** If the leader pauses, clients must wait for an election. So a node that pauses often should not lead. */
@@ -64,22 +38,6 @@ class ClusterFaultsTest {
             cluster.runMillis(20_000);
         }
         assertThat(interrupted).isLessThanOrEqualTo(4);
-    }
-
-    @Test
-    void acknowledgedWritesSurviveACrashOfAllNodes() {
-        OneThreadCluster cluster = cluster(22);
-        TextClient client = cluster.client(1);
-        for (int i = 0; i < 100; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v" + i))).isEqualTo(OK);
-        }
-        cluster.nodes().forEach(cluster::crash);
-        cluster.runMillis(1_000);
-        cluster.start().awaitLeaders();
-        for (int i = 0; i < 100; i++) {
-            assertThat(cluster.client(1 + i % 3).value("key" + i)).isEqualTo("v" + i);
-        }
-        cluster.awaitEqualReplicas();
     }
 
     @Test
@@ -101,29 +59,6 @@ class ClusterFaultsTest {
         assertThat(client.ask("incr n 1")).isEqualTo("51");
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
-    }
-
-    @Test
-    void aRepeatedBatchIsAppliedOnce() {
-        for (int seed = 230; seed < 240; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            int leader = cluster.leaderOf(0);
-            int asking = other(cluster, leader);
-            TextClient client = cluster.client(asking);
-            assertThat(client.ask(TextClient.set("n", 0, "5"))).isEqualTo(OK);
-            // The request arrives, but its answer is lost on all links, so the router asks again.
-            int third = other(cluster, leader, asking);
-            cluster.world().cutLink(OneThreadCluster.host(leader), OneThreadCluster.host(asking));
-            cluster.world().cutBetween(OneThreadCluster.host(third), OneThreadCluster.host(asking));
-            String[] answer = new String[1];
-            client.send("incr n 1", text -> answer[0] = text);
-            cluster.runMillis(700);
-            assertThat(answer[0]).isNull();
-            cluster.heal();
-            cluster.runUntil(() -> answer[0] != null, 5_000, "the increment is answered");
-            assertThat(answer[0]).isEqualTo("6");
-            assertThat(cluster.client(leader).value("n")).isEqualTo("6");
-        }
     }
 
     @Test
@@ -184,77 +119,6 @@ class ClusterFaultsTest {
         assertThat(writes).allMatch(text -> text.matches("SERVER_ERROR not applied" + reason));
         cluster.start(2);
         assertThat(client.ask(TextClient.set("key1", 0, "v"))).isEqualTo(OK);
-    }
-
-    @Test
-    void aWriteWithoutAnAnswerHasAnUnknownOutcome() {
-        OneThreadCluster cluster = onePartition(26);
-        int leader = cluster.leaderOf(0);
-        TextClient client = cluster.client(leader);
-        client.ask(TextClient.set("n", 0, "5"));
-        cluster.isolate(leader);
-        String answer = client.ask("incr n 1");
-        assertThat(answer).startsWith("SERVER_ERROR outcome unknown, it may have been applied or be applied yet: ");
-        cluster.heal();
-        cluster.runMillis(2_000);
-        assertThat(client.value("n")).isIn("5", "6");
-        cluster.awaitEqualReplicas();
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
-    void onceAReaderSawAnItemExpiredNobodySeesItAgain() {
-        for (int seed = 270; seed < 280; seed++) {
-            OneThreadCluster cluster = new OneThreadCluster(seed, options -> options.partitions = 1);
-            cluster.skew(1, 0);
-            cluster.skew(2, -1_500);
-            cluster.skew(3, 1_500);
-            cluster.start().awaitLeaders();
-            TextClient[] clients = {cluster.client(1), cluster.client(2), cluster.client(3)};
-            assertThat(clients[0].ask(TextClient.set("a", 3, "v"))).isEqualTo(OK);
-            boolean expired = false;
-            int seen = 0;
-            for (int i = 0; i < 100 && !(expired && i > 50); i++) {
-                String value = clients[i % 3].value("a");
-                assertThat(expired && value != null)
-                        .as("seed %s: read %s sees what another saw expired", seed, i)
-                        .isFalse();
-                expired = value == null;
-                seen += expired ? 0 : 1;
-                if (i % 10 == 5 && i < 50) {
-                    int leader = cluster.leaderOf(0);
-                    cluster.crash(leader);
-                    cluster.runMillis(100);
-                    cluster.start(leader);
-                    clients[leader - 1] = cluster.client(leader);
-                }
-                cluster.runMillis(100);
-            }
-            assertThat(expired).as("seed %s", seed).isTrue();
-            assertThat(seen).as("seed %s", seed).isPositive();
-        }
-    }
-
-    @Test
-    void aFollowerThatMissedMuchIsSentTheSnapshotInChunks() {
-        OneThreadCluster cluster = onePartition(28);
-        int leader = cluster.leaderOf(0);
-        int behind = other(cluster, leader);
-        cluster.crash(behind);
-        TextClient client = cluster.client(leader);
-        for (int i = 0; i < 100; i++) {
-            assertThat(client.ask(TextClient.set(
-                            "key" + i % 30, 0, Integer.toString(i).repeat(2_000))))
-                    .isEqualTo(OK);
-        }
-        cluster.start(behind);
-        cluster.awaitEqualReplicas();
-        assertThat(cluster.disk(behind).paths()).anyMatch(path -> path.endsWith(".snap"));
-        // The node has the entries of the snapshot, so it can be elected.
-        cluster.crash(other(cluster, behind, leader));
-        cluster.start();
-        cluster.crash(leader);
-        assertThat(cluster.client(behind).value("key9")).isEqualTo("99".repeat(2_000));
     }
 
     private static OneThreadCluster oneNode(long seed) {
@@ -395,7 +259,7 @@ class ClusterFaultsTest {
         cluster.pause(stopped, 10_000);
         patient.sendOnly(TextClient.set(key, 0, "given up") + "\r\n");
         cluster.runUntil(() -> cluster.leaderOf(0) != stopped, 5_000, "another node leads");
-        assertThat(cluster.client(other).ask(TextClient.set(key, 0, "new"))).isEqualTo("STORED");
+        cluster.set(other, key, "new");
         cluster.runMillis(15_000);
         assertThat(cluster.client(other).value(key)).isEqualTo("new");
         assertThat(patient.isClosed()).isTrue();

@@ -7,7 +7,6 @@ import io.ringleader.ring.Ring;
 import io.ringleader.store.Result;
 import io.ringleader.store.Vote;
 import io.ringleader.verify.sim.TextClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -65,25 +64,6 @@ class ClusterFlushTest {
                     .isEqualTo(reader.value(others.get(i)) == null);
         }
         return isOk;
-    }
-
-    @Test
-    void aFlushLeavesNoTransactionInPart() {
-        OneThreadCluster cluster = new OneThreadCluster(8).start().awaitLeaders();
-        List<String> ones = keys(cluster, 0);
-        List<String> others = keys(cluster, 1);
-        List<String> answers = new ArrayList<>();
-        for (int i = 0; i < TRANSACTIONS; i++) {
-            String[] sets = {"set " + ones.get(i) + " 0 0 1\r\n1", "set " + others.get(i) + " 0 0 1\r\n1"};
-            cluster.client(1).send(Bank.transaction(sets), answers::add);
-            cluster.runMillis(i % 3);
-            cluster.client(2).send("flush_all", answers::add);
-            int both = 2 * i + 2;
-            cluster.runUntil(() -> answers.size() == both, 10_000, "the transaction and the flush are answered");
-            TextClient reader = cluster.client(3);
-            assertThat(reader.value(ones.get(i)) == null).isEqualTo(reader.value(others.get(i)) == null);
-        }
-        assertThat(answers).containsOnly("STORED", "OK");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -11,39 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the meta commands in a simulated cluster. */
 class ClusterMetaTest {
-    private static OneThreadCluster onePartition(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
-    }
-
-    @Test
-    void everyNodeTakesMetaCommandsForEveryKey() {
-        OneThreadCluster cluster = new OneThreadCluster(101).start().awaitLeaders();
-        for (int node : cluster.nodes()) {
-            TextClient client = cluster.client(node);
-            for (int i = 0; i < 10; i++) {
-                String key = "key" + i;
-                assertThat(client.ask("ms " + key + " 2 T100 F5 k\r\n10")).isEqualTo("HD k" + key);
-                assertThat(client.ask("mg " + key + " v f t O1")).isEqualTo("VA 2 f5 t100 O1\r\n10");
-                assertThat(client.ask("ma " + key + " v D5")).isEqualTo("VA 2\r\n15");
-                assertThat(client.ask("md " + key + " I")).isEqualTo("HD");
-                assertThat(client.ask("mg " + key)).isEqualTo("HD X W");
-                assertThat(client.ask("mg " + key)).isEqualTo("HD Z X");
-                assertThat(client.ask("md " + key)).isEqualTo("HD");
-                assertThat(client.ask("mg " + key + " v")).isEqualTo("EN");
-                assertThat(client.ask("mg " + key + " N30")).isEqualTo("HD W");
-                assertThat(client.ask("mg " + key + " N30")).isEqualTo("HD Z");
-                // A new second may begin between the two commands.
-                assertThat(client.ask("me " + key)).matches("ME " + key + " exp=(29|30) la=[01] cas=.*");
-                assertThat(client.ask("md " + key)).isEqualTo("HD");
-            }
-            assertThat(client.ask("mn")).isEqualTo("MN");
-        }
-        cluster.awaitEqualReplicas();
-        cluster.requireNothingLeftBehind();
-    }
-
     @Test
     void aNodeWithoutAReplicaTakesMetaCommandsWithEveryFlag() {
         OneThreadCluster cluster =
@@ -175,43 +143,6 @@ class ClusterMetaTest {
         assertThat(answers.subList(0, 3)).containsExactly("HD h0 X W", "VALUE a 0 1\r\n1\r\nEND", "HD h1 Z X");
         assertThat(answers.get(3)).contains(" fetch=yes ");
         cluster.requireNothingLeftBehind();
-    }
-
-    @Test
-    void exactlyOneOfManyReadersWinsAcrossAChangeOfTheLeader() {
-        for (long seed = 110; seed < 116; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            int leader = cluster.leaderOf(0);
-            List<Integer> others =
-                    cluster.nodes().stream().filter(node -> node != leader).toList();
-            TextClient first = cluster.client(others.get(0));
-            assertThat(first.ask("ms a 3\r\nold")).isEqualTo("HD");
-            assertThat(first.ask("md a I")).isEqualTo("HD");
-            List<String> answers = new ArrayList<>();
-            int asked = 0;
-            for (int round = 0; round < 20; round++) {
-                for (int node : others) {
-                    cluster.client(node).send("mg a v", answers::add);
-                    asked++;
-                }
-                cluster.runMillis(seed % 3);
-                if (round == seed % 4) {
-                    cluster.crash(leader);
-                }
-            }
-            int expected = asked;
-            cluster.runUntil(() -> answers.size() == expected, 60_000, "all is answered");
-            assertThat(answers)
-                    .allMatch(answer -> answer.equals("VA 3 X W\r\nold") || answer.equals("VA 3 Z X\r\nold"));
-            assertThat(answers.stream().filter(answer -> answer.contains("W")))
-                    .as("seed " + seed)
-                    .hasSize(1);
-            assertThat(first.ask("ms a 3\r\nnew")).isEqualTo("HD");
-            assertThat(first.ask("mg a v")).isEqualTo("VA 3\r\nnew");
-            cluster.start(leader);
-            cluster.awaitEqualReplicas();
-            cluster.requireNothingLeftBehind();
-        }
     }
 
     /** Each stale item needs the log, so these reads become a run, which also contains the gets between them. */

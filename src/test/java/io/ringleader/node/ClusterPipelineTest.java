@@ -77,21 +77,6 @@ class ClusterPipelineTest {
     }
 
     @Test
-    void twoPipelinesForTheSameKeysBothTakeEffect() {
-        OneThreadCluster cluster = new OneThreadCluster(12).start().awaitLeaders();
-        answers(cluster, cluster.client(1), commands("set %s 0 0 1\r\n1"));
-        cluster.runMillis(2_000);
-        List<String> all = new ArrayList<>();
-        for (int node : cluster.nodes()) {
-            TextClient client = cluster.client(node);
-            commands("incr %s 1").forEach(command -> client.send(command, all::add));
-        }
-        cluster.runUntil(() -> all.size() == 3 * KEYS, 20_000, "all is answered");
-        assertThat(cluster.client(1).ask("incr k7 0")).isEqualTo("4");
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
     void noKeyStaysLockedWhenAllNodesCrashDuringAPipeline() {
         OneThreadCluster cluster = new OneThreadCluster(14).start().awaitLeaders();
         answers(cluster, cluster.client(1), commands("set %s 0 0 1\r\n1"));

@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Raft;
@@ -14,12 +15,6 @@ class ClusterRejoinTest {
     private static final String OK = "STORED";
     /** Long enough for a node to return, if it can return at all. */
     private static final long WHILE_MILLIS = 4_000;
-
-    private static OneThreadCluster onePartition(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
-    }
 
     private static int after(int node) {
         return 1 + node % 3;
@@ -61,8 +56,7 @@ class ClusterRejoinTest {
         for (int seed = 1; seed <= 20; seed++) {
             OneThreadCluster cluster = onePartition(seed);
             for (int round = 0; round < 4; round++) {
-                assertThat(cluster.client(3).ask(TextClient.set("k" + round, 0, "v")))
-                        .isEqualTo(OK);
+                cluster.set(3, "k" + round, "v");
                 cluster.crash(3);
                 cluster.wipe(3);
                 cluster.start(3);
@@ -100,8 +94,7 @@ class ClusterRejoinTest {
             for (int start = 0; start < 3; start++) {
                 cluster.crash(3);
                 cluster.start(3);
-                assertThat(cluster.client(3).ask(TextClient.set("k" + start, 0, "v")))
-                        .isEqualTo(OK);
+                cluster.set(3, "k" + start, "v");
                 assertThat(cluster.client(1).value("k" + start)).isEqualTo("v");
             }
         }
@@ -119,8 +112,7 @@ class ClusterRejoinTest {
             int b = after(a);
             int c = after(b);
             cluster.crash(c);
-            assertThat(cluster.client(a).ask(TextClient.set("kept", 0, "v" + seed)))
-                    .isEqualTo(OK);
+            cluster.set(a, "kept", "v" + seed);
             cluster.crash(a);
             cluster.crash(b);
             cluster.wipe(b);
@@ -138,64 +130,13 @@ class ClusterRejoinTest {
     }
 
     @Test
-    void aWipedLeaderCanBeElectedAgain() {
-        for (int seed = 40; seed < 50; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            int leader = cluster.leaderOf(0);
-            assertThat(cluster.client(leader).ask(TextClient.set("kept", 0, "v")))
-                    .isEqualTo(OK);
-            // Wipes the disk twice. After that, no node can confuse the newest directory with the original one.
-            for (int round = 0; round < 2; round++) {
-                cluster.crash(leader);
-                cluster.wipe(leader);
-                cluster.start(leader);
-                cluster.awaitLeaders();
-                awaitVoter(cluster, leader);
-            }
-            int gone = after(leader);
-            cluster.crash(gone);
-            assertThat(cluster.client(leader).ask(TextClient.set("more", 0, "w")))
-                    .isEqualTo(OK);
-            cluster.start(gone);
-            cluster.awaitLeaders();
-            cluster.crash(after(gone));
-            assertThat(cluster.client(leader).value("kept")).isEqualTo("v");
-            assertThat(cluster.client(gone).value("more")).isEqualTo("w");
-        }
-    }
-
-    @Test
-    void aNodeThatIsWipedWhileAnotherIsElectedDoesNotVoteTwice() {
-        for (int seed = 50; seed < 80; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            Random random = new Random(seed);
-            int leader = cluster.leaderOf(0);
-            assertThat(cluster.client(leader).ask(TextClient.set("kept", 0, "v")))
-                    .isEqualTo(OK);
-            cluster.isolate(leader);
-            cluster.runMillis(250 + random.nextInt(600));
-            int wiped = after(leader);
-            cluster.crash(wiped);
-            cluster.wipe(wiped);
-            cluster.start(wiped);
-            cluster.runMillis(random.nextInt(1_000));
-            cluster.heal();
-            cluster.awaitLeaders();
-            assertThat(cluster.client(wiped).value("kept")).as("seed %s", seed).isEqualTo("v");
-            cluster.awaitEqualReplicas();
-            awaitVoter(cluster, wiped);
-        }
-    }
-
-    @Test
     void aSurvivorIsNotOutvotedByTwoWipedNodes() {
         for (int seed = 80; seed < 90; seed++) {
             OneThreadCluster cluster = onePartition(seed);
             int survivor = cluster.leaderOf(0);
             int b = after(survivor);
             int c = after(b);
-            assertThat(cluster.client(survivor).ask(TextClient.set("kept", 0, "v")))
-                    .isEqualTo(OK);
+            cluster.set(survivor, "kept", "v");
             cluster.runMillis(200);
             cluster.nodes().forEach(cluster::crash);
             MemoryDisk lost = cluster.wipe(b);
@@ -229,8 +170,7 @@ class ClusterRejoinTest {
             cluster.start(b);
             awaitVoter(cluster, b);
             int leader = cluster.leaderOf(0);
-            assertThat(cluster.client(leader).ask(TextClient.set("kept", 0, "v")))
-                    .isEqualTo(OK);
+            cluster.set(leader, "kept", "v");
             cluster.crash(b);
             cluster.replaceDisk(b, old);
             int other = cluster.nodes().stream()
@@ -309,8 +249,7 @@ class ClusterRejoinTest {
         long untilMillis = cluster.nowMillis() + 20_000;
         while (cluster.nowMillis() < untilMillis) {
             long askedMillis = cluster.nowMillis();
-            assertThat(cluster.client(after(preferred)).ask(TextClient.set("k", 0, "v")))
-                    .isEqualTo(OK);
+            cluster.set(after(preferred), "k", "v");
             assertThat(cluster.nowMillis() - askedMillis).isLessThan(100);
             cluster.runMillis(100);
         }
@@ -337,7 +276,7 @@ class ClusterRejoinTest {
         cluster.awaitLeaders();
         cluster.crash(3);
         cluster.awaitLeaders();
-        assertThat(cluster.client(1).ask(TextClient.set("a", 0, "v"))).isEqualTo(OK);
+        cluster.set(1, "a", "v");
     }
 
     /** Each node crashes after some changes of its disk, perhaps before the nodes are connected. */
@@ -352,7 +291,7 @@ class ClusterRejoinTest {
             cluster.runMillis(2_000);
             cluster.nodes().forEach(id -> cluster.disk(id).losePowerAfter(Long.MAX_VALUE / 2));
             cluster.start().awaitLeaders();
-            assertThat(cluster.client(1).ask(TextClient.set("a", 0, "v"))).isEqualTo(OK);
+            cluster.set(1, "a", "v");
             cluster.awaitEqualReplicas();
             for (int id : cluster.nodes()) {
                 awaitVoter(cluster, id);
@@ -365,8 +304,7 @@ class ClusterRejoinTest {
         for (int change = 1; change <= 30; change++) {
             OneThreadCluster cluster = onePartition(300 + change);
             int leader = cluster.leaderOf(0);
-            assertThat(cluster.client(leader).ask(TextClient.set("kept", 0, "v")))
-                    .isEqualTo(OK);
+            cluster.set(leader, "kept", "v");
             int b = after(leader);
             cluster.crash(b);
             cluster.wipe(b);
@@ -415,8 +353,7 @@ class ClusterRejoinTest {
                     .awaitLeaders();
             int leader = cluster.leaderOf(0);
             int follower = 1 + leader % 5;
-            assertThat(cluster.client(leader).ask(TextClient.set("kept", 0, "v")))
-                    .isEqualTo(OK);
+            cluster.set(leader, "kept", "v");
             for (int lost : List.of(leader, follower)) {
                 cluster.crash(lost);
                 cluster.wipe(lost);

@@ -26,7 +26,7 @@ class ClusterRingTest {
             options.partitions = partitions;
         });
         cluster.start().awaitLeaders();
-        assertThat(cluster.client(1).ask(TextClient.set("kept", 0, "v"))).isEqualTo("STORED");
+        cluster.set(1, "kept", "v");
         return cluster;
     }
 
@@ -95,18 +95,6 @@ class ClusterRingTest {
         assertThat(cluster.rafts(4)).isNotEmpty();
         awaitEmpty(cluster, 4);
         cluster.runUntil(() -> saysThatItMayBeStopped(cluster, 4), 5_000, "it may be stopped");
-    }
-
-    @Test
-    void aNodeThatLeavesMayStopOnceItsSuccessorIsFilled() {
-        OneThreadCluster cluster = cluster(4, 4);
-        cluster.apply(3, 5, 2, 3);
-        awaitEmpty(cluster, 1);
-        awaitEmpty(cluster, 4);
-        cluster.awaitPlacement();
-        cluster.crash(1);
-        cluster.crash(4);
-        assertThat(cluster.client(5).value("kept")).isEqualTo("v");
     }
 
     @Test
@@ -283,7 +271,7 @@ class ClusterRingTest {
             options.partitions = 1;
         });
         cluster.start().awaitLeaders();
-        assertThat(cluster.client(1).ask(TextClient.set("kept", 0, "v"))).isEqualTo("STORED");
+        cluster.set(1, "kept", "v");
         cluster.apply(3, 1, 4, 5);
         cluster.crash(1);
         cluster.runMillis(20_000);

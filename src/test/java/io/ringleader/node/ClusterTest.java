@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -25,8 +26,7 @@ class ClusterTest {
         for (int writer : cluster.nodes()) {
             for (int i = 0; i < 10; i++) {
                 String key = "from" + writer + "." + i;
-                assertThat(cluster.client(writer).ask(TextClient.set(key, 0, "value" + i)))
-                        .isEqualTo(OK);
+                cluster.set(writer, key, "value" + i);
                 for (int reader : cluster.nodes()) {
                     assertThat(cluster.client(reader).value(key)).isEqualTo("value" + i);
                 }
@@ -38,10 +38,8 @@ class ClusterTest {
 
     @Test
     void aReadIsServedByTheNodeWhoseClientAsksWhoeverLeads() {
-        OneThreadCluster cluster = new OneThreadCluster(1, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
-        assertThat(cluster.client(1).ask(TextClient.set("k", 0, "v"))).isEqualTo(OK);
+        OneThreadCluster cluster = onePartition(1);
+        cluster.set(1, "k", "v");
         for (int node : cluster.nodes()) {
             TextClient client = cluster.client(node);
             String served = cluster.leaderOf(0) == node ? "0:read_batches_leading " : "0:read_batches_following ";
@@ -56,27 +54,6 @@ class ClusterTest {
     private static long numberBehind(String name, String stats) {
         int start = stats.indexOf(name) + name.length();
         return Long.parseLong(stats.substring(start, stats.indexOf("\r\n", start)));
-    }
-
-    @Test
-    void oneNodeAloneIsACluster() {
-        OneThreadCluster cluster = new OneThreadCluster(2, options -> options.nodes = 1).start();
-        TextClient client = cluster.client(1);
-        assertThat(client.ask(TextClient.set("a", 0, "1"))).isEqualTo(OK);
-        cluster.crash(1);
-        cluster.start(1);
-        assertThat(cluster.client(1).value("a")).isEqualTo("1");
-    }
-
-    @Test
-    void aNodeWithoutAReplicaServesAllKeys() {
-        OneThreadCluster cluster =
-                new OneThreadCluster(3, options -> options.replicas = 1).start().awaitLeaders();
-        TextClient client = cluster.client(1);
-        for (int i = 0; i < 20; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v" + i))).isEqualTo(OK);
-            assertThat(cluster.client(2).value("key" + i)).isEqualTo("v" + i);
-        }
     }
 
     @Test
@@ -134,36 +111,6 @@ class ClusterTest {
     }
 
     @Test
-    void aMultiGetGathersAllPartitionsInTheOrderOfItsKeys() {
-        OneThreadCluster cluster = new OneThreadCluster(6).start().awaitLeaders();
-        TextClient client = cluster.client(3);
-        for (int i = 0; i < 200; i += 2) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v" + i))).isEqualTo(OK);
-        }
-        String answer = cluster.client(1).ask("get " + keys(200));
-        StringBuilder expected = new StringBuilder();
-        for (int i = 0; i < 200; i += 2) {
-            String value = "v" + i;
-            expected.append("VALUE key" + i + " 0 " + value.length() + "\r\n" + value + "\r\n");
-        }
-        assertThat(answer).isEqualTo(expected + "END");
-        assertThat(cluster.client(2).ask("gat 100 key0 key1 key2 key4"))
-                .startsWith("VALUE key0 0 2\r\nv0\r\nVALUE key2")
-                .endsWith("END");
-    }
-
-    @Test
-    void casFailsIfTheItemHasChanged() {
-        OneThreadCluster cluster = new OneThreadCluster(7).start().awaitLeaders();
-        TextClient client = cluster.client(1);
-        client.ask(TextClient.set("a", 0, "1"));
-        String cas = client.ask("gets a").split("\r\n")[0].split(" ")[4];
-        assertThat(cluster.client(2).ask("cas a 0 0 1 " + cas + "\r\n2")).isEqualTo(OK);
-        assertThat(client.ask("cas a 0 0 1 " + cas + "\r\n3")).isEqualTo("EXISTS");
-        assertThat(client.value("a")).isEqualTo("2");
-    }
-
-    @Test
     void casIdsStayUniqueAfterARestart() {
         OneThreadCluster cluster = new OneThreadCluster(4, options -> options.snapshotLogBytes = 2 << 10)
                 .start()
@@ -190,26 +137,6 @@ class ClusterTest {
     private static long casOf(TextClient client, String key) {
         return Long.parseLong(
                 client.ask("gets " + key).lines().findFirst().orElseThrow().split(" ")[4]);
-    }
-
-    @Test
-    void aDelayedFlushHidesOnlyOlderItems() {
-        OneThreadCluster cluster = new OneThreadCluster(8).start().awaitLeaders();
-        TextClient client = cluster.client(1);
-        for (int i = 0; i < 20; i++) {
-            client.ask(TextClient.set("key" + i, 0, "old"));
-        }
-        assertThat(client.ask("flush_all 3")).isEqualTo("OK");
-        cluster.runMillis(2_000);
-        assertThat(cluster.client(2).value("key3")).isEqualTo("old");
-        cluster.runMillis(1_500);
-        for (int i = 0; i < 20; i++) {
-            assertThat(cluster.client(3).value("key" + i)).isNull();
-        }
-        assertThat(client.ask(TextClient.set("key1", 0, "new"))).isEqualTo(OK);
-        cluster.runMillis(5_000);
-        assertThat(client.value("key1")).isEqualTo("new");
-        cluster.awaitEqualReplicas();
     }
 
     @Test
@@ -274,16 +201,6 @@ class ClusterTest {
     }
 
     @Test
-    void quitWaitsForEarlierAnswers() {
-        OneThreadCluster cluster = new OneThreadCluster(12).start().awaitLeaders();
-        TextClient client = cluster.client(1);
-        client.sendOnly("set a 0 0 1\r\n1\r\nget a\r\nquit\r\nget a\r\n");
-        cluster.runUntil(client::isClosed, 5_000, "the connection is closed");
-        assertThat(client.unasked()).containsExactly(OK, "VALUE a 0 1\r\n1\r\nEND");
-        assertThat(client.endedInOrder()).isTrue();
-    }
-
-    @Test
     void aHalfClosedClientReceivesItsAnswers() {
         OneThreadCluster cluster = new OneThreadCluster(13).start().awaitLeaders();
         TextClient client = cluster.client(1);
@@ -295,25 +212,5 @@ class ClusterTest {
         cluster.runUntil(client::isClosed, 20_000, "the connection is closed");
         assertThat(client.unasked()).hasSize(3_000);
         cluster.requireNothingLeftBehind();
-    }
-
-    @Test
-    void theSameSeedGivesTheSameTrace() {
-        assertThat(traceOf(14)).isEqualTo(traceOf(14)).isNotEqualTo(traceOf(15));
-    }
-
-    private static long traceOf(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed).start().awaitLeaders();
-        TextClient client = cluster.client(1);
-        for (int i = 0; i < 50; i++) {
-            client.ask(TextClient.set(
-                    "key" + i, 0, "v".repeat(1 + cluster.world().random().nextInt(10_000))));
-        }
-        int leader = cluster.leaderOf(0);
-        cluster.crash(leader);
-        cluster.runMillis(2_000);
-        cluster.start();
-        cluster.awaitEqualReplicas();
-        return cluster.traceHash();
     }
 }

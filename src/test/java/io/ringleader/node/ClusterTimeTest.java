@@ -101,7 +101,7 @@ class ClusterTimeTest {
         String counter = cluster.keyOf(0, 0);
         String request = "once " + cluster.keyOf(1, 0) + " 3600\r\nset " + counter + " 0 0 1\r\n1\r\n";
         assertThat(transaction(request)).isEqualTo("STORED");
-        assertThat(cluster.client(1).ask(TextClient.set(counter, 0, "2"))).isEqualTo("STORED");
+        cluster.set(1, counter, "2");
         restartWithOneWrongClock(2, TWO_HOURS_MILLIS);
         assertThat(transaction(request)).isEqualTo("STORED");
         assertThat(cluster.client(1).value(counter)).isEqualTo("2");

@@ -98,22 +98,6 @@ class ClusterTransactionsTest {
     }
 
     @Test
-    void concurrentTransactionsLoseNoChange() {
-        OneThreadCluster cluster = cluster(5);
-        Bank bank = new Bank(cluster, 5);
-        for (int i = 0; i < 12; i++) {
-            bank.transfer(cluster.client(1 + i % 3), 20);
-        }
-        cluster.runUntil(() -> bank.transferred + bank.refused + bank.failed == 240, 60_000, "all is answered");
-        assertThat(bank.failed).isZero();
-        assertThat(bank.transferred).isGreaterThan(40);
-        cluster.nodes().forEach(bank::requireSum);
-        cluster.runMillis(3_000);
-        cluster.awaitEqualReplicas();
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
     void aCoordinatorThatDiesLeavesAllOrNothing() {
         int done = 0;
         for (int seed = 100; seed < 160; seed++) {

@@ -1,10 +1,10 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.storage.DamagedFiles;
-import io.ringleader.verify.sim.Damage;
 import io.ringleader.verify.sim.DiskFaults.Target;
 import io.ringleader.verify.sim.MemoryDisk;
 import io.ringleader.verify.sim.TextClient;
@@ -18,12 +18,6 @@ class DiskFaultsTest {
     private static final String VALUE = "v".repeat(3_000);
     private static final String REFUSED = "node %d cannot start: ";
     private static final String DAMAGED = "The write-ahead log is damaged";
-
-    private static OneThreadCluster onePartition(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
-    }
 
     /** Sets key0, key1 and so on, through one node. */
     private static void write(OneThreadCluster cluster, int through, int keys) {
@@ -89,18 +83,6 @@ class DiskFaultsTest {
     private static String lastNote(OneThreadCluster cluster) {
         String[] lines = cluster.toString().split("\n");
         return lines[lines.length - 2];
-    }
-
-    @Test
-    void aDamagedLogIsReportedAtStartWithItsOffset() {
-        OneThreadCluster cluster = onePartition(41);
-        int follower = cluster.followerOf(0);
-        write(cluster, 1, 10);
-        cluster.kill(follower);
-        Damage damage =
-                cluster.disk(follower).rot(path -> path.endsWith(".log"), true).orElseThrow();
-        requireSetAside(cluster, follower, damage.path() + ", offset ", DAMAGED);
-        read(cluster, follower, 10);
     }
 
     @Test

@@ -33,8 +33,7 @@ class DuplicateNodeTest {
                 .start()
                 .awaitLeaders();
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
-            assertThat(cluster.client(2).ask(TextClient.set(cluster.keyOf(partition, 0), 0, "0")))
-                    .isEqualTo("STORED");
+            cluster.set(2, cluster.keyOf(partition, 0), "0");
         }
         cluster.runMillis(3_000);
     }

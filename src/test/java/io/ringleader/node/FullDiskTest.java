@@ -58,8 +58,7 @@ class FullDiskTest {
         assertThat(new TreeSet<>(writeUntilItLeadsNothing(cluster, full, 0))).containsExactly(OK);
         for (int partition : led) {
             long askedMillis = cluster.nowMillis();
-            assertThat(cluster.client(full).ask(TextClient.set(cluster.keyOf(partition, 0), 0, "idle")))
-                    .isEqualTo(OK);
+            cluster.set(full, cluster.keyOf(partition, 0), "idle");
             assertThat(cluster.nowMillis() - askedMillis).isLessThan(ELECTION_MILLIS);
         }
         TextClient client = cluster.client(cluster.leaderOf(0));

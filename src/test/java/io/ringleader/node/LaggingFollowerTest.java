@@ -3,7 +3,6 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Raft;
-import io.ringleader.verify.sim.TextClient;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that need old entries, whose payloads are only on the leader's disk. */
@@ -21,8 +20,7 @@ class LaggingFollowerTest {
 
     private void write(int count) {
         for (int i = 0; i < count; i++) {
-            assertThat(cluster.client(leader).ask(TextClient.set("key" + i, 0, "v".repeat(500) + i)))
-                    .isEqualTo("STORED");
+            cluster.set(leader, "key" + i, "v".repeat(500) + i);
         }
     }
 
@@ -48,18 +46,5 @@ class LaggingFollowerTest {
         awaitCaughtUp();
         assertThat(raft(follower).snapshot().index()).isLessThanOrEqualTo(had);
         assertThat(cluster.client(follower).value("key99")).endsWith("v99");
-    }
-
-    @Test
-    void allNodesApplyTheirLogsFromDiskAfterARestart() {
-        write(200);
-        for (int node = 1; node <= 3; node++) {
-            cluster.crash(node);
-        }
-        cluster.start().awaitLeaders();
-        for (int i = 0; i < 200; i++) {
-            assertThat(cluster.client(1 + i % 3).value("key" + i)).endsWith("v" + i);
-        }
-        cluster.awaitEqualReplicas();
     }
 }

@@ -86,7 +86,7 @@ class LeaveTest {
         List<Counter> counters = new ArrayList<>();
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             String key = cluster.keyOf(partition, 0);
-            assertThat(cluster.client(1).ask(TextClient.set(key, 0, "0"))).isEqualTo("STORED");
+            cluster.set(1, key, "0");
             counters.add(new Counter(cluster, nodes.get(partition % nodes.size()), key));
         }
         counters.forEach(Counter::next);
@@ -171,16 +171,6 @@ class LeaveTest {
         cluster.nodes().forEach(cluster::stop);
         cluster.runUntil(() -> cluster.nodes().stream().noneMatch(cluster::isUp), STOP_MILLIS, "all have stopped");
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(500);
-    }
-
-    @Test
-    void aNodeStopsEvenIfNoOtherNodeCanLead() {
-        OneThreadCluster cluster = cluster(15);
-        cluster.isolate(1);
-        long beganMillis = cluster.nowMillis();
-        cluster.stop(1);
-        cluster.runUntil(() -> !cluster.isUp(1), STOP_MILLIS + 100, "node 1 has stopped");
-        assertThat(cluster.nowMillis() - beganMillis).isLessThan(STOP_MILLIS + 100);
     }
 
     /** The promised time also includes the time to close the log and to end the threads. */

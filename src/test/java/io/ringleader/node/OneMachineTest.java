@@ -43,7 +43,7 @@ class OneMachineTest {
     private static long readsAfterWritesMillis(OneThreadCluster cluster, int node) {
         long millis = 0;
         for (int i = 0; i < 200; i++) {
-            assertThat(cluster.client(1).ask(TextClient.set("key", 0, "v" + i))).isEqualTo("STORED");
+            cluster.set(1, "key", "v" + i);
             long beganMillis = cluster.nowMillis();
             assertThat(cluster.client(node).ask("get key")).contains("v" + i);
             millis += cluster.nowMillis() - beganMillis;

@@ -1,6 +1,7 @@
 package io.ringleader.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -9,6 +10,7 @@ import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
 import io.ringleader.verify.sim.ClusterOptions;
 import io.ringleader.verify.sim.SimCluster;
+import io.ringleader.verify.sim.TextClient;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,20 @@ public final class OneThreadCluster extends SimCluster {
     /** Creates the cluster without starting any node: see {@link #start()}. */
     public OneThreadCluster(long seed, Consumer<ClusterOptions> choices) {
         super(seed, chosen(choices));
+    }
+
+    /** Returns three nodes with one partition, which has a leader. */
+    public static OneThreadCluster onePartition(long seed) {
+        return new OneThreadCluster(seed, options -> options.partitions = 1)
+                .start()
+                .awaitLeaders();
+    }
+
+    /** Sets the key through a new client of this node, and requires the answer {@code STORED}. */
+    public void set(int node, String key, String value) {
+        assertThat(client(node).ask(TextClient.set(key, 0, value)))
+                .as("the set of %s", key)
+                .isEqualTo("STORED");
     }
 
     private static ClusterOptions chosen(Consumer<ClusterOptions> choices) {

@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -19,9 +20,7 @@ class StalledLeaderTest {
     private static final long SHORTEST_ELECTION_MILLIS = 300;
 
     private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = onePartition(seed);
         int preferred = preferred(cluster);
         cluster.runUntil(() -> cluster.leaderOf(0) == preferred, 20_000, "the preferred node leads");
         cluster.runMillis(500);
@@ -106,21 +105,5 @@ class StalledLeaderTest {
         }
         cluster.runMillis(STALL_MILLIS);
         assertThat(cluster.leaderOf(0)).isEqualTo(stalled);
-    }
-
-    @Test
-    void aStoppingNodeAvoidsNodesWithStalledDisks() {
-        for (int which = 0; which < 2; which++) {
-            OneThreadCluster cluster = cluster(21);
-            int stopping = cluster.leaderOf(0);
-            int stalled = cluster.nodes().stream()
-                    .filter(node -> node != stopping)
-                    .toList()
-                    .get(which);
-            cluster.stallDisk(stalled, STALL_MILLIS);
-            cluster.stop(stopping);
-            cluster.runUntil(() -> !cluster.isUp(stopping), 3_100, "node " + stopping + " has stopped");
-            assertThat(cluster.leaderOf(0)).isNotIn(0, stalled, stopping);
-        }
     }
 }

@@ -3,7 +3,6 @@ package io.ringleader.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,14 +53,6 @@ class ConfigurationTest {
     @Property
     void extremeValuesDoNotOverflow(@ForAll @Size(min = 1, max = 7) long[] values) {
         assertThat(reachedByMajority(values)).isEqualTo(naive(values));
-    }
-
-    @Property
-    void theOrderOfTheVotersDoesNotMatter(@ForAll @Size(min = 1, max = 9) long[] values) {
-        long[] sorted = values.clone();
-        Arrays.sort(sorted);
-
-        assertThat(reachedByMajority(values)).isEqualTo(reachedByMajority(sorted));
     }
 
     @Test

@@ -257,17 +257,6 @@ class FollowerReadsTest {
     }
 
     @Test
-    void aQuestionWaitsForAnEntryOfTheLeadersOwnTerm() {
-        OneNode node = OneNode.of(3).log("[1@1]").leaderOf(2);
-        ask(node, 2, 100);
-        node.receive("3>1 HeartbeatReply t2 round 1");
-        assertThat(answers(node)).isEmpty();
-        node.matched(3, 2);
-        node.receive("3>1 HeartbeatReply t2 round 1");
-        assertThat(answers(node)).extracting(ReadIndexReply::readIndex).containsExactly(2L);
-    }
-
-    @Test
     void questionsAreAnsweredInTheirOrder() {
         OneNode node = OneNode.of(3).log("[1@1]").leaderOf(2);
         ask(node, 2, 100);

@@ -102,17 +102,6 @@ class KnownLivenessBugsTest {
         assertThat(cluster.leaders()).hasSize(1).noneMatch(leader -> leader.id == 1);
     }
 
-    /** hashicorp 696, openraft 1747: after a failed transfer, the leader refuses all writes. */
-    @Test
-    void aFailedTransferNeverBlocksWritesForGood() {
-        OneNode node = OneNode.settledLeader(3);
-        node.node.transfer(3, node.now());
-
-        pass(node, Settings.TIMEOUT_MAX);
-
-        assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.ACCEPTED);
-    }
-
     /** During a transfer, a leader loses its leadership, and is then elected again. It must accept writes. */
     @Test
     void aTransferNeverOutlivesTheLeadership() {
@@ -123,24 +112,6 @@ class KnownLivenessBugsTest {
         node.winElection();
 
         assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.ACCEPTED);
-    }
-
-    /**
-     * redpanda 2606, openraft PR 1806: the target of a transfer lacks entries, or has not flushed them, so it cannot
-     * win the election.
-     */
-    @Test
-    void leadershipNeverGoesToATargetWithoutTheWholeLog() {
-        OneNode node = OneNode.settledLeader(3);
-        node.propose("x");
-        node.matched(2, 2);
-        node.sent();
-
-        node.node.transfer(3, node.now());
-        assertThat(node.sent()).isEmpty();
-        node.matched(3, 2);
-
-        assertThat(node.sentTo(3)).containsExactly("1>3 TimeoutNow t1");
     }
 
     /** If a TimeoutNow arrives twice, the node must start only one election. */

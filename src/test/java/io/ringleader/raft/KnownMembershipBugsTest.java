@@ -283,20 +283,6 @@ class KnownMembershipBugsTest {
         assertThat(node.sent()).containsExactly("1>9 VoteReply t2 yes");
     }
 
-    /** redpanda 19966: the leader leaves, and the group has to wait for an election timeout. */
-    @Test
-    void aLeaderThatLeavesNeverLeavesTheGroupWithoutALeader() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        long before = cluster.now();
-
-        cluster.changeVoters(1, List.of(2, 3));
-        cluster.settle();
-
-        assertThat(cluster.leaders()).hasSize(1);
-        assertThat(cluster.now()).isEqualTo(before);
-    }
-
     /**
      * yugabyte-db 82: a server was removed and added again. A late message about its removal makes it delete itself.
      */

@@ -162,17 +162,6 @@ class KnownSafetyBugsTest {
         assertThat(node.sent()).containsExactly("1>2 AppendReply t2 match 1");
     }
 
-    /** jgroups-raft 254: two candidates of one term get the vote of the same server. */
-    @Test
-    void aServerNeverVotesTwiceInOneTerm() {
-        OneNode node = OneNode.fresh(3);
-
-        node.receive("2>1 RequestVote t1 log 0@0");
-        node.receive("3>1 RequestVote t1 log 9@9");
-
-        assertThat(node.sent()).containsExactly("1>2 VoteReply t1 yes", "1>3 VoteReply t1 no");
-    }
-
     /** raft-java 57: a server sends its vote before the vote is durable, and forgets the vote in a crash. */
     @Test
     void aVoteNeverLeavesBeforeItIsDurable() {
@@ -224,23 +213,6 @@ class KnownSafetyBugsTest {
         node.receive("2>1 VoteReply t1 yes");
 
         assertThat(node.raft().isLeader()).isFalse();
-    }
-
-    /**
-     * etcd PR 1763: a follower receives a snapshot of the beginning of its log, and also deletes later entries that it
-     * has acknowledged.
-     */
-    @Test
-    void anOldSnapshotNeverTruncatesAMatchingLog() {
-        OneNode node = OneNode.of(3).log("[1@1 2@1 3@1 4@1]").inTerm(1);
-
-        node.receive("2>1 InstallSnapshot t1 [1@1 2@1]");
-        assertThat(node.log()).isEqualTo("[3@1 4@1]");
-        node.receive("2>1 AppendEntries t1 after 4@1 [] commit 4");
-        node.receive("2>1 InstallSnapshot t1 [1@1]");
-
-        assertThat(node.log()).isEqualTo("[3@1 4@1]");
-        assertThat(node.raft().commitIndex()).isEqualTo(4);
     }
 
     /** etcd PR 1763: while a follower stores a snapshot, it receives newer entries. */

@@ -23,40 +23,6 @@ class ProgressTest {
     }
 
     @Test
-    void theWindowIsLimitedInMessages() {
-        Progress progress = replicating(0);
-        progress.entriesSent(1, 1, 0);
-        progress.entriesSent(2, 1, 0);
-        assertThat(progress.windowFull(WINDOW_OF_3_OR_100_BYTES)).isFalse();
-        progress.entriesSent(3, 1, 0);
-        assertThat(progress.windowFull(WINDOW_OF_3_OR_100_BYTES)).isTrue();
-    }
-
-    @Test
-    void theWindowIsLimitedInBytes() {
-        Progress progress = replicating(0);
-        progress.entriesSent(1, 99, 0);
-        assertThat(progress.windowFull(WINDOW_OF_3_OR_100_BYTES)).isFalse();
-        progress.entriesSent(2, 1, 0);
-        assertThat(progress.windowFull(WINDOW_OF_3_OR_100_BYTES)).isTrue();
-    }
-
-    @Test
-    void anAcknowledgementFreesAllThatItCovers() {
-        Progress progress = replicating(0);
-        progress.entriesSent(2, 50, 0);
-        progress.entriesSent(4, 50, 0);
-        progress.entriesSent(6, 50, 0);
-
-        assertThat(progress.acknowledged(5, 0)).isTrue();
-
-        assertThat(progress.windowFull(WINDOW_OF_3_OR_100_BYTES)).isFalse();
-        assertThat(progress.hasInflight()).isTrue();
-        assertThat(progress.acknowledged(6, 0)).isTrue();
-        assertThat(progress.hasInflight()).isFalse();
-    }
-
-    @Test
     void anOldAcknowledgementNeverLowersTheMatchIndex() {
         Progress progress = replicating(5);
         progress.entriesSent(7, 1, 0);

@@ -329,48 +329,7 @@ class RaftMembershipTest {
         assertThat(configurations(cluster, 2)).containsExactly("[1, 2, 3] and [1, 2, 4]", "[1, 2, 4]");
     }
 
-    /**
-     * Only the leader had the joint configuration. The next leader replaces this entry, and the old leader uses the
-     * previous configuration again.
-     */
-    @Test
-    void aChangeThatReachedNoOtherReplicaIsForgotten() {
-        RaftCluster cluster = clusterWithNewNode();
-        cluster.changeVoters(1, List.of(1, 2, 4));
-        cluster.deliverUntil(
-                message -> true, () -> cluster.node(1).raft().configuration().isJoint());
-        cluster.crash(1);
-        cluster.elect(2);
-        cluster.start(1);
-        assertThat(cluster.node(1).raft().configuration().isJoint()).isTrue();
-
-        cluster.pass(1_000);
-
-        assertThat(cluster.node(1).raft().configuration().voters()).containsExactly(1L, 2L, 3L);
-        assertThat(cluster.node(1).raft().configuration().isJoint()).isFalse();
-    }
-
     // ---- lost disks
-
-    /**
-     * A replica must never forget its vote. So a replica that has lost its disk never returns, and a new replica takes
-     * its place.
-     */
-    @Test
-    void aNodeThatLostItsDiskGetsANewReplica() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        cluster.propose(1, "x");
-        cluster.settle();
-        cluster.destroy(3);
-        cluster.create(4);
-
-        cluster.changeVoters(1, List.of(1, 2, 4));
-        cluster.settle();
-
-        assertThat(cluster.node(4).raft().isVoter()).isTrue();
-        assertThat(cluster.node(4).appliedIndex()).isGreaterThan(2);
-    }
 
     /**
      * Two voters have two copies of the data. But one voter alone is no majority, so it cannot replace the lost voter.

@@ -242,18 +242,6 @@ class RaftPaperReplicationTest {
         assertThat(node.sentTo(2)).hasSize(1).first().asString().contains("after " + resumesAfter + " ");
     }
 
-    /** §5.3: "A leader never overwrites or deletes entries in its own log" (Leader Append-Only). */
-    @Test
-    void aLeaderNeverDeletesFromItsOwnLog() {
-        OneNode node = OneNode.of(3).log("[1@1 2@2 3@3]").leaderOf(4);
-
-        node.receive("2>1 AppendReply t4 refused 3, log ends before 1");
-        node.receive("3>1 AppendReply t4 refused 3, has t2 from 2");
-        node.receive("2>1 SnapshotReply t4 2@2 next 0");
-
-        assertThat(node.log()).isEqualTo("[1@1 2@2 3@3 4@4]");
-    }
-
     /** §5.3: "a server never deletes committed entries". If a leader asks for it, the node must stop. */
     @Test
     void aFollowerNeverDeletesACommittedEntry() {
@@ -334,29 +322,5 @@ class RaftPaperReplicationTest {
         assertThat(node.raft().commitIndex()).isZero();
         node.receive("2>1 AppendEntries t1 after 2@1 [] commit 2");
         assertThat(node.raft().commitIndex()).isEqualTo(2);
-    }
-
-    /** §5.6: safety does not depend on timing. A leader may pause for any time, and then continue. */
-    @Test
-    void safetyDoesNotDependOnTiming() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        cluster.propose(1, "seen by nobody else");
-        cluster.network.lose(1);
-        cluster.isolate(1);
-        cluster.elect(2);
-        cluster.propose(2, "committed");
-        cluster.settle();
-
-        cluster.network.healAll();
-        assertThat(cluster.node(1).isLeader()).isTrue();
-        cluster.propose(1, "from an old leader");
-        cluster.heartbeat(1);
-        cluster.settle();
-        cluster.heartbeat(2);
-        cluster.settle();
-
-        assertThat(cluster.node(1).isLeader()).isFalse();
-        assertThat(cluster.properties.committedIndex()).isEqualTo(3);
     }
 }

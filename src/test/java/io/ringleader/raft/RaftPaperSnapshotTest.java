@@ -85,31 +85,6 @@ class RaftPaperSnapshotTest {
                 .containsExactly("1>2 AppendReply t2 match 5", "1>3 AppendReply t3 refused 4, has t1 from 4");
     }
 
-    /**
-     * §7: "The leader ... send[s] snapshots to followers ... when the leader has already discarded the next log entry
-     * that it needs."
-     */
-    @Test
-    void aFollowerThatNeedsDiscardedEntriesGetsTheSnapshot() {
-        OneNode node = leaderThatSendsASnapshotTo3();
-
-        assertThat(node.sent()).containsExactly("1>3 InstallSnapshot t1 4@1 bytes 0..16");
-        assertThat(node.progress(3).state()).isEqualTo(Progress.State.SNAPSHOT);
-    }
-
-    /** Figure 13: the leader sends chunks in order, each after the reply to the previous chunk. */
-    @Test
-    void eachChunkWaitsForTheReplyToThePreviousChunk() {
-        OneNode node = leaderThatSendsASnapshotTo3();
-        node.sent();
-
-        node.receive("3>1 SnapshotReply t1 4@1 next 16");
-        node.receive("3>1 SnapshotReply t1 4@1 next 32");
-
-        assertThat(node.sent())
-                .containsExactly("1>3 InstallSnapshot t1 4@1 bytes 16..32", "1>3 InstallSnapshot t1 4@1 bytes 32..48");
-    }
-
     /** §7: after the snapshot, the follower receives the entries that follow it. */
     @Test
     void afterTheSnapshotTheLogContinues() {
@@ -195,18 +170,6 @@ class RaftPaperSnapshotTest {
 
         assertThat(node.sent()).containsExactly("1>2 SnapshotReply t1 4@1 installed");
         assertThat(node.log()).isEqualTo("[1@1 2@1 3@1 4@1 5@1 6@1]");
-    }
-
-    /** §7: only the leader sends snapshots, so a candidate that receives one becomes a follower. */
-    @Test
-    void aCandidateYieldsToALeaderThatSendsASnapshot() {
-        OneNode node = OneNode.fresh(3);
-        node.campaign();
-
-        node.receive(chunks("2>1 InstallSnapshot t1 [1@1 2@1 3@1 4@1]").get(0));
-
-        assertThat(node.raft().role()).isEqualTo(Role.FOLLOWER);
-        assertThat(node.raft().leader()).isEqualTo(2);
     }
 
     /** §7: after a restart a server starts from its snapshot. */

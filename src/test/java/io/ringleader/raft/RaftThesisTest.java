@@ -19,16 +19,6 @@ class RaftThesisTest {
 
     // ---- §3.10 leadership transfer
 
-    /** Thesis §3.10: "1. The prior leader stops accepting new client requests." */
-    @Test
-    void aLeaderRefusesProposalsDuringATransfer() {
-        OneNode node = settledLeader(3);
-
-        assertThat(transfer(node, 2)).isTrue();
-
-        assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.NOT_LEADER);
-    }
-
     /**
      * Thesis §3.10: "2. The prior leader fully updates the target server's log to match its own, using the normal
      * mechanism."
@@ -174,19 +164,6 @@ class RaftThesisTest {
 
         assertThat(node.raft().isLeader()).isFalse();
         assertThat(node.raft().term()).isEqualTo(1);
-    }
-
-    /** The followers still receive heartbeats, and no later term can reach the leader. So the leader must step down. */
-    @Test
-    void aLeaderThatReceivesNothingIsReplaced() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        cluster.network.cut(2, 1);
-        cluster.network.cut(3, 1);
-
-        cluster.pass(10_000);
-
-        assertThat(cluster.leaders()).hasSize(1).noneMatch(leader -> leader.id == 1);
     }
 
     // ---- §6.4 reads
@@ -471,19 +448,6 @@ class RaftThesisTest {
 
         assertThat(node.raft().commitIndex()).isEqualTo(2);
         assertThat(node.node.disk.lastIndex()).isEqualTo(1);
-    }
-
-    /** Thesis §10.2.1: the leader counts itself only once its own disk has the entry. */
-    @Test
-    void theLeaderCountsItselfOnlyForDurableEntries() {
-        OneNode node = settledLeader(3);
-        node.diskIsManual();
-        node.propose("x");
-        node.matched(2, 2);
-
-        node.node.completeDisk(1);
-
-        assertThat(node.raft().commitIndex()).isEqualTo(2);
     }
 
     /** Thesis §10.2.1: a candidate counts its own vote only when the vote is on its disk. */

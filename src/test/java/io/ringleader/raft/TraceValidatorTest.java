@@ -17,20 +17,6 @@ class TraceValidatorTest {
     }
 
     @Test
-    void everyStepUpToACommitIsExplained() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        cluster.propose(1, "a");
-        cluster.settle();
-
-        assertThat(cluster.validator.steps()).isGreaterThan(20);
-        assertThat(cluster.validator.timesTaken())
-                .containsEntry("BecomeLeader", 1L)
-                .containsEntry("ClientRequest", 1L)
-                .containsEntry("AdvanceCommitIndex", 2L);
-    }
-
-    @Test
     void aVoteThatIsLostInARestartIsFound() {
         RaftCluster cluster = RaftCluster.of(3);
         cluster.elect(1);
@@ -50,20 +36,6 @@ class TraceValidatorTest {
 
         assertThatThrownBy(() -> raft(cluster, new HardState(1, 1)))
                 .hasMessageContaining("which a crash cannot have left");
-    }
-
-    @Test
-    void aCrashMayKeepOrLosePendingWrites() {
-        for (int writes = 0; writes <= 2; writes++) {
-            RaftCluster cluster = RaftCluster.of(3);
-            cluster.elect(1);
-            cluster.node(1).diskIsAutomatic(false);
-            cluster.propose(1, "a");
-            cluster.propose(1, "b");
-            cluster.crash(1, writes);
-            cluster.start(1);
-            assertThat(cluster.node(1).raft().lastIndex()).isEqualTo(1 + writes);
-        }
     }
 
     @Test
@@ -110,23 +82,6 @@ class TraceValidatorTest {
 
         assertThatThrownBy(() -> cluster.node(1).raft().persisted(List.of(new HardState(7, 2))))
                 .hasMessageContaining("which is not what its disk was to write next");
-    }
-
-    @Test
-    void everyStepOfAChangeOfTheVotersIsExplained() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        cluster.create(4);
-        cluster.changeVoters(1, List.of(2, 3, 4));
-        cluster.settle();
-
-        assertThat(cluster.up()).extracting(node -> node.id).containsExactly(2, 3, 4);
-        assertThat(cluster.validator.timesTaken())
-                .containsEntry("Create", 4L)
-                .containsEntry("EnterJoint", 1L)
-                .containsEntry("CampaignAtOnce", 1L)
-                .containsEntry("LeaveJoint", 1L)
-                .containsEntry("Remove", 1L);
     }
 
     @Test

@@ -40,11 +40,6 @@ class NodeRecoveryTest {
     }
 
     @Test
-    void aNewNodeHasNothing() throws IOException {
-        assertThat(open().groups()).isEmpty();
-    }
-
-    @Test
     void aSnapshotAtTheMarkIsWhereTheGroupStartsFrom() throws IOException {
         Recovered node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);

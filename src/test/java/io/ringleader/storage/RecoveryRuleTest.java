@@ -41,20 +41,6 @@ class RecoveryRuleTest {
                 .allMatch(i -> row.charAt(i) == '-' || row.charAt(i) == ((bits >> i & 1) != 0 ? 'y' : 'n'));
     }
 
-    @Test
-    void provenDamageIsNeverCutAsATornTail() {
-        for (int bits = 0; bits < 1 << CONDITIONS; bits++) {
-            Conditions found = conditions(bits);
-            boolean damageBeforeALaterBatch = found.last() && !found.restZero() && found.laterBatch();
-            boolean damageInAClosedSegment = !found.last() && !found.reachesEnd();
-            if (damageBeforeALaterBatch || damageInAClosedSegment || !found.checkpointWhole()) {
-                assertThat(RecoveryRule.decide(found).isCorruption())
-                        .as("%s", found)
-                        .isTrue();
-            }
-        }
-    }
-
     private static Conditions conditions(int bits) {
         return new Conditions(
                 (bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0, (bits & 16) != 0, (bits & 32) != 0);

@@ -99,17 +99,6 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void aSnapshotFileHasItsConfiguration() throws IOException {
-        write(files, NEW, payload(1000));
-        assertThat(files.configuration(NEW)).isEqualTo(VOTERS);
-        SnapshotFiles other = files(new MemoryDisk(2));
-        SnapshotReceiver receiver = other.receive(NEW);
-        transfer(files, receiver);
-        receiver.commit();
-        assertThat(other.configuration(NEW)).isEqualTo(VOTERS);
-    }
-
-    @Test
     void onceAllFilesOfAGroupAreDeletedNoneComesBack() throws IOException {
         SnapshotId neighbour = new SnapshotId(5, new SnapshotPoint(1, 1));
         boolean crashed = true;

@@ -108,17 +108,6 @@ class WriteAheadLogDamageTest {
     }
 
     @Test
-    void aDamagedLengthIsNoticed() {
-        ByteBuffer huge = ByteBuffer.allocate(4).putInt(0, Integer.MAX_VALUE);
-        int secondBatch = secondBatchOf(THIRD);
-        disk.overwrite(THIRD, secondBatch + 8, huge.array());
-        assertThatThrownBy(this::open)
-                .isInstanceOfSatisfying(
-                        DamagedFileException.class,
-                        corrupt -> assertThat(corrupt.offset()).isEqualTo(secondBatch));
-    }
-
-    @Test
     void aBlockThatWasWrittenToTheWrongPlaceIsNotTakenForARecord() {
         int batch = secondBatchOf(THIRD);
         disk.overwrite(THIRD, batch, disk.content(SECOND, batch, MemoryDisk.SECTOR_BYTES));

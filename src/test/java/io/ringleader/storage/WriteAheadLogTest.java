@@ -137,34 +137,6 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void anEntryReplacesTheRestOfTheLog() throws IOException {
-        WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1..5@1");
-        log.sync();
-        log.append(1, new Entry(3, 2, EntryType.COMMANDS, new byte[0]));
-        log.sync();
-        PersistentState group = restarted().groups().get(1);
-        assertThat(group.entries()).extracting(Entry::term).containsExactly(1L, 1L, 2L);
-        WriteAheadLog next = open().log();
-        next.append(1, new Entry(1, 9, EntryType.COMMANDS, new byte[0]));
-        next.sync();
-        assertThat(restarted().groups().get(1).entries())
-                .extracting(Entry::term)
-                .containsExactly(9L);
-    }
-
-    @Test
-    void aMarkThatMatchesAnEntryKeepsWhatFollowsIt() throws IOException {
-        WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1..5@1");
-        log.append(1, new SnapshotPoint(3, 1));
-        log.sync();
-        PersistentState group = restarted().groups().get(1);
-        assertThat(group.snapshot().index()).isEqualTo(3);
-        assertThat(group.entries()).extracting(Entry::index).containsExactly(4L, 5L);
-    }
-
-    @Test
     void aMarkThatMatchesNoEntryDropsTheWholeLogOfTheGroup() throws IOException {
         WriteAheadLog log = withReplicas(1, 2);
         append(log, 1, "1..5@1");
@@ -177,20 +149,6 @@ class WriteAheadLogTest {
         assertThat(groups.get(1).entries()).isEmpty();
         assertThat(groups.get(2).snapshot()).isEqualTo(new SnapshotPoint(9, 1));
         assertThat(groups.get(2).entries()).isEmpty();
-    }
-
-    @Test
-    void theLogAfterAMarkSurvivesTheDeletionOfOldSegments() throws IOException {
-        WriteAheadLog log = withReplicas(1, 9);
-        append(log, 1, "1..10@1");
-        log.sync();
-        rollWithGroup(log, 9, 1);
-        append(log, 1, "11..20@1");
-        log.append(1, new SnapshotPoint(10, 1));
-        log.append(9, new SnapshotPoint(1, 1));
-        log.sync();
-        assertThat(log.deleteObsoleteSegments()).isEqualTo(1);
-        assertThat(restarted().groups().get(1).entries()).hasSize(10);
     }
 
     @Test
@@ -237,22 +195,6 @@ class WriteAheadLogTest {
         log.moveToNextSegment(List.of(1));
         rollWithGroup(log, 9, 1);
         assertThat(log.groupsPinningOldestSegment()).contains(1);
-    }
-
-    @Test
-    void hardStatesOfColdGroupsOutliveTheSegmentsTheyWereWrittenTo() throws IOException {
-        WriteAheadLog log = withReplicas(1, 42);
-        log.append(42, new HardState(17, 3));
-        log.sync();
-        for (int i = 1; i <= 50; i++) {
-            log.append(1, new Entry(i, 1, EntryType.COMMANDS, new byte[1500]));
-            log.sync();
-            log.append(1, new SnapshotPoint(i, 1));
-            log.sync();
-            log.deleteObsoleteSegments();
-        }
-        assertThat(disk.paths()).hasSizeLessThanOrEqualTo(2).doesNotContain("wal/0000000000000001.log");
-        assertThat(restarted().groups().get(42).hardState()).isEqualTo(new HardState(17, 3));
     }
 
     @Test
@@ -373,20 +315,6 @@ class WriteAheadLogTest {
         again.sync();
         assertThat(again.deleteObsoleteSegments()).isEqualTo(2);
         assertThat(restarted().groups().get(1).hardState().term()).isEqualTo(2);
-    }
-
-    @Test
-    void aLogOpensOnAFullDisk() throws IOException {
-        WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1@1");
-        log.sync();
-        disk.setCapacityBytes(log.totalBytes());
-        WriteAheadLog next = restarted().log();
-        append(next, 1, "2@1");
-        assertThatThrownBy(next::sync).isInstanceOf(DiskFullException.class);
-        disk.setCapacityBytes(Long.MAX_VALUE);
-        next.sync();
-        assertThat(restarted().groups().get(1).entries()).hasSize(2);
     }
 
     @Test

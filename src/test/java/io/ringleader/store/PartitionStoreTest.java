@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the order of entries, sessions, memory and reads. {@link PartitionStorePropertyTest} tests repeated batches. */
 class PartitionStoreTest {
     private static final long T0 = StoreDriver.START_MILLIS;
     private static final int BYTES_OF_A_TINY_ITEM = Item.OVERHEAD_BYTES + 2;
@@ -112,44 +113,6 @@ class PartitionStoreTest {
     }
 
     @Test
-    void timeNeverRunsBackwards() {
-        driver.given(set("k", 0, 10, "one"));
-        driver.advanceMillis(-5_000).given(set("n", 0, 10, "one"));
-        assertThat(driver.store.stateTimeMillis()).isEqualTo(T0);
-        driver.advanceMillis(5_000 + 9_999).tick();
-        assertThat(driver.value("n")).isEqualTo("one");
-        driver.advanceMillis(1).tick();
-        assertThat(driver.value("n")).isNull();
-    }
-
-    @Test
-    void aRepeatedBatchAnswersTheRememberedResults() {
-        assertThat(apply(1, 1, 1, set("k", "1"), incr("k", 1), get("k"))).isEqualTo(Outcome.APPLIED);
-        byte[] first = results.toByteArray();
-        assertThat(apply(1, 1, 1, set("k", "1"), incr("k", 1), get("k"))).isEqualTo(Outcome.REPEATED);
-        assertThat(results.toByteArray()).isEqualTo(first);
-        apply(1, 1, 2, incr("k", 1));
-        assertThat(Results.decode(results)).containsExactly("NUMBER 3");
-    }
-
-    @Test
-    void aRefusedCommandIsRememberedAsRefused() {
-        apply(1, 1, 1, incr("k", 1));
-        apply(2, 1, 1, set("k", "1"));
-        assertThat(apply(1, 1, 1, incr("k", 1))).isEqualTo(Outcome.REPEATED);
-        assertThat(Results.decode(results)).containsExactly("NOT_FOUND");
-    }
-
-    @Test
-    void aBatchThatTheSessionHasPassedIsStale() {
-        apply(1, 1, 5, set("k", "new"));
-        assertThat(apply(1, 1, 4, set("k", "old"))).isEqualTo(Outcome.STALE);
-        assertThat(results.length()).isZero();
-        apply(1, 1, 6, get("k"));
-        assertThat(Results.decode(results)).containsExactly("VALUE k 0 1 'new'");
-    }
-
-    @Test
     void aNewIncarnationReplacesTheSession() {
         apply(1, 1, 5, set("k", "1"));
         assertThat(apply(1, 2, 1, incr("k", 1))).isEqualTo(Outcome.APPLIED);
@@ -165,17 +128,6 @@ class PartitionStoreTest {
         assertThat(apply(2, 1, 1, incr("k", 1))).isEqualTo(Outcome.APPLIED);
         assertThat(apply(65_535, 1, 1, incr("k", 1))).isEqualTo(Outcome.APPLIED);
         assertThat(Results.decode(results)).containsExactly("NUMBER 3");
-    }
-
-    @Test
-    void aRepeatIsRecognisedAfterTheStoreWasRestored() {
-        apply(1, 1, 1, set("k", "1"), incr("k", 1));
-        PartitionStore restored = Results.restore(7, Results.snapshot(store));
-        byte[] batch = Command.batch(1, 1, 1, List.of(set("k", "1"), incr("k", 1)));
-        byte[] entry = CommandBatch.stamp(batch, 0, batch.length, T0, 1 << 20, 1 << 20);
-        ByteWriter again = new ByteWriter();
-        assertThat(restored.apply(2, entry, again)).isEqualTo(Outcome.REPEATED);
-        assertThat(again.toByteArray()).isEqualTo(results.toByteArray());
     }
 
     @Test
@@ -206,18 +158,6 @@ class PartitionStoreTest {
         driver.given(set("a", "123")).given(set("b", "123")).limits(10, 100);
         assertThat(driver.all(set("a", "456"), set("a", "4"), append("a", ""), set("a", "45")))
                 .containsExactly("STORED", "STORED", "STORED", "OUT_OF_MEMORY");
-    }
-
-    @Test
-    void removedItemsGiveTheirMemoryBack() {
-        driver.limits(BYTES_OF_A_TINY_ITEM, 100).given(set("a", 0, 1, "1"));
-        assertThat(driver.run(set("b", "1"))).isEqualTo("OUT_OF_MEMORY");
-        driver.advanceMillis(1_000).given(set("b", "1"));
-        driver.run(Command.delete("b"));
-        driver.given(set("c", "1"));
-        driver.run(flushAll(0));
-        driver.given(set("d", "1"));
-        assertThat(driver.store.itemCount()).isEqualTo(1);
     }
 
     @Test

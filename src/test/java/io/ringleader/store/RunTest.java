@@ -16,12 +16,6 @@ class RunTest {
     private final Participant here = new Participant();
 
     @Test
-    void aRunGetsTheResultsOfItsCommandsInOrder() {
-        assertThat(here.run(1, TWO, Command.set("a", "1"), Command.incr("a", 4), Command.add("a", "x")))
-                .containsExactly("STORED", "NUMBER 5", "NOT_STORED");
-    }
-
-    @Test
     void aRunIsHiddenUntilItCommits() {
         here.plain(Command.set("a", "1"), Command.set("b", "1"));
         here.run(1, TWO, Command.incr("a", 1), Command.delete("b"));

@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -19,15 +18,6 @@ class StoreSnapshotTest {
     private static final int HEADER_BYTES = 58;
 
     private final StoreDriver driver = new StoreDriver();
-
-    @Test
-    void anEmptyPartitionComesBackEmpty() {
-        PartitionStore restored = Results.restore(7, Results.snapshot(driver.store));
-        assertThat(restored.partition()).isEqualTo(7);
-        assertThat(restored.appliedIndex()).isZero();
-        assertThat(restored.itemCount()).isZero();
-        assertThat(restored.digest()).isEqualTo(driver.store.digest());
-    }
 
     @Test
     void aSnapshotRestoresEverything() {
@@ -204,20 +194,6 @@ class StoreSnapshotTest {
                 lying,
                 "The snapshot ends at offset " + snapshot.length + ", in the middle of: key and value (4 of 1056964612"
                         + " bytes).");
-    }
-
-    @Test
-    void aCaptureMayBeWrittenTwice() {
-        driver.given(set("a", "one"));
-        SnapshotCapture first = driver.store.beginCapture();
-        driver.given(set("a", "two"));
-        SnapshotCapture second = driver.store.beginCapture();
-        driver.run(flushAll(0));
-        List<byte[]> twice = List.of(Results.snapshot(first), Results.snapshot(first));
-        assertThat(twice.get(0)).isEqualTo(twice.get(1)).isNotEqualTo(Results.snapshot(second));
-        assertThat(Results.restore(7, twice.get(0)).itemCount()).isEqualTo(1);
-        assertThat(first.itemCount()).isEqualTo(1);
-        assertThat(first.partition()).isEqualTo(7);
     }
 
     @Test

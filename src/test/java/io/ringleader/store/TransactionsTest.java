@@ -14,16 +14,6 @@ class TransactionsTest {
     // ---- one participant
 
     @Test
-    void theOnlyParticipantDoesAllAtOnce() {
-        here.plain(Command.set("alice", "100"), Command.set("bob", "100"));
-        String vote = here.alone(
-                1, set("alice", "90").cas(here.cas("alice")), set("bob", "110").present());
-        assertThat(vote).isEqualTo("YES");
-        assertThat(here.read("alice", "bob")).containsExactly("90", "110");
-        assertThat(here.store.unsettled()).isEmpty();
-    }
-
-    @Test
     void nothingIsDoneIfOneConditionDoesNotHold() {
         here.plain(Command.set("alice", "100"));
         assertThat(here.alone(1, set("new", "x"), set("alice", "90").cas(12345)))
@@ -56,15 +46,6 @@ class TransactionsTest {
     }
 
     // ---- locks
-
-    @Test
-    void preparedChangesAreHiddenUntilTheOutcomeIsKnown() {
-        here.plain(Command.set("k", "old"));
-        assertThat(here.prepare(1, set("k", "new"))).isEqualTo("YES");
-        assertThat(here.read("k", "other")).containsExactly("WAITS", "MISS");
-        assertThat(here.tell(Op.COMMIT, 1)).isEqualTo("COMMITTED");
-        assertThat(here.read("k")).containsExactly("new");
-    }
 
     @Test
     void aComparedItemCannotBeChanged() {

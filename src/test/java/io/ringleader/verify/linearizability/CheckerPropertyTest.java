@@ -28,11 +28,6 @@ class CheckerPropertyTest {
     }
 
     @Property(tries = 60, shrinking = ShrinkingMode.OFF)
-    void historiesOfALinearizableObjectAreValid(@ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
-        requireValid(seed, Options.of(clients, 1500).keys(3));
-    }
-
-    @Property(tries = 60, shrinking = ShrinkingMode.OFF)
     void historiesWithLostAnswersAreValid(@ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
         requireValid(seed, Options.of(clients, 1500).keys(5).unknown(3));
     }

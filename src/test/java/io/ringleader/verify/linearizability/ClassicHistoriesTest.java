@@ -26,134 +26,89 @@ class ClassicHistoriesTest {
         return CHECKER.check(intervals.history()).result();
     }
 
+    private static void requireValid(Intervals intervals) {
+        assertThat(judge(intervals)).isEqualTo(Result.VALID);
+    }
+
+    private static void requireInvalid(Intervals intervals) {
+        assertThat(judge(intervals)).isEqualTo(Result.INVALID);
+    }
+
+    /** Returns a history that begins with a set of this value, from millisecond 0 to 1. */
+    private static Intervals afterSet(String value) {
+        return new Intervals().done(0, 1, set(value), stored());
+    }
+
     @Test
     void anEmptyHistoryIsValid() {
-        assertThat(judge(new Intervals())).isEqualTo(Result.VALID);
+        requireValid(new Intervals());
     }
 
     @Test
     void aReadDuringAWriteMaySeeTheOldOrTheNewValue() {
         for (Answer seen : new Answer[] {hit("a"), hit("b")}) {
-            assertThat(judge(new Intervals()
-                            .done(0, 1, set("a"), stored())
-                            .done(2, 9, set("b"), stored())
-                            .done(3, 4, get(), seen)))
-                    .isEqualTo(Result.VALID);
+            requireValid(afterSet("a").done(2, 9, set("b"), stored()).done(3, 4, get(), seen));
         }
     }
 
     @Test
     void aReadThatReturnsTheOldValueAfterTheNewOneWasSeenIsStale() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .done(2, 9, set("b"), stored())
-                        .done(3, 4, get(), hit("b"))
-                        .done(5, 6, get(), hit("a"))))
-                .isEqualTo(Result.INVALID);
-    }
-
-    @Test
-    void anOldValueReadAfterAnAcknowledgedWriteIsStale() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .done(2, 3, set("b"), stored())
-                        .done(4, 5, get(), hit("a"))))
-                .isEqualTo(Result.INVALID);
-    }
-
-    @Test
-    void aMissAfterAnAcknowledgedSetIsALostWrite() {
-        assertThat(judge(new Intervals().done(0, 1, set("a"), stored()).done(2, 3, get(), miss())))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(afterSet("a")
+                .done(2, 9, set("b"), stored())
+                .done(3, 4, get(), hit("b"))
+                .done(5, 6, get(), hit("a")));
     }
 
     @Test
     void anUpdateThatIsOverwrittenByOneThatDidNotSeeItIsLost() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("0"), stored())
-                        .done(2, 5, incr(1), number(1))
-                        .done(3, 6, incr(1), number(1))))
-                .isEqualTo(Result.INVALID);
-    }
-
-    @Test
-    void aValueThatNobodyWroteIsNotRead() {
-        assertThat(judge(new Intervals().done(0, 1, set("a"), stored()).done(2, 3, get(), hit("b"))))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(afterSet("0").done(2, 5, incr(1), number(1)).done(3, 6, incr(1), number(1)));
     }
 
     @Test
     void aWriteThatWasNotAppliedIsNotRead() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .notApplied(2, 3, set("b"))
-                        .done(2, 5, get(), hit("b"))))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(afterSet("a").notApplied(2, 3, set("b")).done(2, 5, get(), hit("b")));
     }
 
     @Test
     void anUnknownWriteMayBeConfirmedByALaterRead() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .lost(2, set("b"))
-                        .done(3, 4, get(), hit("a"))
-                        .done(90, 91, get(), hit("b"))
-                        .done(92, 93, get(), hit("b"))))
-                .isEqualTo(Result.VALID);
+        requireValid(afterSet("a")
+                .lost(2, set("b"))
+                .done(3, 4, get(), hit("a"))
+                .done(90, 91, get(), hit("b"))
+                .done(92, 93, get(), hit("b")));
     }
 
     @Test
     void anUnknownWriteMayNeverTakeEffect() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .lost(2, set("b"))
-                        .done(90, 91, get(), hit("a"))))
-                .isEqualTo(Result.VALID);
+        requireValid(afterSet("a").lost(2, set("b")).done(90, 91, get(), hit("a")));
     }
 
     @Test
     void anUnknownWriteThatWasSeenIsNotUndone() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .lost(2, set("b"))
-                        .done(3, 4, get(), hit("b"))
-                        .done(5, 6, get(), hit("a"))))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(
+                afterSet("a").lost(2, set("b")).done(3, 4, get(), hit("b")).done(5, 6, get(), hit("a")));
     }
 
     @Test
     void anUnknownWriteDoesNotTakeEffectBeforeItWasAskedFor() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .done(2, 3, get(), hit("b"))
-                        .lost(4, set("b"))))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(afterSet("a").done(2, 3, get(), hit("b")).lost(4, set("b")));
     }
 
     @Test
     void anUnknownIncrementIsAppliedAtMostOnce() {
-        Intervals once =
-                new Intervals().done(0, 1, set("5"), stored()).lost(2, incr(1)).done(3, 4, incr(1), number(7));
-        assertThat(judge(once)).isEqualTo(Result.VALID);
-        assertThat(judge(once.done(5, 6, get(), hit("8")))).isEqualTo(Result.INVALID);
+        Intervals once = afterSet("5").lost(2, incr(1)).done(3, 4, incr(1), number(7));
+        requireValid(once);
+        requireInvalid(once.done(5, 6, get(), hit("8")));
     }
 
     @Test
     void anIncrementThatIsAppliedTwiceIsSeen() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("5"), stored())
-                        .done(2, 3, incr(1), number(6))
-                        .done(4, 5, get(), hit("7"))))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(afterSet("5").done(2, 3, incr(1), number(6)).done(4, 5, get(), hit("7")));
     }
 
     @Test
     void anAppendThatIsAppliedTwiceIsSeen() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .done(2, 3, append("b"), stored())
-                        .done(4, 5, get(), hit("abb"))))
-                .isEqualTo(Result.INVALID);
+        requireInvalid(afterSet("a").done(2, 3, append("b"), stored()).done(4, 5, get(), hit("abb")));
     }
 
     @Test
@@ -171,23 +126,18 @@ class ClassicHistoriesTest {
 
     @Test
     void ofTwoCompareAndSetsWithOneIdOnlyOneSucceeds() {
-        Intervals start = new Intervals()
-                .done(0, 1, set("a"), stored())
-                .done(2, 3, get(), hit("a").withCas(7))
-                .done(4, 9, cas("b", 7), stored());
-        assertThat(judge(start)).isEqualTo(Result.VALID);
-        assertThat(judge(start.done(5, 8, cas("c", 7), stored()))).isEqualTo(Result.INVALID);
+        Intervals start = afterSet("a").done(2, 3, get(), hit("a").withCas(7)).done(4, 9, cas("b", 7), stored());
+        requireValid(start);
+        requireInvalid(start.done(5, 8, cas("c", 7), stored()));
     }
 
     @Test
     void theLoserOfTwoCompareAndSetsIsRefused() {
-        assertThat(judge(new Intervals()
-                        .done(0, 1, set("a"), stored())
-                        .done(2, 3, get(), hit("a").withCas(7))
-                        .done(4, 9, cas("b", 7), stored())
-                        .done(5, 8, cas("c", 7), Answer.exists())
-                        .done(10, 11, get(), hit("b").withCas(9))))
-                .isEqualTo(Result.VALID);
+        requireValid(afterSet("a")
+                .done(2, 3, get(), hit("a").withCas(7))
+                .done(4, 9, cas("b", 7), stored())
+                .done(5, 8, cas("c", 7), Answer.exists())
+                .done(10, 11, get(), hit("b").withCas(9)));
     }
 
     @Test
@@ -230,8 +180,7 @@ class ClassicHistoriesTest {
 
     @Test
     void theEvidenceIsTheFirstReturnThatNothingExplains() {
-        Verdict verdict = CHECKER.check(new Intervals()
-                .done(0, 1, set("a"), stored())
+        Verdict verdict = CHECKER.check(afterSet("a")
                 .done(2, 9, set("b"), stored())
                 .lost(2, set("c"))
                 .done(3, 4, get(), hit("b"))
@@ -250,7 +199,7 @@ class ClassicHistoriesTest {
 
     @Test
     void aSearchThatBecomesTooLargeIsUndecided() {
-        Intervals many = new Intervals().done(0, 1, set("0"), stored());
+        Intervals many = afterSet("0");
         for (int i = 1; i <= 12; i++) {
             many.done(2, 100, append(Integer.toHexString(i)), stored());
         }

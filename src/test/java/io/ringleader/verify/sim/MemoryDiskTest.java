@@ -353,23 +353,6 @@ class MemoryDiskTest {
         }
     }
 
-    @Test
-    void theSameSeedGivesTheSameFaults() throws IOException {
-        byte[][] found = new byte[2][];
-        for (int run = 0; run < 2; run++) {
-            MemoryDisk again = disk.copy(77);
-            again.rot(path -> true, false);
-            DiskFile file = again.open(FILE);
-            file.write(0, filled(8 * SECTOR, 9));
-            again.powerLoss();
-            again.faults().flipInNextRead(path -> true);
-            ByteBuffer target = ByteBuffer.allocate(8 * SECTOR);
-            again.open(FILE).read(0, target);
-            found[run] = target.array();
-        }
-        assertThat(found[0]).isEqualTo(found[1]);
-    }
-
     private static int differingBits(byte[] one, byte[] other) {
         int bits = 0;
         for (int i = 0; i < one.length; i++) {

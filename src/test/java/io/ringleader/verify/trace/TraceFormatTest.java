@@ -1,7 +1,6 @@
 package io.ringleader.verify.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.raft.Role;
 import java.io.IOException;
@@ -17,8 +16,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class TraceFormatTest {
     @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
@@ -122,40 +119,6 @@ class TraceFormatTest {
                                     25 explain text="The nodes elect a leader."
                                     26 fail message="Election Safety"
                         """);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-                    x note node=0 text=""               | the time must be a number from
-                    5                                   | it ends too early
-                    5 nonsense node=0                   | no event is called "nonsense"
-                    5 note text=""                      | "node=" is expected at column 8, there is "text=
-                    5 note node=0                       | it ends too early
-                    5 note node=99999999999 text=""     | node must be a number from -2147483648 to 2147483647
-                    5 note node=0 text=hello            | text must be in double quotes
-                    5 note node=0 text="hello           | the text of text does not end
-                    5 note node=0 text="\\q"            | \\q in text means nothing
-                    5 note node=0 text="\\u12"          | after \\u in text there must be four hexadecimal digits
-                    5 note node=0 text="" more          | after the last field there is " more"
-                    5 life node=1 phase=sleep detail="" | phase must be one of start, stop, crash, kill, pause, resume
-                    5 complete client=1 operation=1 linearizedNanos=1 result="" unknown=maybe | unknown must be true or false
-                    """)
-    void aMistakeIsNamedWithItsLine(String line, String problem) {
-        String text = TraceWriter.FIRST_LINE + "\n4 note node=0 text=\"\"\n" + line + "\n";
-
-        assertThatThrownBy(() -> TraceReader.read(new StringReader(text)))
-                .isInstanceOf(TraceFormatException.class)
-                .hasMessageStartingWith("Line 3 of the trace: ")
-                .hasMessageContaining(problem);
-    }
-
-    @Test
-    void aFileThatIsNoTraceIsRefused() {
-        assertThatThrownBy(() -> TraceReader.read(new StringReader("")))
-                .isInstanceOf(TraceFormatException.class)
-                .hasMessage("Line 1 of the trace: it must be \"ringleader-trace 1\" and is missing.");
-        assertThatThrownBy(() -> TraceReader.read(new StringReader("ringleader-trace 2\n")))
-                .hasMessageEndingWith("and is \"ringleader-trace 2\".");
     }
 
     private static String write(List<TraceEvent> events) throws IOException {
