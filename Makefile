@@ -50,7 +50,7 @@ test-clients: build ## Let client libraries loose on a cluster, and kill a node 
 	@ONLY='$(ONLY)' src/test/clients/run.sh $(ARGS)
 
 mutants: ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
-	$(MVN) -Dtest=$(if $(TABLE),MutantTableGate,MutantGate) -Dringleader.mutants.only="$(ONLY)" -Dringleader.mutants.seconds=$(or $(SECONDS),2) test
+	$(MVN) -Dtest=$(if $(TABLE),MutantTableGate,MutantGate) -Dringleader.mutants.only="$(ONLY)" -Dringleader.mutants.seconds=$(or $(SECONDS),0.5) test
 
 put-back: ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 each)
 	$(MVN) -Dtest=PutBackGate -Dringleader.mutants.only="$(ONLY)" -Dringleader.putback.minutes=$(MINUTES) test

@@ -24,7 +24,7 @@ class MutantTableGate {
                         ChangedClasses.CLASS_PATH,
                         TableRun.class.getName(),
                         System.getProperty("ringleader.mutants.only", ""),
-                        System.getProperty("ringleader.mutants.seconds", "2"))
+                        System.getProperty("ringleader.mutants.seconds", "0.5"))
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.to(OUTPUT));
         System.out.println("Writing " + MutantTable.FILE + ". The output of the tests goes to " + OUTPUT + ".");

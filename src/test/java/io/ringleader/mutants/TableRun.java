@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -16,8 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * A process that writes the {@link MutantTable}. First it runs each fast test once, and records how long the test takes
- * and which {@link Probes} it passes. Then it runs each mutant with the tests that reach the mutant, the quickest
- * first.
+ * and which {@link Probes} it passes. Then it runs each mutant with the tests that reach the mutant: first those of the same class or package, and among them the quickest.
  *
  * <p>All results go into journals in {@code target/mutants}, so the next process resumes the work. A mutant can make a
  * test run forever, or fill the heap. Such a test has noticed the mutant, and the process ends with {@link #AGAIN}.
@@ -54,7 +54,7 @@ final class TableRun {
         List<FastTest> tests = run.fastTests();
         for (Mutant mutant : run.mutants) {
             if (mutant.isSelectedBy(args[0])) {
-                run.table.put(mutant.name(), run.row(mutant, tests, 1000 * Long.parseLong(args[1])));
+                run.table.put(mutant.name(), run.row(mutant, tests, Math.round(1000 * Double.parseDouble(args[1]))));
                 run.table.write(run.mutants);
             }
         }
@@ -99,17 +99,18 @@ final class TableRun {
     }
 
     /**
-     * Runs tests that together take {@code millis} without a mutant, or ten times as long while no test has noticed the
+     * Runs tests that together take {@code millis} without a mutant, or twenty times as long while no test has noticed the
      * mutant. Stops when five tests have noticed it. The tests that the table already names run first, and in any case.
      */
     private MutantTable.Row row(Mutant mutant, List<FastTest> tests, long millis)
             throws IOException, InterruptedException {
         List<String> known = Stream.concat(mutant.tests().stream(), table.noticing(mutant.name()).stream())
                 .toList();
+        String changed = mutant.edits().get(0).file().replace(".java", "Test").replace('/', '.');
         List<FastTest> reaching = tests.stream()
                 .filter(test -> test.reaches().contains(mutant.name()))
                 .sorted(Comparator.comparing((FastTest test) -> !known.contains(test.name()))
-                        .thenComparing(test -> !test.name().startsWith(mutant.packageName() + "."))
+                        .thenComparing(test -> -commonLength(test.name(), changed))
                         .thenComparing(FastTest::millis))
                 .toList();
         Journal journal = new Journal(WORK.resolve("outcomes").resolve(mutant.name() + ".tsv"));
@@ -118,7 +119,7 @@ final class TableRun {
         int run = 0;
         long spentMillis = 0;
         for (FastTest test : reaching) {
-            boolean isEnough = noticing.size() >= NOTICING_MAX || spentMillis >= (noticing.isEmpty() ? 10 : 1) * millis;
+            boolean isEnough = noticing.size() >= NOTICING_MAX || spentMillis >= (noticing.isEmpty() ? 20 : 1) * millis;
             if (isEnough && !known.contains(test.name())) {
                 break;
             }
@@ -138,6 +139,11 @@ final class TableRun {
         }
         return new MutantTable.Row(
                 reaching.size(), run, noticing.stream().sorted().toList());
+    }
+
+    /** Returns how many packages and classes two names have in common at their beginning. */
+    private static int commonLength(String test, String changed) {
+        return Arrays.mismatch(test.split("[.#]"), changed.split("[.#]"));
     }
 
     private void load(String what, List<SourceText> sources, String name) throws IOException {

@@ -171,6 +171,22 @@ class RaftTest {
         assertThat(node.raft().propose(new byte[10])).isEqualTo(Raft.Proposed.ACCEPTED);
     }
 
+    @Test
+    void uncommittedBytesAreCountedAtTheLeaderOnly() {
+        OneNode node = OneNode.of(3).log("[1@1 2@1]").inTerm(1);
+        assertThat(node.raft().uncommittedBytes()).isZero();
+        node.winElection();
+        long inheritedBytes = node.raft().uncommittedBytes();
+        assertThat(node.raft().propose(new byte[400])).isEqualTo(Raft.Proposed.ACCEPTED);
+        assertThat(node.raft().uncommittedBytes() - inheritedBytes)
+                .isEqualTo(node.raft().entry(4).sizeBytes());
+
+        node.receive("2>1 Heartbeat t9 commit 0 round 0");
+
+        assertThat(node.raft().lastIndex()).isEqualTo(4);
+        assertThat(node.raft().uncommittedBytes()).isZero();
+    }
+
     /** After a restart, the payloads of configurations are in memory, but the payloads of commands are only on disk. */
     @Test
     void entriesThatAreOnlyOnDiskDoNotCountAsUncommitted() {

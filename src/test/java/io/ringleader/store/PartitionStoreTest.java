@@ -113,6 +113,15 @@ class PartitionStoreTest {
     }
 
     @Test
+    void aBatchThatTheSessionHasPassedIsStale() {
+        apply(1, 1, 5, set("k", "new"));
+        assertThat(apply(1, 1, 4, set("k", "old"))).isEqualTo(Outcome.STALE);
+        assertThat(results.length()).isZero();
+        apply(1, 1, 6, get("k"));
+        assertThat(Results.decode(results)).containsExactly("VALUE k 0 1 'new'");
+    }
+
+    @Test
     void aNewIncarnationReplacesTheSession() {
         apply(1, 1, 5, set("k", "1"));
         assertThat(apply(1, 2, 1, incr("k", 1))).isEqualTo(Outcome.APPLIED);
