@@ -62,6 +62,29 @@ class ClusterFaultsTest {
     }
 
     @Test
+    void aRepeatedBatchIsAppliedOnce() {
+        for (int seed = 230; seed < 240; seed++) {
+            OneThreadCluster cluster = onePartition(seed);
+            int leader = cluster.leaderOf(0);
+            int asking = other(cluster, leader);
+            TextClient client = cluster.client(asking);
+            assertThat(client.ask(TextClient.set("n", 0, "5"))).isEqualTo(OK);
+            // The request arrives, but its answer is lost on all links, so the router asks again.
+            int third = other(cluster, leader, asking);
+            cluster.world().cutLink(OneThreadCluster.host(leader), OneThreadCluster.host(asking));
+            cluster.world().cutBetween(OneThreadCluster.host(third), OneThreadCluster.host(asking));
+            String[] answer = new String[1];
+            client.send("incr n 1", text -> answer[0] = text);
+            cluster.runMillis(700);
+            assertThat(answer[0]).isNull();
+            cluster.heal();
+            cluster.runUntil(() -> answer[0] != null, 5_000, "the increment is answered");
+            assertThat(answer[0]).isEqualTo("6");
+            assertThat(cluster.client(leader).value("n")).isEqualTo("6");
+        }
+    }
+
+    @Test
     void aBatchRepeatedToANewLeaderIsAppliedOnce() {
         for (int seed = 240; seed < 250; seed++) {
             OneThreadCluster cluster = onePartition(seed);
@@ -146,6 +169,22 @@ class ClusterFaultsTest {
         for (int i = 0; i < count; i++) {
             assertThat(client.value("key" + i)).hasSize(10_000);
         }
+    }
+
+    @Test
+    void aWriteWithoutAnAnswerHasAnUnknownOutcome() {
+        OneThreadCluster cluster = onePartition(26);
+        int leader = cluster.leaderOf(0);
+        TextClient client = cluster.client(leader);
+        client.ask(TextClient.set("n", 0, "5"));
+        cluster.isolate(leader);
+        String answer = client.ask("incr n 1");
+        assertThat(answer).startsWith("SERVER_ERROR outcome unknown, it may have been applied or be applied yet: ");
+        cluster.heal();
+        cluster.runMillis(2_000);
+        assertThat(client.value("n")).isIn("5", "6");
+        cluster.awaitEqualReplicas();
+        cluster.requireNothingLeftBehind();
     }
 
     @Test

@@ -11,19 +11,23 @@ class ClusterListsTest {
 
     @Test
     void aListHasAllKeysThatWereSetBefore() {
-        assertThat(keysListedAfter("set")).isEqualTo(KEYS);
+        assertThat(keysListedAfter("set", 1, 20)).isEqualTo(KEYS);
     }
 
     /** Pipelined adds become a run, which is acknowledged before its partitions know that it is committed. */
     @Test
     void aListHasAllKeysOfAnEarlierRun() {
-        assertThat(keysListedAfter("add")).isEqualTo(KEYS);
+        for (long delayMillis : new long[] {0, 2, 20, 100}) {
+            for (int slow = 1; slow <= 3; slow++) {
+                assertThat(keysListedAfter("add", slow, delayMillis)).isEqualTo(KEYS);
+            }
+        }
     }
 
-    /** Stores keys at a node with a slow disk, and lists them in the same pipeline. */
-    private static int keysListedAfter(String verb) {
+    /** Stores keys at node 1 while the disk of one node is slow, and lists them in the same pipeline. */
+    private static int keysListedAfter(String verb, int slow, long delayMillis) {
         OneThreadCluster cluster = new OneThreadCluster(14).start().awaitLeaders();
-        cluster.diskDelay(1, 20_000_000);
+        cluster.diskDelay(slow, delayMillis * 1_000_000);
         RawClient client = new RawClient(cluster, 1, "");
         cluster.runMillis(1_000);
         StringBuilder commands = new StringBuilder();

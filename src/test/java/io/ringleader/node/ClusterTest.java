@@ -111,6 +111,25 @@ class ClusterTest {
     }
 
     @Test
+    void aMultiGetGathersAllPartitionsInTheOrderOfItsKeys() {
+        OneThreadCluster cluster = new OneThreadCluster(6).start().awaitLeaders();
+        TextClient client = cluster.client(3);
+        for (int i = 0; i < 200; i += 2) {
+            assertThat(client.ask(TextClient.set("key" + i, 0, "v" + i))).isEqualTo(OK);
+        }
+        String answer = cluster.client(1).ask("get " + keys(200));
+        StringBuilder expected = new StringBuilder();
+        for (int i = 0; i < 200; i += 2) {
+            String value = "v" + i;
+            expected.append("VALUE key" + i + " 0 " + value.length() + "\r\n" + value + "\r\n");
+        }
+        assertThat(answer).isEqualTo(expected + "END");
+        assertThat(cluster.client(2).ask("gat 100 key0 key1 key2 key4"))
+                .startsWith("VALUE key0 0 2\r\nv0\r\nVALUE key2")
+                .endsWith("END");
+    }
+
+    @Test
     void casIdsStayUniqueAfterARestart() {
         OneThreadCluster cluster = new OneThreadCluster(4, options -> options.snapshotLogBytes = 2 << 10)
                 .start()
@@ -137,6 +156,26 @@ class ClusterTest {
     private static long casOf(TextClient client, String key) {
         return Long.parseLong(
                 client.ask("gets " + key).lines().findFirst().orElseThrow().split(" ")[4]);
+    }
+
+    @Test
+    void aDelayedFlushHidesOnlyOlderItems() {
+        OneThreadCluster cluster = new OneThreadCluster(8).start().awaitLeaders();
+        TextClient client = cluster.client(1);
+        for (int i = 0; i < 20; i++) {
+            client.ask(TextClient.set("key" + i, 0, "old"));
+        }
+        assertThat(client.ask("flush_all 3")).isEqualTo("OK");
+        cluster.runMillis(2_000);
+        assertThat(cluster.client(2).value("key3")).isEqualTo("old");
+        cluster.runMillis(1_500);
+        for (int i = 0; i < 20; i++) {
+            assertThat(cluster.client(3).value("key" + i)).isNull();
+        }
+        assertThat(client.ask(TextClient.set("key1", 0, "new"))).isEqualTo(OK);
+        cluster.runMillis(5_000);
+        assertThat(client.value("key1")).isEqualTo("new");
+        cluster.awaitEqualReplicas();
     }
 
     @Test

@@ -180,6 +180,17 @@ class ClusterTimeTest {
         assertThat(cluster.nowMillis() - beganMillis).isBetween(300_000L, 365_000L);
     }
 
+    /** No node remembers how much time has passed, so only a stamp in the log can tell. */
+    @Test
+    void aCrashOfAllNodesAddsAtMostAMinute() {
+        String lock = cluster.keyOf(0, 0);
+        store("add", List.of(lock), 300);
+        cluster.runMillis(4 * MINUTE_MILLIS);
+        cluster.nodes().forEach(cluster::crash);
+        cluster.start().awaitLeaders();
+        assertThat(millisHeld(lock)).isBetween(55_000L, 125_000L);
+    }
+
     /** Each leader is cut off just after a write, so its successor applies this write only after the election. */
     @Test
     void electionsDoNotDelayTheEndOfALock() {

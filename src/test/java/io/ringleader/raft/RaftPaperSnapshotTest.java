@@ -85,6 +85,16 @@ class RaftPaperSnapshotTest {
                 .containsExactly("1>2 AppendReply t2 match 5", "1>3 AppendReply t3 refused 4, has t1 from 4");
     }
 
+    /** The follower cannot check these entries against its log, so it appends none of them. */
+    @Test
+    void entriesThatBeginInsideTheSnapshotAreNotAcknowledged() {
+        OneNode node = OneNode.of(3).snapshot("[1@1 2@1 3@1 4@1]").inTerm(1);
+
+        node.receive("2>1 AppendEntries t1 after 2@1 [3@1 4@1 5@1] commit 4");
+
+        assertThat(node.sent()).containsExactly("1>2 AppendReply t1 match 4");
+    }
+
     /** §7: after the snapshot, the follower receives the entries that follow it. */
     @Test
     void afterTheSnapshotTheLogContinues() {

@@ -60,8 +60,10 @@ class SnapshotWritingTest {
         begin();
         assertThat(files()).hasSize(1);
         disk.syncDirectory("snapshots/3");
+        byte[] written = disk.content(files().get(0), 0, SnapshotWriting.PIECE_BYTES / 2);
         disk.powerLoss();
         assertThat(disk.content(files().get(0)))
+                .startsWith(written)
                 .hasSizeGreaterThan(SnapshotWriting.PIECE_BYTES / 2)
                 .hasSizeLessThan(2 * SnapshotWriting.PIECE_BYTES);
     }
