@@ -188,7 +188,10 @@ class ClusterTimeTest {
         cluster.runMillis(4 * MINUTE_MILLIS);
         cluster.nodes().forEach(cluster::crash);
         cluster.start().awaitLeaders();
-        assertThat(millisHeld(lock)).isBetween(55_000L, 125_000L);
+        cluster.runMillis(55_000);
+        requireAll(List.of(lock));
+        cluster.runMillis(70_000);
+        assertThat(cluster.client(1).value(lock)).isNull();
     }
 
     /** Each leader is cut off just after a write, so its successor applies this write only after the election. */

@@ -142,6 +142,14 @@ public final class StoreHostSchedule {
         return PartitionTimes.BEGIN_MILLIS + world.wallMillis();
     }
 
+    /** Old entries and snapshots set the time of the node back. The model has one time, so this sets it right again. */
+    private void onStoreLoop(Runnable change) {
+        storeLoop.execute(() -> {
+            change.run();
+            host.times.restored(PARTITION, partitionMillis());
+        });
+    }
+
     private void append(Told told) {
         log.add(told);
         whole.apply(log.size(), told.payload(), new ByteWriter());
@@ -155,7 +163,7 @@ public final class StoreHostSchedule {
                     new Committed(new Entry(submitted, TERM, EntryType.COMMANDS, told.payload()), told.pending()));
         }
         if (!committed.isEmpty()) {
-            storeLoop.execute(() -> host.apply(PARTITION, committed, host.times.passedMillis()));
+            onStoreLoop(() -> host.apply(PARTITION, committed, host.times.passedMillis()));
         }
     }
 
@@ -204,7 +212,7 @@ public final class StoreHostSchedule {
             }
         }
         PartitionStore loaded = copyOf(whole.beginCapture());
-        storeLoop.execute(() -> host.replace(PARTITION, loaded, TERM));
+        onStoreLoop(() -> host.replace(PARTITION, loaded, TERM));
     }
 
     private static PartitionStore copyOf(SnapshotCapture capture) {
