@@ -72,7 +72,8 @@ locks() { # options
     local version=5.16.0 part
     for part in shedlock-core shedlock-provider-memcached-spy; do
         [[ -f $work/java/$part-$version.jar ]] ||
-            $mvn dependency:copy -Dartifact=net.javacrumbs.shedlock:$part:$version -DoutputDirectory="$work/java"
+            $mvn dependency:copy -Dartifact=net.javacrumbs.shedlock:$part:$version -DoutputDirectory="$work/java" \
+                >"$work/logs/$part.log" 2>&1
     done
     PORT=$((port + 20)) $python $scripts/locks/run.py "$@"
 }

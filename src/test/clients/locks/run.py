@@ -155,11 +155,15 @@ def main():
     arguments.add_argument("--write", action="store_true", help="put the table into docs/locks.md")
     options = arguments.parse_args()
     copy([*HERE.iterdir(), HERE.parent / "failover/haproxy.cfg"], SCRIPTS, PORT)
+    missing = [library for library in LIBRARIES if not library.find_version(SCRIPTS)]
+    for library in missing:
+        print(f"{library.name} is left out, because it is not installed. As root, this command tries to install it.", file=sys.stderr)
+        LIBRARIES.remove(library)
+    if not LIBRARIES or (missing and options.write):
+        sys.exit("Too few libraries are installed.")
     versions = [library.find_version(SCRIPTS).partition("+")[0] for library in LIBRARIES]
-    missing = [library.name for library, version in zip(LIBRARIES, versions) if not version]
-    if missing:
-        sys.exit(f"{', '.join(missing)} is missing. Run \"make test-clients ONLY=locks\" as root.")
-    subprocess.run(f"javac -proc:none -d . -cp '{JARS}' *.java", shell=True, cwd=SCRIPTS, env=ENVIRONMENT, check=True)
+    if any(library.name == "ShedLock" for library in LIBRARIES):
+        subprocess.run(f"javac -proc:none -d . -cp '{JARS}' *.java", shell=True, cwd=SCRIPTS, env=ENVIRONMENT, check=True)
     before, now = with_memcached(), with_ringleader()
     table = "| library | memcached: locks with two holders | Ringleader: locks with two holders | attempts of the rival |"
     table += " free after the release |\n| --- | --- | --- | --- | --- |\n"

@@ -178,6 +178,9 @@ final class JepsenRun {
             progress.attack(attack.description());
             for (Fault fault : attack.faults()) {
                 cluster.inject(fault);
+                if (fault instanceof Fault.Emptied emptied) {
+                    movedReplicas += placement.get(emptied.node()).size(); // the node gets new copies of them
+                }
             }
             if (!attack.brief()) {
                 pause(Nemesis.hold(random));
