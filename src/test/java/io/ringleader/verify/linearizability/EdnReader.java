@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 final class EdnReader {
     private static final Pattern TOKEN = Pattern.compile(
-            "([\\[\\]{}]|\"(?:[^\"\\\\]++|\\\\[\"\\\\u])*+\"|(?::[a-z][\\w-]*|-?\\d+|nil|true|false)(?=[\\s,\\]}]))[\\s,]*");
+            "([\\[\\]{}]|\"(?:[^\"\\\\]++|\\\\[\"\\\\u])*+\"|(?::[a-z][\\w+-]*|-?\\d+|nil|true|false)(?=[\\s,\\]}]))[\\s,]*");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|(.))");
 
     private final String text;
