@@ -130,7 +130,7 @@ ROUNDS ?= 5
 MEASURE = java -cp target/test-classes:$(JAR) io.ringleader.comparison
 # the value of a variable as it was typed, as one word for the shell. Otherwise, make would replace the "$|" in ROWS="p50$|p99$"
 typed = '$(subst ','\'',$(value $1))'
-bench: build ## Measure beside memcached, Redis and etcd for two hours, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
+bench: build ## Measure beside memcached, Redis and etcd for more than 90 minutes, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
 	$(MVN) test-compile
 	@$(MEASURE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)

@@ -198,7 +198,7 @@ final class ScaleOut {
         BenchOptions options = options(cluster, cluster.servers, load)
                 .seconds(LEAD_IN_SECONDS, turnSeconds)
                 .build();
-        // Busy nodes answer "stats" late. So these counts include the lead-in, and so does their number of commands.
+        // Busy nodes answer "stats" late, so read the counters before and after the load, including its lead-in.
         String stat = load.getRatio == 1 ? "cmd_get" : "cmd_set";
         double commandsBefore = cluster.sum(stat);
         double messagesBefore = cluster.sum("peer_writes");

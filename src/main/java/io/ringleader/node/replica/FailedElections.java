@@ -1,9 +1,8 @@
 package io.ringleader.node.replica;
 
 /**
- * Counts the terms of a partition that have begun since it last had a leader. Suppose each sync takes longer than the
- * election timeout: then each candidate would give up before the votes for it are on disk. So from the second such term
- * on, the voters wait longer and longer.
+ * Makes the voters of a partition wait longer after each term without a leader. Suppose each sync takes longer than
+ * the election timeout. Without this wait, each candidate would give up before the votes for it are on disk.
  */
 final class FailedElections {
     /** The first voter waits for at most this many more election timeouts. */
@@ -22,7 +21,10 @@ final class FailedElections {
         termsWithoutLeader = 0;
     }
 
-    /** Returns for how many more election timeouts the first voter waits: 0 at first, then 1, 2, 4 and so on. */
+    /**
+     * Counts the present term, and returns how many more election timeouts the first voter waits. The result is 0 in the
+     * first term without a leader, and 1, 2, 4 and so on in the following terms.
+     */
     int timeouts(long presentTerm) {
         if (presentTerm != term && timeouts() < TIMEOUTS_MAX) {
             termsWithoutLeader++;

@@ -56,9 +56,9 @@ final class HealthReports {
         if (!now.stopping() && (now.diskFull() != before.diskFull() || now.syncs() != before.syncs())) {
             log.info(
                     "{}",
-                    !now.hasFastDisk()
-                            ? "Transfers its leaderships, because this node " + now.troubles()
-                            : "This node may lead again");
+                    now.hasFastDisk()
+                            ? "This node may lead again"
+                            : "Transfers its leaderships, because this node " + now.troubles());
         }
     }
 

@@ -19,9 +19,9 @@ import java.util.function.IntPredicate;
  * <p>Suppose node 1 leads a partition, and nodes 2 and 3 follow. The disks of nodes 1 and 2 are a majority, so node 3
  * collects entries for some milliseconds and syncs them together.
  *
- * <p>If node 2 is not connected or reports a slow or full disk, node 3 syncs immediately. If node 2 is slow, node 3 notices this at the end of the
- * delay: the entries that it has collected are still not committed. Then node 3 stops collecting for a while, and syncs
- * the entries of this partition immediately. If node 2 is still slow afterwards, node 3 stops for twice as long.
+ * <p>Node 3 syncs immediately if node 2 is not connected, or reports a slow or full disk. Node 2 may also be slow
+ * without a report. Then the collected entries are still not committed at the end of the delay, and node 3 stops
+ * collecting for a while. Each further pause is twice as long.
  */
 final class LastDisk {
     private static final long GATHER_NANOS = 5_000_000L;
@@ -100,9 +100,9 @@ final class LastDisk {
     }
 
     /**
-     * Returns whether the leader can commit entries without the disk of this node. For this, the leader and the
-     * voters with working disks and lower node ids than this node must be a majority. Voters with higher ids do not count.
-     * Otherwise, if node 1 leads, nodes 2 and 3 would rely on each other's disk, and both would sync late.
+     * Returns whether the leader can commit entries without the disk of this node. Only the fast disks of the leader
+     * and of voters with lower node ids count. Suppose node 1 leads, and higher ids counted, too: nodes 2 and 3 would
+     * rely on each other's disk, and both would sync late.
      */
     private boolean isLast(PartitionGroup group) {
         int leader = group.leader();

@@ -52,6 +52,11 @@ class HistoryEdnTest {
     }
 
     @Test
+    void theKeywordOfTwoFaultsAtOnceHasAPlus() {
+        assertThat(new EdnReader(":start-loss+leaders\n").next()).isEqualTo(Edn.keyword("start-loss+leaders"));
+    }
+
+    @Test
     void anEventIsOneLineInJepsensWords() {
         HistoryRecorder recorder = new HistoryRecorder();
         int set = recorder.invoke(4, "k\u00ff", Command.set("a\"\n", 7, 60), 1000);
