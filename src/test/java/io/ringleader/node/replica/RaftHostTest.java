@@ -469,6 +469,17 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(sent(Message.AppendReply.class)).hasSize(2);
     }
 
+    @Test
+    void aNodeWhoseDiskHangsGathersNoAnswersToASnapshotThatItDoesNotNeed() {
+        logLoop.hold();
+        receive("2>1 AppendEntries t5 after 0@0 [] commit 0");
+        world.runMillis(2_000);
+        receive(new Message.InstallSnapshot(2, 1, 5, new SnapshotPoint(0, 0), 0, new byte[100], true));
+        logLoop.release();
+        world.runMillis(1);
+        assertThat(sent(Message.SnapshotReply.class)).isEmpty();
+    }
+
     /** Suppose the node has voted for a new leader that was not elected: the old leader still sends heartbeats. */
     @Test
     void aNodeWhoseDiskHangsGathersNoAnswersToAnOldLeader() {

@@ -40,6 +40,15 @@ class IdleClientsTest {
         assertThat(idleKicks()).isEqualTo(1);
     }
 
+    @Test
+    void aClientWhoseCommandWaitsForRoomIsNotIdle() {
+        side.router.room.addKept(2 * ClientSide.QUEUE_MAX_BYTES);
+        Client waiting = side.client().says("get" + " key".repeat(200) + "\r\n");
+        side.world.runMillis(2_000);
+        assertThat(side.asked).isEmpty();
+        assertThat(waiting.closing).isFalse();
+    }
+
     private long idleKicks() {
         Map<String, Long> stats = new TreeMap<>();
         side.stats.report(stats::put);

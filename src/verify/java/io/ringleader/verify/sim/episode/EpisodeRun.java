@@ -229,6 +229,10 @@ public final class EpisodeRun implements LibraryClient.Listener {
 
     /** A process with a wrong id is no trouble: the other nodes must keep the process to which they are connected. */
     private void startSecondProcess() {
+        // Suppose a node was paused in the last episode. Its connections may still break, and then the other nodes
+        // would
+        // accept the second process.
+        cluster.runMillis(ELECTION_MILLIS);
         SecondProcess second = new SecondProcess(cluster, cluster.anyNode(random));
         coverage.saw(WRONG_ID);
         cluster.runMillis(pick(random, 0, 300, 2_000));
