@@ -86,7 +86,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      */
     public record Settings(int self, long timeoutNanos, long patienceNanos, long entryMaxBytes, long maxBytes) {}
 
-    static final int UNFINISHED_MAX = 2_048;
+    public static final int UNFINISHED_MAX = 2_048;
     private static final int HOLDERS = 1_000_000_000;
 
     private static final long TICK_NANOS = 10 * Clock.NANOS_PER_MILLI;

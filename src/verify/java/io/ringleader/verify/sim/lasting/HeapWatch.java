@@ -1,10 +1,12 @@
 package io.ringleader.verify.sim.lasting;
 
 import io.ringleader.node.status.NodeFacts;
+import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.raft.Raft;
 import io.ringleader.verify.sim.RetainedHeap;
 import io.ringleader.verify.sim.SimCluster;
 import io.ringleader.verify.sim.SimulationFailure;
+import io.ringleader.verify.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +23,13 @@ final class HeapWatch {
     /** A node may need this much more memory after each step, because it shortens its log only sometimes. */
     private static final long GROWTH_BYTES = 4 << 10;
     /**
-     * A node may need this many times the bytes that it counts for its items and for uncommitted entries. Both have a
+     * A node may need this many times the bytes that it counts for items, uncommitted entries and transactions. These have a
      * limit, so their growth is no fault. For example, a leader that can commit nothing gathers entries until it reaches
      * the limit for uncommitted entries, and its followers do the same.
      */
     private static final int HEAP_PER_COUNTED_BYTE = 2;
 
-    /** @param sizes by node: the size of the heap without items and uncommitted entries */
+    /** @param sizes by node: the size of the heap without the memory that the node counts */
     private record Sample(Map<Integer, RetainedHeap> heaps, Map<Integer, Long> sizes) {}
 
     private final SimCluster cluster;
@@ -66,7 +68,8 @@ final class HeapWatch {
     }
 
     private long countedBytes(int id) {
-        long bytes = cluster.facts(id).queues().stream()
+        NodeFacts facts = cluster.facts(id);
+        long bytes = facts.queues().stream()
                 .filter(row -> row.name().equals("items") || row.name().equals("uncommitted"))
                 .mapToLong(NodeFacts.Queue::bytes)
                 .sum();
@@ -75,7 +78,25 @@ final class HeapWatch {
                 bytes += raft.entry(index).sizeBytes();
             }
         }
-        return bytes;
+        return bytes + (facts.transactions().outcomes().get("failed") > 0 ? unfinishedBytes(id) : 0);
+    }
+
+    /** Returns what the coordinator counts for transactions whose outcome some partitions do not know yet. */
+    private long unfinishedBytes(int id) {
+        TextClient client = cluster.client(id);
+        String stats = client.ask("stats transactions");
+        client.close();
+        long eachBytes = cluster.config().limits().clientQueueMaxBytes() / Coordinator.UNFINISHED_MAX;
+        return stat(stats, "bytes") + stat(stats, "unfinished") * eachBytes;
+    }
+
+    private static long stat(String stats, String name) {
+        String start = "STAT " + name + " ";
+        return stats.lines()
+                .filter(line -> line.startsWith(start))
+                .mapToLong(line -> Long.parseLong(line.substring(start.length())))
+                .findFirst()
+                .orElseThrow();
     }
 
     private SimulationFailure needsMore(int id) {
