@@ -12,6 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A node that is told to stop transfers its leaderships, and answers the commands that it has executed. */
 class PoliteStopIT {
     private static final int PARTITIONS = 64;
+    private static final int ENDED_BY_INT = 130;
+    private static final int ENDED_BY_TERM = 143;
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -49,7 +51,8 @@ class PoliteStopIT {
             Processes.signal(node.handle(), "TERM");
             Processes.signal(node.handle(), "INT");
             long last = client.rest().lines().mapToLong(Long::parseLong).max().orElse(1);
-            assertThat(node.awaitExit()).isEqualTo(143);
+            // The JVM starts a thread for each signal, and the fastest thread decides the exit code.
+            assertThat(node.awaitExit()).isIn(ENDED_BY_TERM, ENDED_BY_INT);
             try (SocketClient other = cluster.others(node).get(0).connect()) {
                 assertThat(other.get("counter0")).contains(Long.toString(last));
             }
