@@ -57,7 +57,7 @@ put-back: ## Put faults of the past back, and show how soon the simulator notice
 
 test-failover: build ## Measure what clients notice of faults, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: tables into docs)
 	$(MVN) -Dtest='FailoverGate,OverloadGate,FairnessGate,KubernetesGate' -Dringleader.failover.only="$(ONLY)" -Dringleader.failover.seconds=$(or $(SECONDS),15) \
-		-Dringleader.failover.write=$(if $(filter --write,$(ARGS)),true,false) test
+		-Dtest.forks=1 -Dringleader.failover.write=$(if $(filter --write,$(ARGS)),true,false) test
 
 WORKLOAD ?= .*
 NEMESIS ?= .*

@@ -45,6 +45,8 @@
     <!-- "make test" leaves out tests with the tag "long", and starts real nodes only in CrashIT -->
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
+    <!-- a process for each core. Measurements set 1, because they would disturb each other -->
+    <test.forks>1C</test.forks>
     <integration.tests>**/CrashIT.java</integration.tests>
   </properties>
 
@@ -291,8 +293,7 @@
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
-          <!-- a process for each core -->
-          <forkCount>1C</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>

@@ -250,7 +250,7 @@ public final class Pods implements AutoCloseable {
         Files.writeString(
                 file,
                 configuration.replace("/var/lib/ringleader", file.getParent().toString()));
-        String command = found("exec ringleader-" + ordinal + " -- ringleader (apply \\S+)");
+        String command = found("exec (?:-i )?ringleader-" + ordinal + " -- ringleader (apply \\S+)");
         String program = Path.of("bin/ringleader").toAbsolutePath().toString();
         String namespace = network.namespace(pods.get(ordinal).number);
         return Commands.words("ip netns exec " + namespace + " " + program + " " + command + " " + file);
