@@ -73,8 +73,9 @@ class FailoverGate {
 
     private String row(int number, Scenario scenario, List<String> failures) throws Exception {
         try {
+            NamespaceCluster before = cluster;
             prepare(scenario);
-            Noticed noticed = new FaultRun(number, scenario, cluster, HOLD).run();
+            Noticed noticed = new FaultRun(number, scenario, cluster, HOLD).run(cluster != before);
             failures.addAll(noticed.violations());
             cluster.awaitReady();
             if (scenario.name().equals(Scenario.NOTHING)) {

@@ -15,11 +15,12 @@ import java.util.TreeMap;
 final class FaultRun {
     static final int CLIENTS_PER_NODE = 6;
     /**
-     * The time that Java needs to compile the code. Without this pause, the rate before the fault would be too low for
-     * a comparison.
+     * The time that Java needs to compile the code of a new cluster. Without this pause, the run without a fault would
+     * show long waits, and so would make the goals of the other runs too easy.
      */
-    private static final Duration WARM = Duration.ofSeconds(3);
+    private static final Duration FIRST_WARM_UP = Duration.ofSeconds(15);
 
+    private static final Duration WARM_UP = Duration.ofSeconds(3);
     private static final Duration BEFORE = Duration.ofSeconds(3);
     private static final Duration AFTERWARDS = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(8);
@@ -41,7 +42,7 @@ final class FaultRun {
         ledger = new Ledger("run" + number + "-");
     }
 
-    Noticed run() throws IOException, InterruptedException {
+    Noticed run(boolean isNewCluster) throws IOException, InterruptedException {
         if (scenario.members() < scenario.nodes()) {
             Set<Integer> members = Set.copyOf(cluster.ids().subList(0, scenario.members()));
             cluster.changeRing(members, scenario.members());
@@ -56,7 +57,7 @@ final class FaultRun {
         long stoppedNanos;
         double rateShare;
         try {
-            Stage.pause(WARM);
+            Stage.pause(isNewCluster ? FIRST_WARM_UP : WARM_UP);
             Stage.pause(BEFORE);
             fromNanos = System.nanoTime();
             scenario.course().run(stage);
