@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -18,21 +17,9 @@ import org.junit.jupiter.api.Test;
 class AdministrationClusterTest {
     private static final String METADUMP = "key=\\S+ exp=(-1|\\d+) la=0 cas=\\d+ fetch=no cls=1 size=\\d+ flags=\\d+ ";
 
-    private static Map<String, String> stats(OneThreadCluster cluster, int node, String argument) {
-        Map<String, String> stats = new TreeMap<>();
-        for (String line :
-                cluster.client(node).ask(("stats " + argument).strip()).split("\r\n")) {
-            String[] words = line.split(" ", 3);
-            if (words[0].equals("STAT")) {
-                stats.put(words[1], words[2]);
-            }
-        }
-        return stats;
-    }
-
     @Test
     void aMetadumpListsEveryKeyOnceWhileWritesGoOn() {
-        OneThreadCluster cluster = new OneThreadCluster(11).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(11);
         TextClient writer = cluster.client(1);
         List<String> stored = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
@@ -64,12 +51,10 @@ class AdministrationClusterTest {
 
     @Test
     void whereNodesOutnumberReplicasTheListsOfAllNodesHaveAllKeys() {
-        OneThreadCluster cluster = new OneThreadCluster(18, options -> {
-                    options.nodes = 5;
-                    options.partitions = 10;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(18, options -> {
+            options.nodes = 5;
+            options.partitions = 10;
+        });
         TextClient client = cluster.client(1);
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
@@ -96,7 +81,7 @@ class AdministrationClusterTest {
 
     @Test
     void aSlowReaderOfAListDelaysOthersOnlyBriefly() {
-        OneThreadCluster cluster = new OneThreadCluster(12).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(12);
         TextClient client = cluster.client(1);
         for (int i = 0; i < 3_000; i++) {
             client.send(TextClient.set("k".repeat(200) + i, 0, "v"), answer -> {});
@@ -117,7 +102,7 @@ class AdministrationClusterTest {
 
     @Test
     void aWatcherOfRaftSeesAnElection() {
-        OneThreadCluster cluster = new OneThreadCluster(13).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(13);
         int leader = cluster.leaderOf(0);
         int follower = cluster.followerOf(0);
         RawClient watcher = new RawClient(cluster, follower, "watch raft\r\n");
@@ -143,7 +128,7 @@ class AdministrationClusterTest {
 
     @Test
     void commitsAreSummedUpForAWatcher() {
-        OneThreadCluster cluster = new OneThreadCluster(14).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(14);
         RawClient watcher = new RawClient(cluster, 1, "watch raft\r\n");
         TextClient client = cluster.client(1);
         String key = cluster.keyOf(0, 0);
@@ -167,12 +152,10 @@ class AdministrationClusterTest {
 
     @Test
     void aClusterWithUsersRequiresALogin() {
-        OneThreadCluster cluster = new OneThreadCluster(
-                        15,
-                        options -> options.clientAccess = new ClientAccess(
-                                Optional.of(Path.of("/users")), Map.of("ann", "apple"), false, 0, false, false))
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(
+                15,
+                options -> options.clientAccess = new ClientAccess(
+                        Optional.of(Path.of("/users")), Map.of("ann", "apple"), false, 0, false, false));
         TextClient client = cluster.client(1);
         assertThat(client.ask("get somekey")).isEqualTo("CLIENT_ERROR unauthenticated");
         long before = cluster.nowMillis();
@@ -190,36 +173,36 @@ class AdministrationClusterTest {
 
     @Test
     void statisticsHaveTheNamesThatToolsKnow() {
-        OneThreadCluster cluster = new OneThreadCluster(16).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(16);
         TextClient client = cluster.client(1);
         assertThat(client.ask(TextClient.set("a", 0, "x".repeat(100)))).isEqualTo("STORED");
         assertThat(client.ask(TextClient.set("b", 0, "x".repeat(1_000)))).isEqualTo("STORED");
         cluster.runMillis(500);
-        assertThat(stats(cluster, 1, ""))
+        assertThat(cluster.stats(1, "stats"))
                 .containsEntry("curr_items", "2")
                 .containsEntry("total_items", "2")
                 .containsEntry("cmd_set", "2")
                 .containsEntry("evictions", "0")
                 .containsEntry("log_watchers", "0")
                 .containsEntry("max_connections", "1000");
-        assertThat(stats(cluster, 1, "settings"))
+        assertThat(cluster.stats(1, "stats settings"))
                 .containsEntry("tcpport", "11001")
                 .containsEntry("evictions", "off")
                 .containsEntry("shutdown_command", "no");
-        assertThat(stats(cluster, 1, "items"))
+        assertThat(cluster.stats(1, "stats items"))
                 .containsEntry("items:1:number", "2")
                 .containsEntry("items:1:mem_requested", "1294");
-        assertThat(stats(cluster, 1, "sizes")).containsOnly(Map.entry("224", "1"), Map.entry("1120", "1"));
-        assertThat(stats(cluster, 1, "slabs"))
+        assertThat(cluster.stats(1, "stats sizes")).containsOnly(Map.entry("224", "1"), Map.entry("1120", "1"));
+        assertThat(cluster.stats(1, "stats slabs"))
                 .containsEntry("active_slabs", "1")
                 .containsEntry("1:used_chunks", "2")
                 .containsEntry("1:chunk_size", "647")
                 .containsEntry("1:total_pages", "1")
                 .containsEntry("1:cmd_set", "2");
-        assertThat(stats(cluster, 1, "conns").keySet()).anyMatch(name -> name.matches("\\d+:secs_since_last_cmd"));
+        assertThat(cluster.stats(1, "stats conns").keySet()).anyMatch(name -> name.matches("\\d+:secs_since_last_cmd"));
         assertThat(client.ask("stats nonsense")).isEqualTo("ERROR");
         assertThat(client.ask("stats reset")).isEqualTo("RESET");
-        assertThat(stats(cluster, 1, "")).containsEntry("cmd_set", "0").containsEntry("curr_items", "2");
+        assertThat(cluster.stats(1, "stats")).containsEntry("cmd_set", "0").containsEntry("curr_items", "2");
         String[] names = client.ask("stats").split("\r\n");
         assertThat(names[0]).startsWith("STAT version ");
     }
@@ -227,17 +210,17 @@ class AdministrationClusterTest {
     /** The exporters for Prometheus, collectd, Telegraf, Datadog and Zabbix read these names. */
     @Test
     void statisticsForMonitoringExist() {
-        OneThreadCluster cluster = new OneThreadCluster(19).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(19);
         TextClient client = cluster.client(1);
         String tooLarge = "x".repeat((int) cluster.config().limits().itemMaxBytes() + 1);
         assertThat(client.ask(TextClient.set("a", 0, tooLarge))).isEqualTo("SERVER_ERROR object too large for cache");
         String silent = "set a 0 0 " + tooLarge.length() + " noreply\r\n" + tooLarge;
         assertThat(client.ask(silent + "\r\nget a")).isEqualTo("END");
-        assertThat(stats(cluster, 1, ""))
+        assertThat(cluster.stats(1, "stats"))
                 .containsEntry("store_too_large", "2")
                 .containsKeys("store_no_memory", "evicted_unfetched", "direct_reclaims", "lru_crawler_starts");
-        assertThat(stats(cluster, 1, "settings")).containsEntry("lru_crawler", "no");
-        assertThat(stats(cluster, 1, "items")).containsKeys("items:1:evicted_time", "items:1:tailrepairs");
+        assertThat(cluster.stats(1, "stats settings")).containsEntry("lru_crawler", "no");
+        assertThat(cluster.stats(1, "stats items")).containsKeys("items:1:evicted_time", "items:1:tailrepairs");
     }
 
     /**
@@ -246,7 +229,7 @@ class AdministrationClusterTest {
      */
     @Test
     void clientsFindAllNodesThroughOne() {
-        OneThreadCluster cluster = new OneThreadCluster(21).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(21);
         RawClient client = new RawClient(
                 cluster, 1, "config get cluster\r\nget AmazonElastiCache:cluster\r\nget AmazonElastiCache:Cluster\r\n");
         cluster.runUntil(() -> client.text().endsWith("END\r\nEND\r\n"), 10_000, "all is answered");
@@ -264,7 +247,7 @@ class AdministrationClusterTest {
      */
     @Test
     void theVersionOfTheNodeListRisesWithTheRing() {
-        OneThreadCluster cluster = new OneThreadCluster(22).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(22);
         long before = versionOfNodes(cluster, 1);
         assertThat(before).isGreaterThan(1_900_000_000L).isEqualTo(versionOfNodes(cluster, 2));
         cluster.apply(2, 1, 2, 3);
@@ -274,14 +257,13 @@ class AdministrationClusterTest {
 
     @Test
     void clientsFindMovedNodesBeforeTheRingNamesTheirAddresses() {
-        OneThreadCluster cluster = new OneThreadCluster(23).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(23);
         RingRecord now = cluster.ring();
         cluster.nodes().forEach(cluster::kill);
         cluster.nodes().forEach(cluster::moveMachine);
         List<RingRecord.Member> moved =
                 cluster.nodes().stream().map(cluster::member).toList();
-        RingRecord written = new RingRecord(
-                now.version(), now.partitions(), now.replicas(), now.virtualNodes(), now.loadFactor(), moved);
+        RingRecord written = now.withNodes(now.replicas(), moved);
         for (int node : cluster.nodes()) {
             cluster.configure(node, cluster.file(written));
             cluster.start(node);
@@ -303,7 +285,7 @@ class AdministrationClusterTest {
 
     @Test
     void aCachedumpListsKeysUpToItsLimit() {
-        OneThreadCluster cluster = new OneThreadCluster(20).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(20);
         TextClient client = cluster.client(1);
         for (int i = 0; i < 2_000; i++) {
             client.send(TextClient.set("k".repeat(100) + i, 0, "v"), answer -> {});
@@ -332,8 +314,7 @@ class AdministrationClusterTest {
 
     @Test
     void aKeyIsListedAsInAUrl() {
-        OneThreadCluster cluster =
-                new OneThreadCluster(17, options -> options.nodes = 1).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(17, options -> options.nodes = 1);
         TextClient client = cluster.client(1);
         assertThat(client.ask(TextClient.set("a%\u00e9~/", 0, "v"))).isEqualTo("STORED");
         RawClient reader = new RawClient(cluster, 1, "lru_crawler metadump hash\r\nversion\r\n");

@@ -12,12 +12,10 @@ class CatchingUpTest {
     /** Longer than an election, and much shorter than {@link #READS_MILLIS}. */
     private static final long SHORT_MILLIS = 1_200;
 
-    private final OneThreadCluster cluster = new OneThreadCluster(7, options -> {
-                options.partitions = 1;
-                options.snapshotLogBytes = 1 << 20;
-            })
-            .start()
-            .awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(7, options -> {
+        options.partitions = 1;
+        options.snapshotLogBytes = 1 << 20;
+    });
 
     private final int preferred = cluster.config().ring().preferredLeader(0);
     private final int other = 1 + preferred % 3;

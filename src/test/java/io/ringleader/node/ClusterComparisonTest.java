@@ -18,7 +18,7 @@ class ClusterComparisonTest {
     private static final long LOOK_MILLIS = 1_000;
 
     private static OneThreadCluster cluster(long seed) {
-        return new OneThreadCluster(seed).start().awaitLeaders();
+        return OneThreadCluster.running(seed);
     }
 
     /** Changes a bit of every value of the partition in the memory of one node. */
@@ -73,19 +73,5 @@ class ClusterComparisonTest {
     void aLeaderWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = cluster(2);
         requireRepair(cluster, cluster.config().ring().replicas(1).get(0), 1);
-    }
-
-    @Test
-    void equalReplicasAreNeverCalledDifferent() {
-        OneThreadCluster cluster = cluster(3);
-        Bank bank = new Bank(cluster, 3);
-        for (int i = 0; i < 10; i++) {
-            bank.transfer(cluster.client(1 + i % 3), 5);
-            cluster.client(1).ask(TextClient.set("short" + i, 1 + i, "x"));
-            cluster.runMillis(ReplicaComparison.PERIOD_NANOS / 1_000_000 / 2);
-        }
-        assertThat(cluster.client(1).ask("stats raft"))
-                .contains(":differences 0")
-                .doesNotContain(":differences 1");
     }
 }

@@ -5,60 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Layout;
 import io.ringleader.ring.Ring;
-import io.ringleader.verify.sim.TextClient;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterCopysetsTest {
     private static final int PARTITIONS = 12;
-    private static final int COUNTERS = 24;
 
     private static OneThreadCluster cluster(int nodes, Layout layout) {
-        return new OneThreadCluster(nodes, options -> {
-                    options.nodes = nodes;
-                    options.partitions = PARTITIONS;
-                    options.layout = layout;
-                })
-                .start()
-                .awaitLeaders();
+        return OneThreadCluster.running(nodes, options -> {
+            options.nodes = nodes;
+            options.partitions = PARTITIONS;
+            options.layout = layout;
+        });
     }
 
     private static RingRecord withCopysets(OneThreadCluster cluster) {
         return cluster.ring().withVersion(cluster.ring().version() + 1).withLayout(Layout.COPYSETS);
-    }
-
-    private static boolean isInPlace(OneThreadCluster cluster, Ring ring) {
-        return ring.nodes().stream()
-                .allMatch(node ->
-                        cluster.rafts(node).keySet().stream().sorted().toList().equals(ring.partitionsOf(node)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {5, 9})
-    void clientsCountOnWhileReplicasMoveToCopysets(int nodes) {
-        OneThreadCluster cluster = cluster(nodes, Layout.SPREAD);
-        for (int key = 0; key < COUNTERS; key++) {
-            assertThat(cluster.client(1).ask(TextClient.set("n" + key, 0, "0"))).isEqualTo("STORED");
-        }
-        RingRecord next = withCopysets(cluster);
-        Ring ring = next.ring();
-        cluster.apply(next);
-        List<TextClient> clients = cluster.nodes().stream().map(cluster::client).toList();
-        long deadlineMillis = cluster.nowMillis() + 60_000;
-        int round = 0;
-        while (!isInPlace(cluster, ring)) {
-            assertThat(cluster.nowMillis()).isLessThan(deadlineMillis);
-            round++;
-            for (int key = 0; key < COUNTERS; key++) {
-                assertThat(clients.get((round + key) % nodes).ask("incr n" + key + " 1"))
-                        .isEqualTo(Integer.toString(round));
-            }
-            cluster.runMillis(100);
-        }
-        assertThat(round).as("rounds while replicas moved").isGreaterThan(1);
     }
 
     @Test

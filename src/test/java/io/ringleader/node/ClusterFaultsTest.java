@@ -14,7 +14,7 @@ class ClusterFaultsTest {
     private static final String OK = "STORED";
 
     private static OneThreadCluster cluster(long seed) {
-        return new OneThreadCluster(seed).start().awaitLeaders();
+        return OneThreadCluster.running(seed);
     }
 
     /** Returns a node that is not one of these nodes. */
@@ -62,49 +62,6 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void aRepeatedBatchIsAppliedOnce() {
-        for (int seed = 230; seed < 240; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            int leader = cluster.leaderOf(0);
-            int asking = other(cluster, leader);
-            TextClient client = cluster.client(asking);
-            assertThat(client.ask(TextClient.set("n", 0, "5"))).isEqualTo(OK);
-            // The request arrives, but its answer is lost on all links, so the router asks again.
-            int third = other(cluster, leader, asking);
-            cluster.world().cutLink(OneThreadCluster.host(leader), OneThreadCluster.host(asking));
-            cluster.world().cutBetween(OneThreadCluster.host(third), OneThreadCluster.host(asking));
-            String[] answer = new String[1];
-            client.send("incr n 1", text -> answer[0] = text);
-            cluster.runMillis(700);
-            assertThat(answer[0]).isNull();
-            cluster.heal();
-            cluster.runUntil(() -> answer[0] != null, 5_000, "the increment is answered");
-            assertThat(answer[0]).isEqualTo("6");
-            assertThat(cluster.client(leader).value("n")).isEqualTo("6");
-        }
-    }
-
-    @Test
-    void aBatchRepeatedToANewLeaderIsAppliedOnce() {
-        for (int seed = 240; seed < 250; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            int leader = cluster.leaderOf(0);
-            int asking = other(cluster, leader);
-            TextClient client = cluster.client(asking);
-            assertThat(client.ask(TextClient.set("n", 0, "5"))).isEqualTo(OK);
-            String[] answer = new String[1];
-            client.send("incr n 1", text -> answer[0] = text);
-            // The time of the crash depends on the seed: the leader may already have committed the increment, or not.
-            cluster.runMillis(seed % 5);
-            cluster.crash(leader);
-            cluster.runUntil(() -> answer[0] != null, 5_000, "the increment is answered");
-            assertThat(answer[0]).isEqualTo("6");
-            assertThat(cluster.client(other(cluster, leader, asking)).value("n"))
-                    .isEqualTo("6");
-        }
-    }
-
-    @Test
     void withoutAMajorityAPipelineIsRefusedInTheTimeOfOneCommand() {
         OneThreadCluster cluster = cluster(25);
         cluster.crash(2);
@@ -145,12 +102,10 @@ class ClusterFaultsTest {
     }
 
     private static OneThreadCluster oneNode(long seed) {
-        return new OneThreadCluster(seed, options -> {
-                    options.nodes = 1;
-                    options.partitions = 2;
-                })
-                .start()
-                .awaitLeaders();
+        return OneThreadCluster.running(seed, options -> {
+            options.nodes = 1;
+            options.partitions = 2;
+        });
     }
 
     /** Sets key0, key1 and so on to values of 10,000 bytes. Returns all answers, the last of which is an error. */
@@ -169,43 +124,6 @@ class ClusterFaultsTest {
         for (int i = 0; i < count; i++) {
             assertThat(client.value("key" + i)).hasSize(10_000);
         }
-    }
-
-    @Test
-    void aWriteWithoutAnAnswerHasAnUnknownOutcome() {
-        OneThreadCluster cluster = onePartition(26);
-        int leader = cluster.leaderOf(0);
-        TextClient client = cluster.client(leader);
-        client.ask(TextClient.set("n", 0, "5"));
-        cluster.isolate(leader);
-        String answer = client.ask("incr n 1");
-        assertThat(answer).startsWith("SERVER_ERROR outcome unknown, it may have been applied or be applied yet: ");
-        cluster.heal();
-        cluster.runMillis(2_000);
-        assertThat(client.value("n")).isIn("5", "6");
-        cluster.awaitEqualReplicas();
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
-    void aFullDiskStopsOnlyWrites() {
-        OneThreadCluster cluster = oneNode(29);
-        TextClient client = cluster.client(1);
-        assertThat(client.ask(TextClient.set("kept", 0, "v"))).isEqualTo(OK);
-        cluster.disk(1).setCapacityBytes(0);
-        List<String> answers = setUntilRefused(client);
-        assertThat(answers)
-                .last()
-                .asString()
-                .matches("SERVER_ERROR not applied: partition \\d \\(replicas on nodes \\[1]\\) cannot be served, "
-                        + "too many disks are full, on nodes \\[1]");
-        assertThat(client.value("kept")).isEqualTo("v");
-        assertThat(client.value("key0")).hasSize(10_000);
-        cluster.disk(1).setCapacityBytes(Long.MAX_VALUE);
-        cluster.runMillis(1_500);
-        assertThat(client.ask(TextClient.set("more", 0, "v"))).isEqualTo(OK);
-        requireValuesAfterARestart(cluster, answers.size() - 1);
-        assertThat(cluster.client(1).value("more")).isEqualTo("v");
     }
 
     @Test
@@ -249,24 +167,9 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void aFailedSyncStopsTheNode() {
-        OneThreadCluster cluster = onePartition(30);
-        int leader = cluster.leaderOf(0);
-        TextClient client = cluster.client(other(cluster, leader));
-        assertThat(client.ask(TextClient.set("a", 0, "1"))).isEqualTo(OK);
-        cluster.mayFail(leader);
-        cluster.disk(leader).failSyncs(path -> path.contains("wal"));
-        assertThat(client.ask(TextClient.set("a", 0, "2"))).isEqualTo(OK);
-        cluster.runMillis(1_000);
-        assertThat(cluster.isUp(leader)).isFalse();
-        assertThat(client.value("a")).isEqualTo("2");
-    }
-
-    @Test
     void aSlowClientReceivesAllItsAnswers() {
-        OneThreadCluster cluster = new OneThreadCluster(31, options -> options.connectionOutputMaxBytes = 128 << 10)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster =
+                OneThreadCluster.running(31, options -> options.connectionOutputMaxBytes = 128 << 10);
         TextClient client = cluster.client(1);
         String value = "v".repeat(16 << 10);
         for (int i = 0; i < 20; i++) {
@@ -289,7 +192,7 @@ class ClusterFaultsTest {
 
     @Test
     void aSuspendedNodeDropsCommandsThatTimedOut() {
-        OneThreadCluster cluster = new OneThreadCluster(5).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(5);
         String key = cluster.keyOf(0, 0);
         int stopped = cluster.leaderOf(0);
         int other = cluster.followerOf(0);

@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Clients read all accounts of a {@link Bank} while other clients transfer money. If a client saw only half of a
- * transfer, the sum of the accounts would be wrong.
- */
+/** A client reads all accounts of a {@link Bank} while transactions overwrite them. */
 class ClusterGetsTest {
     private static final int ALL_MONEY = 100 * Bank.ACCOUNTS;
     private static final String GET_ALL = "get "
@@ -21,12 +18,12 @@ class ClusterGetsTest {
                             .mapToObj(account -> "a" + account)
                             .toList());
 
-    private final OneThreadCluster cluster = new OneThreadCluster(7).start().awaitLeaders();
-    private final Bank bank = new Bank(cluster, 7);
+    private final OneThreadCluster cluster = OneThreadCluster.running(7);
     private final List<Integer> sums = new ArrayList<>();
     private int overwritten;
 
     ClusterGetsTest() {
+        new Bank(cluster, 7); // opens the accounts
         cluster.world().latency(100_000, 3_000_000);
     }
 
@@ -38,17 +35,6 @@ class ClusterGetsTest {
                     .sum());
             readAgainAndAgain(client);
         });
-    }
-
-    @Test
-    void aGetOfSeveralKeysShowsATransactionWholeOrNotAtAll() {
-        bank.transfer(cluster.client(1), Integer.MAX_VALUE);
-        for (int node : cluster.nodes()) {
-            readAgainAndAgain(cluster.client(node));
-        }
-        cluster.runMillis(3_000);
-        assertThat(bank.transferred).isGreaterThan(50);
-        assertThat(sums).hasSizeGreaterThan(100).containsOnly(ALL_MONEY);
     }
 
     /** Sets two accounts in one transaction, again and again. */

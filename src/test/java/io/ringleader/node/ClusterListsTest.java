@@ -26,7 +26,7 @@ class ClusterListsTest {
 
     /** Stores keys at node 1 while the disk of one node is slow, and lists them in the same pipeline. */
     private static int keysListedAfter(String verb, int slow, long delayMillis) {
-        OneThreadCluster cluster = new OneThreadCluster(14).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(14);
         cluster.diskDelay(slow, delayMillis * 1_000_000);
         RawClient client = new RawClient(cluster, 1, "");
         cluster.runMillis(1_000);
@@ -41,7 +41,7 @@ class ClusterListsTest {
 
     @Test
     void aNodeWithoutAMajorityStillListsItsKeys() {
-        OneThreadCluster cluster = new OneThreadCluster(15).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(15);
         cluster.client(1).ask(TextClient.set("kept", 0, "v"));
         cluster.runMillis(500);
         cluster.kill(2);

@@ -4,48 +4,12 @@ import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the meta commands in a simulated cluster. */
 class ClusterMetaTest {
-    @Test
-    void aNodeWithoutAReplicaTakesMetaCommandsWithEveryFlag() {
-        OneThreadCluster cluster =
-                new OneThreadCluster(105, options -> options.nodes = 5).start().awaitLeaders();
-        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
-            String key = cluster.keyOf(partition, 0);
-            TextClient client = cluster.client(cluster.strangerTo(partition));
-            String base64 = Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.US_ASCII));
-            assertThat(client.ask("ms " + base64 + " 2 b k O1 E70 c s T100 F5\r\nhi"))
-                    .isEqualTo("HD k" + base64 + " b O1 c70 s2");
-            assertThat(client.ask("mg " + key + " h l u")).isEqualTo("HD h0 l0");
-            assertThat(client.ask("mg " + key + " c f s t v k q")).isEqualTo("VA 2 c70 f5 s2 t100 k" + key + "\r\nhi");
-            assertThat(client.ask("mg " + key + " h")).isEqualTo("HD h1");
-            assertThat(client.ask("mg " + key + " T20 R30 t")).isEqualTo("HD t20 W");
-            assertThat(cluster.client(cluster.leaderOf(partition)).ask("mg " + key))
-                    .isEqualTo("HD Z");
-            assertThat(client.ask("ms " + key + " 1 C69 q\r\nx")).isEqualTo("EX");
-            assertThat(client.ask("ms " + key + " 3 C69 I E80 T50\r\nold")).isEqualTo("HD");
-            assertThat(client.ask("mg " + key + " v c")).isEqualTo("VA 3 c80 Z X\r\nold");
-            assertThat(client.ask("ms " + key + " 1 MA\r\n!")).isEqualTo("HD");
-            assertThat(client.ask("ms " + key + " 1 MP\r\n?")).isEqualTo("HD");
-            assertThat(client.ask("ms " + key + " 1 ME\r\nx")).isEqualTo("NS");
-            assertThat(client.ask("mg " + key + " v")).isEqualTo("VA 5\r\n?old!");
-            assertThat(client.ask("md " + key + " x")).isEqualTo("HD");
-            assertThat(client.ask("ms " + key + " 1 MR\r\n7")).isEqualTo("HD");
-            assertThat(client.ask("ma " + key + " MD D9 v t")).isEqualTo("VA 1 t-1\r\n0");
-            assertThat(client.ask("me " + key)).startsWith("ME " + key + " exp=-1 ");
-            assertThat(client.ask("md " + key + " C1")).isEqualTo("EX");
-            assertThat(client.ask("md " + key)).isEqualTo("HD");
-            assertThat(client.ask("ma " + key + " N30 J5 t v")).isEqualTo("VA 1 t30\r\n5");
-        }
-        cluster.requireNothingLeftBehind();
-    }
-
     @Test
     void metaCommandsAreCountedByWhatTheyDo() {
         OneThreadCluster cluster = onePartition(104);
@@ -96,41 +60,6 @@ class ClusterMetaTest {
     }
 
     @Test
-    void aMixedPipelineIsAnsweredInOrder() {
-        OneThreadCluster cluster = onePartition(103);
-        TextClient client = cluster.client(cluster.followerOf(0));
-        List<String> answers = new ArrayList<>();
-        client.ask("ms a 1\r\n1");
-        client.ask("md a I");
-        List<String> commands = List.of(
-                "mg a v",
-                "mg a v",
-                "get a",
-                "mg none",
-                "incr a 1",
-                "mg a v",
-                "ms a 1 q ME O7\r\n1",
-                "ms a 1\r\n5",
-                "mg a v",
-                "mn");
-        commands.forEach(command -> client.send(command, answers::add));
-        cluster.runUntil(() -> answers.size() == commands.size(), 20_000, "all is answered");
-        assertThat(answers)
-                .containsExactly(
-                        "VA 1 X W\r\n1",
-                        "VA 1 Z X\r\n1",
-                        "VALUE a 0 1\r\n1\r\nEND",
-                        "EN",
-                        "2",
-                        "VA 1 Z X\r\n2",
-                        "NS O7",
-                        "HD",
-                        "VA 1\r\n5",
-                        "MN");
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
     void aReadThatWinsIsBeforeThoseBehindIt() {
         OneThreadCluster cluster = onePartition(104);
         TextClient client = cluster.client(cluster.followerOf(0));
@@ -148,7 +77,7 @@ class ClusterMetaTest {
     /** Each stale item needs the log, so these reads become a run, which also contains the gets between them. */
     @Test
     void aPipelineWinsEachStaleItemOnce() {
-        OneThreadCluster cluster = new OneThreadCluster(31).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(31);
         TextClient writer = cluster.client(1);
         StringBuilder reads = new StringBuilder();
         for (int i = 0; i < 20; i++) {

@@ -33,9 +33,7 @@ class ClusterPipelineTest {
 
     @Test
     void aPipelineOfCountersIsNotMuchSlowerThanOneCounter() {
-        OneThreadCluster cluster = new OneThreadCluster(11, options -> options.partitions = 16)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(11, options -> options.partitions = 16);
         TextClient client = cluster.client(1);
         answers(cluster, client, commands("set %s 0 0 1\r\n1"));
         cluster.runMillis(2_000);
@@ -49,9 +47,7 @@ class ClusterPipelineTest {
 
     @Test
     void commandsBecomeARunOnlyIfTheyNeedManySteps() {
-        OneThreadCluster cluster = new OneThreadCluster(15, options -> options.partitions = 16)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(15, options -> options.partitions = 16);
         cluster.runMillis(2_000);
         TextClient client = cluster.client(1);
         answers(cluster, client, List.of("set a 0 0 1\r\n1", "get b", "set c 0 0 1\r\n1", "set d 0 0 1\r\n1"));
@@ -63,8 +59,7 @@ class ClusterPipelineTest {
     /** The configuration file of node 1 still names the dead node 4, but node 1 does not know the release of node 4. */
     @Test
     void aDeadNodeThatWasRemovedDoesNotPreventRuns() {
-        OneThreadCluster cluster =
-                new OneThreadCluster(16, options -> options.nodes = 4).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(16, options -> options.nodes = 4);
         cluster.crash(4);
         cluster.crash(1);
         cluster.start(1);
@@ -78,7 +73,7 @@ class ClusterPipelineTest {
 
     @Test
     void noKeyStaysLockedWhenAllNodesCrashDuringAPipeline() {
-        OneThreadCluster cluster = new OneThreadCluster(14).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(14);
         answers(cluster, cluster.client(1), commands("set %s 0 0 1\r\n1"));
         cluster.runMillis(2_000);
         for (int round = 1; round <= 8; round++) {
@@ -101,9 +96,7 @@ class ClusterPipelineTest {
 
     @Test
     void aPartitionThatDoesNotAnswerFailsOnlyItsOwnCommands() {
-        OneThreadCluster cluster = new OneThreadCluster(13, options -> options.replicas = 1)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(13, options -> options.replicas = 1);
         TextClient client = cluster.client(1);
         answers(cluster, client, commands("set %s 0 0 1\r\n1"));
         cluster.runMillis(2_000);

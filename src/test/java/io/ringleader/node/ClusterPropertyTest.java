@@ -25,7 +25,7 @@ class ClusterPropertyTest {
     }
 
     static void run(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
             Random choices = new Random(seed);
             options.partitions = 1 + choices.nextInt(3);
             options.nodes = choices.nextInt(8) == 0 ? 1 : 3;
@@ -35,7 +35,6 @@ class ClusterPropertyTest {
             options.snapshotChunkBytes = 512;
             options.diskDelayNanos = 1L << (10 + choices.nextInt(16));
         });
-        cluster.start().awaitLeaders();
         CountsAndVersions workload = new CountsAndVersions(cluster, STRENGTH);
         workload.start();
         Random random = cluster.world().random();

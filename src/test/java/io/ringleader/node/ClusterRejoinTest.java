@@ -7,7 +7,6 @@ import io.ringleader.raft.Raft;
 import io.ringleader.verify.sim.MemoryDisk;
 import io.ringleader.verify.sim.TextClient;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that lose their data directories, in a simulated cluster. */
@@ -45,23 +44,6 @@ class ClusterRejoinTest {
                 },
                 10_000,
                 "node " + node + " votes again");
-    }
-
-    /**
-     * Each start of a node has a higher incarnation, and partitions refuse writes of lower incarnations. But a node
-     * with a new disk does not know its last incarnation.
-     */
-    @Test
-    void aNodeWithANewDiskServesItsFirstClient() {
-        for (int seed = 1; seed <= 20; seed++) {
-            OneThreadCluster cluster = onePartition(seed);
-            for (int round = 0; round < 4; round++) {
-                cluster.set(3, "k" + round, "v");
-                cluster.crash(3);
-                cluster.wipe(3);
-                cluster.start(3);
-            }
-        }
     }
 
     /** The transaction begins before the node has learned that its incarnation is too low. */
@@ -192,43 +174,6 @@ class ClusterRejoinTest {
         }
     }
 
-    /**
-     * A node gets back a disk that was replaced before. So its replicas are deleted and created again while nodes write
-     * and receive snapshots.
-     */
-    @Test
-    void replicasAreCreatedAgainWhileSnapshotsAreTransferred() {
-        for (int seed = 120; seed < 135; seed++) {
-            Random random = new Random(seed);
-            OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
-                        options.partitions = 2;
-                        options.logMemoryBytes = 0;
-                        options.snapshotChunkBytes = 1_000;
-                    })
-                    .start()
-                    .awaitLeaders();
-            int b = after(cluster.leaderOf(0));
-            write(cluster, after(b), "a");
-            cluster.crash(b);
-            MemoryDisk old = cluster.wipe(b);
-            cluster.start(b);
-            awaitVoter(cluster, b);
-            cluster.crash(b);
-            cluster.replaceDisk(b, old);
-            write(cluster, after(b), "b");
-            cluster.diskDelay(b, 1_000_000L * random.nextInt(20));
-            cluster.start(b);
-            for (int i = 0; i < 100; i++) {
-                int node = 1 + random.nextInt(3);
-                cluster.node(node).takeSnapshot(random.nextInt(2));
-                cluster.runMillis(random.nextInt(40));
-            }
-            awaitVoter(cluster, b);
-            cluster.awaitEqualReplicas();
-            assertThat(cluster.client(b).value("b7")).hasSize(1_000);
-        }
-    }
-
     /** The node's store cannot serve any client before the snapshot is loaded. */
     @Test
     void noLeadershipGoesToAReplicaThatLoadsItsSnapshot() {
@@ -262,21 +207,6 @@ class ClusterRejoinTest {
                     .isEqualTo(OK);
         }
         client.close();
-    }
-
-    @Test
-    void aNewClusterWaitsForAllItsNodes() {
-        OneThreadCluster cluster = new OneThreadCluster(100, options -> options.partitions = 4);
-        cluster.start(1);
-        cluster.start(2);
-        cluster.runMillis(WHILE_MILLIS);
-        assertThat(cluster.leaderOf(0)).isZero();
-        assertThat(cluster.rafts(1)).isEmpty();
-        cluster.start(3);
-        cluster.awaitLeaders();
-        cluster.crash(3);
-        cluster.awaitLeaders();
-        cluster.set(1, "a", "v");
     }
 
     /** Each node crashes after some changes of its disk, perhaps before the nodes are connected. */
@@ -317,58 +247,6 @@ class ClusterRejoinTest {
             cluster.crash(after(b));
             cluster.awaitLeaders();
             assertThat(cluster.client(b).value("kept")).isEqualTo("v");
-        }
-    }
-
-    /** The other replica alone is no majority of two voters, so the group must wait for the lost disk. */
-    @Test
-    void ofTwoReplicasOneAloneIsNoMajorityWhenTheOtherLostItsDisk() {
-        OneThreadCluster cluster = new OneThreadCluster(400, options -> {
-                    options.partitions = 1;
-                    options.nodes = 2;
-                })
-                .start()
-                .awaitLeaders();
-        cluster.nodes().forEach(cluster::crash);
-        MemoryDisk lost = cluster.wipe(1);
-        cluster.start();
-        cluster.runMillis(WHILE_MILLIS);
-        assertThat(standing(cluster, 1)).isEqualTo("learner");
-        assertThat(cluster.leaderOf(0)).isZero();
-        cluster.crash(1);
-        cluster.replaceDisk(1, lost);
-        cluster.start();
-        cluster.awaitLeaders();
-    }
-
-    @Test
-    void ofFiveReplicasTwoThatLoseTheirDisksAtOnceAreFilledAgain() {
-        for (int seed = 410; seed < 420; seed++) {
-            OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
-                        options.partitions = 2;
-                        options.nodes = 5;
-                        options.replicas = 5;
-                    })
-                    .start()
-                    .awaitLeaders();
-            int leader = cluster.leaderOf(0);
-            int follower = 1 + leader % 5;
-            cluster.set(leader, "kept", "v");
-            for (int lost : List.of(leader, follower)) {
-                cluster.crash(lost);
-                cluster.wipe(lost);
-            }
-            cluster.start();
-            cluster.awaitLeaders();
-            awaitVoter(cluster, leader);
-            awaitVoter(cluster, follower);
-            cluster.awaitEqualReplicas();
-            cluster.nodes().stream()
-                    .filter(node -> node != leader && node != follower)
-                    .limit(2)
-                    .forEach(cluster::crash);
-            cluster.awaitLeaders();
-            assertThat(cluster.client(leader).value("kept")).as("seed %s", seed).isEqualTo("v");
         }
     }
 }

@@ -20,12 +20,11 @@ class ClusterRingTest {
 
     /** Four nodes, and a fifth node that is in no ring. */
     private static OneThreadCluster cluster(long seed, int partitions) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
             options.nodes = 4;
             options.spares = 1;
             options.partitions = partitions;
         });
-        cluster.start().awaitLeaders();
         cluster.set(1, "kept", "v");
         return cluster;
     }
@@ -71,18 +70,6 @@ class ClusterRingTest {
         awaitEmpty(cluster, leaving);
         cluster.runMillis(10_000);
         assertThat(cluster.client(leaving).ask("version")).startsWith("VERSION ");
-    }
-
-    @Test
-    void removedReplicasStayAwayAfterARestart() {
-        OneThreadCluster cluster = cluster(2, 8);
-        cluster.apply(3, 1, 2, 3);
-        awaitEmpty(cluster, 4);
-        cluster.runMillis(100);
-        cluster.crash(4);
-        assertThat(cluster.start(4)).isTrue();
-        cluster.runMillis(1);
-        assertThat(cluster.rafts(4)).isEmpty();
     }
 
     @Test
@@ -156,15 +143,9 @@ class ClusterRingTest {
         cluster.nodes().forEach(cluster::kill);
         cluster.nodes().forEach(node -> cluster.disk(node).remove("nodes"));
         cluster.moveMachine(2);
-        cluster.configure(
-                1,
-                cluster.file(new RingRecord(
-                        now.version() + 1,
-                        now.partitions(),
-                        now.replicas(),
-                        now.virtualNodes(),
-                        now.loadFactor(),
-                        cluster.nodes().stream().map(cluster::member).toList())));
+        List<RingRecord.Member> moved =
+                cluster.nodes().stream().map(cluster::member).toList();
+        cluster.configure(1, cluster.file(now.withVersion(now.version() + 1).withNodes(now.replicas(), moved)));
         cluster.start(1);
         cluster.start(3);
         cluster.start(4);
@@ -186,11 +167,10 @@ class ClusterRingTest {
     @Test
     void votersThatHaveLeftTheRingFindEachOtherAfterARestart() {
         for (int seed = 1; seed <= 3; seed++) {
-            OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
+            OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
                 options.spares = 4;
                 options.partitions = 1;
             });
-            cluster.start().awaitLeaders();
             cluster.apply(3, 2, 4, 5);
             cluster.crash(5);
             cluster.runMillis(15_000);
@@ -247,11 +227,10 @@ class ClusterRingTest {
     /** Node 3 is dead. The ring moves some partitions to nodes 1, 3 and 4, or to 2, 3 and 4, so it still names node 3. */
     @Test
     void noMoveWaitsForADeadNode() {
-        OneThreadCluster cluster = new OneThreadCluster(11, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(11, options -> {
             options.spares = 1;
             options.partitions = 32;
         });
-        cluster.start().awaitLeaders();
         cluster.crash(3);
         cluster.apply(3, 1, 2, 3, 4);
         Ring ring = cluster.ring().ring();
@@ -261,30 +240,6 @@ class ClusterRingTest {
                 () -> moved.stream().allMatch(partition -> votes(cluster, 4, partition)),
                 MOVED_MILLIS,
                 "node 4 votes in partitions " + moved);
-    }
-
-    /** Two of three machines are replaced, and the third machine dies before anything has moved. */
-    @Test
-    void aHalfMovedPartitionReplacesItsDeadVoterAndSurvivesTheNextDeath() {
-        OneThreadCluster cluster = new OneThreadCluster(1, options -> {
-            options.spares = 2;
-            options.partitions = 1;
-        });
-        cluster.start().awaitLeaders();
-        cluster.set(1, "kept", "v");
-        cluster.apply(3, 1, 4, 5);
-        cluster.crash(1);
-        cluster.runMillis(20_000);
-        assertThat(List.of(4, 5)).allMatch(node -> votes(cluster, node, 0));
-        int old = votes(cluster, 2, 0) ? 2 : 3;
-        assertThat(saysThatItMayBeStopped(cluster, old)).isFalse();
-        cluster.crash(old);
-        assertThat(cluster.client(4).value("kept")).isEqualTo("v");
-        cluster.start(1);
-        cluster.runUntil(
-                () -> cluster.leaderOf(0) != 0 && voterNodes(cluster).equals(List.of(1, 4, 5)),
-                MOVED_MILLIS,
-                "the voters are those of the ring");
     }
 
     @Test
@@ -305,22 +260,14 @@ class ClusterRingTest {
         assertThat(servers(cluster, other)).isEqualTo(before);
     }
 
-    private static List<Integer> voterNodes(OneThreadCluster cluster) {
-        return cluster.rafts(cluster.leaderOf(0)).get(0).configuration().servers().stream()
-                .map(Servers::nodeOf)
-                .sorted()
-                .toList();
-    }
-
     /** The copy takes several seconds. Meanwhile, the disk of a voter that stays hangs again and again. */
     @Test
     void hiccupsOfAVoterDoNotCancelACopy() {
-        OneThreadCluster cluster = new OneThreadCluster(1, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
             options.spares = 1;
             options.partitions = 1;
             options.snapshotChunkBytes = 256;
         });
-        cluster.start().awaitLeaders();
         TextClient client = cluster.client(1);
         for (int i = 0; i < 100; i++) {
             client.ask(TextClient.set("k" + i, 0, "v".repeat(10_000)));
@@ -349,12 +296,11 @@ class ClusterRingTest {
     /** Node 4 is dead, and the ring moves replicas of all partitions to new nodes. Some partitions had no replica on node 4. */
     @Test
     void partitionsWithADeadVoterMoveFirst() {
-        OneThreadCluster cluster = new OneThreadCluster(2, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(2, options -> {
             options.nodes = 4;
             options.spares = 3;
             options.partitions = 48;
         });
-        cluster.start().awaitLeaders();
         List<Integer> damaged = cluster.ring().ring().partitionsOf(4);
         cluster.crash(4);
         cluster.runMillis(12_000);
@@ -370,11 +316,10 @@ class ClusterRingTest {
     /** The disk of the new node 4 hangs, but the node still answers. */
     @Test
     void aNewNodeThatCannotStoreAnythingDoesNotDelayTheRefillOfALostDisk() {
-        OneThreadCluster cluster = new OneThreadCluster(13, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(13, options -> {
             options.spares = 1;
             options.partitions = 32;
         });
-        cluster.start().awaitLeaders();
         cluster.crash(3);
         cluster.wipe(3);
         cluster.apply(3, 1, 2, 3, 4);
@@ -424,12 +369,11 @@ class ClusterRingTest {
     /** A node with a wrong clock answers, but leads no partition. */
     @Test
     void partitionsAreServedEvenIfANodeThatStaysMayNotLead() {
-        OneThreadCluster cluster = new OneThreadCluster(7, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(7, options -> {
             options.nodes = 5;
             options.replicas = 5;
             options.partitions = 16;
         });
-        cluster.start().awaitLeaders();
         cluster.skew(3, 60_000);
         cluster.runMillis(3_000);
         cluster.apply(2, 1, 2, 3, 4, 5);
@@ -439,12 +383,11 @@ class ClusterRingTest {
     /** Each partition has only one replica. So a node with a wrong clock must lead its partitions, too. */
     @Test
     void theOnlyReplicaMovesEvenToANodeThatShouldNotLead() {
-        OneThreadCluster cluster = new OneThreadCluster(8, options -> {
+        OneThreadCluster cluster = OneThreadCluster.running(8, options -> {
             options.nodes = 4;
             options.replicas = 1;
             options.partitions = 16;
         });
-        cluster.start().awaitLeaders();
         cluster.skew(3, 60_000);
         cluster.runMillis(3_000);
         cluster.apply(1, 2, 3, 4);

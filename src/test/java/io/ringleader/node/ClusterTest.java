@@ -22,7 +22,7 @@ class ClusterTest {
 
     @Test
     void aSetAtOneNodeIsReadAtEveryOther() {
-        OneThreadCluster cluster = new OneThreadCluster(1).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(1);
         for (int writer : cluster.nodes()) {
             for (int i = 0; i < 10; i++) {
                 String key = "from" + writer + "." + i;
@@ -42,98 +42,18 @@ class ClusterTest {
         cluster.set(1, "k", "v");
         for (int node : cluster.nodes()) {
             TextClient client = cluster.client(node);
-            String served = cluster.leaderOf(0) == node ? "0:read_batches_leading " : "0:read_batches_following ";
-            long before = numberBehind(served, client.ask("stats raft"));
+            String served = cluster.leaderOf(0) == node ? "0:read_batches_leading" : "0:read_batches_following";
+            long before = Long.parseLong(cluster.stats(node, "stats raft").get(served));
             for (int i = 0; i < 5; i++) {
                 assertThat(client.value("k")).isEqualTo("v");
             }
-            assertThat(numberBehind(served, client.ask("stats raft"))).isEqualTo(before + 5);
+            assertThat(cluster.stats(node, "stats raft")).containsEntry(served, "" + (before + 5));
         }
-    }
-
-    private static long numberBehind(String name, String stats) {
-        int start = stats.indexOf(name) + name.length();
-        return Long.parseLong(stats.substring(start, stats.indexOf("\r\n", start)));
-    }
-
-    @Test
-    void aPipelineIsExecutedInOrder() {
-        OneThreadCluster cluster = new OneThreadCluster(4).start().awaitLeaders();
-        for (int node : cluster.nodes()) {
-            List<String> answers = new ArrayList<>();
-            List<String> expected = new ArrayList<>();
-            TextClient client = cluster.client(node);
-            client.ask("flush_all");
-            for (int i = 0; i < 300; i++) {
-                String key = "k" + i % 7;
-                client.send(TextClient.set(key, 0, Integer.toString(i)), answers::add);
-                expected.add(OK);
-                client.send("incr " + key + " 5", answers::add);
-                expected.add(Integer.toString(i + 5));
-                client.send("get " + key, answers::add);
-                int digits = Integer.toString(i + 5).length();
-                expected.add("VALUE " + key + " 0 " + digits + "\r\n" + (i + 5) + "\r\nEND");
-                if (i % 10 == 0) {
-                    client.send("version", answers::add);
-                    expected.add("VERSION 0.0.1");
-                    client.send("nonsense", answers::add);
-                    expected.add("ERROR");
-                }
-                if (i % 20 == 0) {
-                    client.send("delete " + key, answers::add);
-                    expected.add("DELETED");
-                    client.send("get " + key, answers::add);
-                    expected.add("END");
-                    client.send("flush_all", answers::add);
-                    expected.add("OK");
-                }
-            }
-            cluster.runUntil(() -> answers.size() == expected.size(), 20_000, "all is answered");
-            assertThat(answers).isEqualTo(expected);
-        }
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
-    void commandsWithNoreplyTakeEffectInOrderToo() {
-        OneThreadCluster cluster = new OneThreadCluster(5).start().awaitLeaders();
-        TextClient client = cluster.client(2);
-        assertThat(client.ask(TextClient.set("n", 0, "0"))).isEqualTo(OK);
-        for (int i = 0; i < 200; i++) {
-            client.sendOnly("incr n 1 noreply\r\n");
-            client.sendOnly("set k" + i + " 0 0 1 noreply\r\n" + i % 10 + "\r\n");
-        }
-        client.sendOnly("delete k7 noreply\r\nflush_all 1000 noreply\r\ntouch k8 0 noreply\r\nverbosity 1 noreply\r\n");
-        assertThat(client.value("n")).isEqualTo("200");
-        assertThat(client.value("k7")).isNull();
-        assertThat(client.value("k199")).isEqualTo("9");
-        assertThat(client.unasked()).isEmpty();
-    }
-
-    @Test
-    void aMultiGetGathersAllPartitionsInTheOrderOfItsKeys() {
-        OneThreadCluster cluster = new OneThreadCluster(6).start().awaitLeaders();
-        TextClient client = cluster.client(3);
-        for (int i = 0; i < 200; i += 2) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v" + i))).isEqualTo(OK);
-        }
-        String answer = cluster.client(1).ask("get " + keys(200));
-        StringBuilder expected = new StringBuilder();
-        for (int i = 0; i < 200; i += 2) {
-            String value = "v" + i;
-            expected.append("VALUE key" + i + " 0 " + value.length() + "\r\n" + value + "\r\n");
-        }
-        assertThat(answer).isEqualTo(expected + "END");
-        assertThat(cluster.client(2).ask("gat 100 key0 key1 key2 key4"))
-                .startsWith("VALUE key0 0 2\r\nv0\r\nVALUE key2")
-                .endsWith("END");
     }
 
     @Test
     void casIdsStayUniqueAfterARestart() {
-        OneThreadCluster cluster = new OneThreadCluster(4, options -> options.snapshotLogBytes = 2 << 10)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(4, options -> options.snapshotLogBytes = 2 << 10);
         List<String> keys =
                 IntStream.range(0, 4).mapToObj(i -> cluster.keyOf(i, 0)).toList();
         Set<Long> ids = new HashSet<>();
@@ -160,7 +80,7 @@ class ClusterTest {
 
     @Test
     void aDelayedFlushHidesOnlyOlderItems() {
-        OneThreadCluster cluster = new OneThreadCluster(8).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(8);
         TextClient client = cluster.client(1);
         for (int i = 0; i < 20; i++) {
             client.ask(TextClient.set("key" + i, 0, "old"));
@@ -181,7 +101,7 @@ class ClusterTest {
     @Test
     void manyLargeValuesAreAnsweredCompletelyInParts() {
         // 80 values of 15 KiB. An answer of a leader has room for 32 KiB, and a connection for 256 KiB.
-        OneThreadCluster cluster = new OneThreadCluster(9).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(9);
         TextClient client = cluster.client(1);
         StringBuilder expected = new StringBuilder();
         for (int i = 0; i < 80; i++) {
@@ -198,15 +118,13 @@ class ClusterTest {
 
     @Test
     void largeValuesAreAnsweredInFramesWithinTheLimit() {
-        OneThreadCluster cluster = new OneThreadCluster(10, options -> {
-                    options.partitions = 1;
-                    options.itemMaxBytes = 256 << 10;
-                    options.batchMaxBytes = 512 << 10;
-                    options.frameMaxBytes = 1 << 20;
-                    options.connectionOutputMaxBytes = 1 << 20;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(10, options -> {
+            options.partitions = 1;
+            options.itemMaxBytes = 256 << 10;
+            options.batchMaxBytes = 512 << 10;
+            options.frameMaxBytes = 1 << 20;
+            options.connectionOutputMaxBytes = 1 << 20;
+        });
         TextClient client = cluster.client(1);
         String value = "v".repeat(256 << 10);
         for (int i = 0; i < 16; i++) {
@@ -220,13 +138,11 @@ class ClusterTest {
 
     @Test
     void aBurstIsSplitIntoFramesOfLimitedLength() {
-        OneThreadCluster cluster = new OneThreadCluster(11, options -> {
-                    options.partitions = 16;
-                    options.batchMaxBytes = 17 << 10;
-                    options.frameMaxBytes = 68 << 10;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(11, options -> {
+            options.partitions = 16;
+            options.batchMaxBytes = 17 << 10;
+            options.frameMaxBytes = 68 << 10;
+        });
         List<String> answers = new ArrayList<>();
         for (int node : cluster.nodes()) {
             TextClient client = cluster.client(node);
@@ -241,7 +157,7 @@ class ClusterTest {
 
     @Test
     void aHalfClosedClientReceivesItsAnswers() {
-        OneThreadCluster cluster = new OneThreadCluster(13).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(13);
         TextClient client = cluster.client(1);
         for (int i = 0; i < 1_500; i++) {
             client.sendOnly("set key" + i + " 0 0 1\r\n1\r\nget key" + i + "\r\n");

@@ -15,7 +15,7 @@ class ClusterTimeTest {
     private static final int TWO_HOURS_MILLIS = 7_200_000;
     private static final int MINUTE_MILLIS = 60_000;
 
-    private final OneThreadCluster cluster = new OneThreadCluster(1).start().awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(1);
 
     private List<String> keysOfAllPartitions() {
         List<String> keys = new ArrayList<>();
@@ -65,35 +65,12 @@ class ClusterTimeTest {
     }
 
     @Test
-    void aWrongClockOfTheFirstNodeThatBootsEndsNothing() {
-        List<String> keys = keysOfAllPartitions();
-        store("set", keys, 3_600);
-        for (int node : cluster.nodes()) {
-            restartWithOneWrongClock(node, TWO_HOURS_MILLIS);
-            requireAll(keys);
-        }
-    }
-
-    @Test
     void afterAStartWithAWrongClockALockIsHeldAsLongAsAsked() {
         restartWithOneWrongClock(2, TWO_HOURS_MILLIS);
         List<String> locks = keysOfAllPartitions();
         store("add", locks, 60);
         assertThat(millisHeld(locks.get(0))).isBetween(59_000L, 62_000L);
         assertThat(millisHeld(locks.get(3))).isLessThan(2_000L);
-    }
-
-    @Test
-    void aWallClockThatIsSetWhileTheClusterRunsChangesNothing() {
-        List<String> keys = keysOfAllPartitions();
-        store("set", keys, 60);
-        for (int node : cluster.nodes()) {
-            cluster.skew(node, TWO_HOURS_MILLIS);
-            cluster.runMillis(10_000);
-            requireAll(keys);
-        }
-        cluster.runMillis(31_000);
-        keys.forEach(key -> assertThat(cluster.client(1).value(key)).isNull());
     }
 
     @Test
@@ -108,17 +85,6 @@ class ClusterTimeTest {
     }
 
     @Test
-    void anItemSetInATransactionLivesAsLongAsAsked() {
-        restartWithOneWrongClock(1, TWO_HOURS_MILLIS);
-        String key = cluster.keyOf(2, 0);
-        TextClient client = cluster.client(3);
-        assertThat(client.ask("begin")).isEqualTo("OK");
-        assertThat(client.ask(expiring("set", key, 60))).isEqualTo("STORED");
-        assertThat(client.ask("commit")).isEqualTo("COMMITTED");
-        assertThat(millisHeld(key)).isBetween(59_000L, 62_000L);
-    }
-
-    @Test
     void anItemTouchedInATransactionLivesAsLongAsAsked() {
         String key = cluster.keyOf(2, 0);
         TextClient client = cluster.client(3);
@@ -127,17 +93,6 @@ class ClusterTimeTest {
         assertThat(client.ask("touch " + key + " 60")).isEqualTo("TOUCHED");
         assertThat(client.ask("commit")).isEqualTo("COMMITTED");
         assertThat(millisHeld(key)).isBetween(59_000L, 62_000L);
-    }
-
-    @Test
-    void aHoldOfADeadBackupEndsInTime() {
-        restartWithOneWrongClock(1, TWO_HOURS_MILLIS);
-        TextClient backup = cluster.client(1);
-        assertThat(backup.ask("backup hold 77 2000")).isEqualTo("OK");
-        backup.close();
-        cluster.runMillis(3_000);
-        String request = "set " + cluster.keyOf(0, 0) + " 0 0 1\r\n1\r\nset " + cluster.keyOf(1, 0) + " 0 0 1\r\n1\r\n";
-        assertThat(transaction(request)).isEqualTo("STORED");
     }
 
     @Test
@@ -161,23 +116,6 @@ class ClusterTimeTest {
         cluster.start().awaitLeaders();
         requireAll(keys);
         assertThat(millisHeld(keys.get(0))).isLessThan(62_000L);
-    }
-
-    @Test
-    void nodesThatRestartOneByOneAddAtMostAMinute() {
-        List<String> keys = keysOfAllPartitions();
-        store("set", keys, 300);
-        long beganMillis = cluster.nowMillis();
-        cluster.runMillis(4 * MINUTE_MILLIS);
-        for (int node : cluster.nodes()) {
-            cluster.crash(node);
-            cluster.start(node);
-            cluster.awaitLeaders();
-            cluster.runMillis(5_000);
-        }
-        requireAll(keys);
-        millisHeld(keys.get(0));
-        assertThat(cluster.nowMillis() - beganMillis).isBetween(300_000L, 365_000L);
     }
 
     /** No node remembers how much time has passed, so only a stamp in the log can tell. */

@@ -3,7 +3,6 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,39 +10,9 @@ import org.junit.jupiter.api.Test;
 /** Tests transactions over several partitions in a simulated cluster, with and without faults. */
 class ClusterTransactionsTest {
     private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed).start().awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(seed);
         cluster.world().latency(1_000_000, 2_000_000);
         return cluster;
-    }
-
-    private static long cas(TextClient client, String key) {
-        String[] words = client.ask("gets " + key).split("\r\n")[0].split(" ");
-        return Long.parseLong(words[4]);
-    }
-
-    @Test
-    void allKeysChangeOrNone() {
-        OneThreadCluster cluster = cluster(1);
-        TextClient client = cluster.client(1);
-        for (int i = 0; i < Bank.ACCOUNTS; i++) {
-            assertThat(client.ask(TextClient.set("a" + i, 0, "100"))).isEqualTo("STORED");
-        }
-        for (int i = 1; i < Bank.ACCOUNTS; i++) {
-            String from = "cas a0 0 0 3 " + cas(client, "a0") + "\r\n" + (100 + i);
-            String to = "cas a" + i + " 0 0 2 " + cas(client, "a" + i) + "\r\n99";
-            assertThat(client.ask(Bank.transaction(from, to))).isEqualTo("STORED");
-            assertThat(client.ask(Bank.transaction(from, to))).isEqualTo("NOT_STORED");
-            assertThat(client.ask(Bank.transaction(to, "set b" + i + " 0 0 1\r\nx")))
-                    .isEqualTo("NOT_STORED");
-            for (int node : cluster.nodes()) {
-                assertThat(cluster.client(node).value("a0")).isEqualTo(Integer.toString(100 + i));
-                assertThat(cluster.client(node).value("a" + i)).isEqualTo("99");
-                assertThat(cluster.client(node).value("b" + i)).isNull();
-            }
-        }
-        cluster.runMillis(3_000);
-        cluster.awaitEqualReplicas();
-        cluster.requireNothingLeftBehind();
     }
 
     @Test
@@ -80,24 +49,6 @@ class ClusterTransactionsTest {
     }
 
     @Test
-    void aPipelineAroundATransactionKeepsItsOrder() {
-        OneThreadCluster cluster = cluster(4);
-        TextClient client = cluster.client(1);
-        List<String> answers = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
-            client.send(TextClient.set("k", 0, "a" + i), answers::add);
-            client.send(Bank.transaction("replace k 0 0 1\r\nb", "set l 0 0 1\r\nb"), answers::add);
-            client.send("get k", answers::add);
-            client.send("delete l", answers::add);
-        }
-        cluster.runUntil(() -> answers.size() == 200, 20_000, "all is answered");
-        for (int i = 0; i < 200; i += 4) {
-            assertThat(answers.subList(i, i + 4))
-                    .containsExactly("STORED", "STORED", "VALUE k 0 1\r\nb\r\nEND", "DELETED");
-        }
-    }
-
-    @Test
     void aCoordinatorThatDiesLeavesAllOrNothing() {
         int done = 0;
         for (int seed = 100; seed < 160; seed++) {
@@ -122,28 +73,9 @@ class ClusterTransactionsTest {
         assertThat(done).isBetween(5, 55);
     }
 
-    @Test
-    void aTransactionSurvivesTheDeathOfALeader() {
-        for (int seed = 200; seed < 220; seed++) {
-            OneThreadCluster cluster = cluster(seed);
-            TextClient client = cluster.client(1);
-            String[] answer = new String[1];
-            client.send(
-                    Bank.transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew"),
-                    text -> answer[0] = text);
-            cluster.world().runMillis(seed % 10);
-            cluster.crash(2);
-            cluster.runUntil(() -> answer[0] != null, 6_000, "the transaction is answered");
-            assertThat(answer[0]).isEqualTo("STORED");
-            assertThat(cluster.client(3).value("a")).isEqualTo("new");
-            assertThat(cluster.client(3).value("c")).isEqualTo("new");
-        }
-    }
-
     /** Five nodes, two of which are dead. So one partition has lost its majority, and other partitions have not. */
     private static final class HalfDead {
-        final OneThreadCluster cluster =
-                new OneThreadCluster(7, options -> options.nodes = 5).start().awaitLeaders();
+        final OneThreadCluster cluster = OneThreadCluster.running(7, options -> options.nodes = 5);
         final String stuck;
         final String free;
         final int coordinator;

@@ -11,6 +11,7 @@ import io.ringleader.verify.sim.MemoryDisk;
 import io.ringleader.verify.sim.TextClient;
 import io.ringleader.verify.sim.VirtualProcess;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -29,9 +30,7 @@ class DuplicateNodeTest {
     private ClusterConfig file;
 
     private void startCluster(long seed) {
-        cluster = new OneThreadCluster(seed, options -> options.spares = 1)
-                .start()
-                .awaitLeaders();
+        cluster = OneThreadCluster.running(seed, options -> options.spares = 1);
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             cluster.set(2, cluster.keyOf(partition, 0), "0");
         }
@@ -42,15 +41,10 @@ class DuplicateNodeTest {
     private void startSecond(long incarnation) throws IOException {
         Member spare = cluster.member(4);
         RingRecord ring = cluster.ring();
-        file = cluster.file(new RingRecord(
-                ring.version() + 1,
-                ring.partitions(),
-                ring.replicas(),
-                ring.virtualNodes(),
-                ring.loadFactor(),
-                ring.nodes().stream()
-                        .map(each -> each.id() == 2 ? new Member(2, spare.client(), spare.peer(), each.zone()) : each)
-                        .toList()));
+        List<Member> members = ring.nodes().stream()
+                .map(each -> each.id() == 2 ? new Member(2, spare.client(), spare.peer(), each.zone()) : each)
+                .toList();
+        file = cluster.file(ring.withVersion(ring.version() + 1).withNodes(ring.replicas(), members));
         second = cluster.world().process(HOST);
         Loop client = second.loop("client", 0);
         Loop raft = second.loop("raft", 0);

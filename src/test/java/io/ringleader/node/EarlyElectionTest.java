@@ -24,7 +24,7 @@ class EarlyElectionTest {
     private TextClient client;
 
     private void start(int nodes, ReadPolicy reads) {
-        cluster = new OneThreadCluster(900, options -> {
+        cluster = OneThreadCluster.running(900, options -> {
             options.nodes = nodes;
             options.replicas = nodes;
             options.partitions = 1;
@@ -32,7 +32,6 @@ class EarlyElectionTest {
             options.commandTimeoutMillis = 5_000;
             options.reads = reads;
         });
-        cluster.start().awaitLeaders();
         List<Integer> replicas = cluster.config().ring().replicas(0);
         leader = replicas.get(0);
         followers = replicas.subList(1, nodes);

@@ -1,13 +1,10 @@
 package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.raft.Raft;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.verify.sim.DiskFault;
 import io.ringleader.verify.sim.FaultAtlas;
-import io.ringleader.verify.sim.FaultAtlas.Part;
 import io.ringleader.verify.sim.MemoryDisk;
 import io.ringleader.verify.sim.TextClient;
 import java.nio.ByteBuffer;
@@ -15,118 +12,12 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the {@link FaultAtlas} allows only disk faults by which no acknowledged write is lost. */
 class FaultAtlasTest {
     /** In the header of a segment, see docs/formats.md. */
     private static final long PREVIOUS_END_OFFSET = 48;
-
-    private static OneThreadCluster cluster(long seed, int nodes, int replicas) {
-        return new OneThreadCluster(seed, options -> {
-            options.nodes = nodes;
-            options.partitions = 4;
-            options.replicas = replicas;
-        });
-    }
-
-    private static void writeSome(OneThreadCluster cluster) {
-        TextClient client = cluster.client(cluster.leaderOf(0));
-        for (int i = 0; i < 40; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v".repeat(5_000))))
-                    .isEqualTo("STORED");
-        }
-        client.close();
-        cluster.runMillis(500);
-    }
-
-    @Test
-    void noSecondDiskOfThreeIsDamagedBeforeTheFirstIsWhole() {
-        OneThreadCluster cluster = cluster(61, 3, 3).start().awaitLeaders();
-        FaultAtlas atlas = new FaultAtlas(cluster);
-        writeSome(cluster);
-        assertThat(cluster.nodes()).allMatch(atlas::mayDamage).allMatch(atlas::isWhole);
-        assertThat(atlas.strike(2, DiskFault.LOG_ROT, new Random(1))).isTrue();
-        assertThat(atlas.isWhole(2)).isFalse();
-        assertThat(atlas.damaged(3)).containsExactly(Map.entry(2, Set.of(Part.LOG_AND_VOTES)));
-        assertThat(atlas.mayDamage(2)).as("it is lost already").isTrue();
-        assertThat(atlas.mayDamage(1)).isFalse();
-        assertThat(atlas.strike(3, DiskFault.SNAPSHOT_ROT, new Random(1))).isFalse();
-        assertThat(atlas.mayHit(3, DiskFault.FLIP_ON_READ))
-                .as("the node loses no stored data")
-                .isTrue();
-        cluster.kill(2);
-        assertThat(cluster.start(2)).as("the node sets all its data aside").isTrue();
-        assertThat(atlas.damaged(0)).containsExactly(Map.entry(2, Set.of(Part.ALL)));
-        atlas.look();
-        assertThat(atlas.mayDamage(1)).isFalse();
-        cluster.awaitEqualReplicas();
-        cluster.runUntil(
-                () -> {
-                    atlas.look();
-                    return atlas.isWhole(2);
-                },
-                5_000,
-                "node 2 votes and is in step");
-        assertThat(cluster.rafts(2).values()).allMatch(Raft::isVoter);
-        assertThat(atlas.mayDamage(1)).isTrue();
-    }
-
-    @Test
-    void aDamagedFileThatIsDeletedOrReplacedIsNoDamageAnyMore() {
-        OneThreadCluster cluster = cluster(62, 3, 3).start().awaitLeaders();
-        FaultAtlas atlas = new FaultAtlas(cluster);
-        writeSome(cluster);
-        assertThat(atlas.strike(1, DiskFault.SNAPSHOT_ROT, new Random(2))).isTrue();
-        int partition = Integer.parseInt(cluster.disk(1).damages().get(0).path().split("/")[1]);
-        for (int each = 0; each < 4; each++) {
-            assertThat(atlas.damaged(each).isEmpty()).isEqualTo(each != partition);
-        }
-        assertThat(atlas.mayDamage(2)).isFalse();
-        writeSome(cluster);
-        cluster.node(1).takeSnapshot(partition);
-        cluster.runMillis(500);
-        assertThat(atlas.isWhole(1)).isTrue();
-        assertThat(atlas.mayDamage(2)).isTrue();
-    }
-
-    @Test
-    void aWriteThatIsGoingToBeLostCountsAsLost() {
-        OneThreadCluster cluster = cluster(63, 3, 3).start().awaitLeaders();
-        FaultAtlas atlas = new FaultAtlas(cluster);
-        writeSome(cluster);
-        assertThat(atlas.strike(1, DiskFault.LOST_WRITE, new Random(2))).isTrue();
-        assertThat(atlas.mayDamage(2)).isFalse();
-        writeSome(cluster);
-        assertThat(cluster.disk(1).damages()).isNotEmpty();
-        assertThat(atlas.mayDamage(2)).isFalse();
-    }
-
-    @Test
-    void withOneOrTwoReplicasNothingMayBeDamaged() {
-        for (int replicas = 1; replicas <= 2; replicas++) {
-            FaultAtlas atlas = new FaultAtlas(cluster(64, 3, replicas));
-            assertThat(atlas.mayDamage(1)).isFalse();
-            assertThat(atlas.strike(1, DiskFault.LOG_ROT, new Random(1))).isFalse();
-        }
-    }
-
-    @Test
-    void ofFiveReplicasTwoMayBeDamaged() {
-        OneThreadCluster cluster = cluster(65, 5, 5).start().awaitLeaders();
-        FaultAtlas atlas = new FaultAtlas(cluster);
-        writeSome(cluster);
-        assertThat(atlas.strike(1, DiskFault.LOG_UNREADABLE, new Random(1))).isTrue();
-        assertThat(atlas.strike(2, DiskFault.LOG_UNREADABLE, new Random(1))).isTrue();
-        assertThat(atlas.strike(3, DiskFault.LOG_UNREADABLE, new Random(1))).isFalse();
-    }
-
-    @Test
-    void theDirectoryOfANodeThatRunsIsNotEmptied() {
-        OneThreadCluster cluster = cluster(66, 3, 3).start().awaitLeaders();
-        assertThatThrownBy(() -> new FaultAtlas(cluster).empty(1)).isInstanceOf(IllegalStateException.class);
-    }
 
     @Test
     void acknowledgedWritesSurviveEveryAllowedDiskFault() {
@@ -156,7 +47,7 @@ class FaultAtlasTest {
         int written;
 
         Run(long seed) {
-            cluster = cluster(seed, 3, 3).start().awaitLeaders();
+            cluster = OneThreadCluster.running(seed);
             atlas = new FaultAtlas(cluster);
             random = new Random(seed);
         }

@@ -20,9 +20,7 @@ class FullDiskTest {
     private static final long HAND_OVER_MILLIS = 300;
 
     private static OneThreadCluster cluster(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = PARTITIONS)
-                .start()
-                .awaitLeaders();
+        return OneThreadCluster.running(seed, options -> options.partitions = PARTITIONS);
     }
 
     private static List<Integer> ledBy(OneThreadCluster cluster, int node) {

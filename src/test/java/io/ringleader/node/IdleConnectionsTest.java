@@ -9,7 +9,7 @@ class IdleConnectionsTest {
     private static final int CONNECTIONS = 100;
     private static final int VALUE_BYTES = 16_000;
 
-    private final OneThreadCluster cluster = new OneThreadCluster(1).start().awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(1);
 
     private long heapAfterMoreConnections(String command) {
         long beforeBytes = cluster.heap(1).bytes();

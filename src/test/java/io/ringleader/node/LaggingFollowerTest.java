@@ -7,13 +7,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests nodes that need old entries, whose payloads are only on the leader's disk. */
 class LaggingFollowerTest {
-    private final OneThreadCluster cluster = new OneThreadCluster(1, options -> {
-                options.partitions = 1;
-                options.logMemoryBytes = 1_000;
-                options.snapshotLogBytes = 1 << 20;
-            })
-            .start()
-            .awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+        options.partitions = 1;
+        options.logMemoryBytes = 1_000;
+        options.snapshotLogBytes = 1 << 20;
+    });
 
     private final int leader = cluster.leaderOf(0);
     private final int follower = 1 + leader % 3;

@@ -51,12 +51,10 @@ class LeaveTest {
     }
 
     private static OneThreadCluster cluster(long seed, int partitions, long stopMillis) {
-        return new OneThreadCluster(seed, options -> {
-                    options.partitions = partitions;
-                    options.stopMillis = stopMillis;
-                })
-                .start()
-                .awaitLeaders();
+        return OneThreadCluster.running(seed, options -> {
+            options.partitions = partitions;
+            options.stopMillis = stopMillis;
+        });
     }
 
     /**

@@ -21,13 +21,11 @@ class OneMachineTest {
     private int written;
 
     private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
-                    options.oneMachine = true;
-                    options.partitions = 1;
-                    options.diskDelayNanos = 100_000;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
+            options.oneMachine = true;
+            options.partitions = 1;
+            options.diskDelayNanos = 100_000;
+        });
         cluster.runUntil(() -> leads(cluster, 1), HANDED_HOME_MILLIS, "the first node leads");
         cluster.runMillis(1_000);
         return cluster;
@@ -88,24 +86,15 @@ class OneMachineTest {
         assertThat(slowWrites(cluster, 5_000)).isZero();
     }
 
-    @Test
-    void aStalledDiskOfAFollowerDelaysOnlyAFewWrites() {
-        OneThreadCluster cluster = cluster(3);
-        cluster.stallDisk(2, 60_000);
-        assertThat(slowWrites(cluster, 10_000)).isBetween(1, 16);
-    }
-
     /** The second node has a replica of only one of the two partitions. */
     @Test
     void aStalledDiskIsNoticedEvenIfOthersCommit() {
-        OneThreadCluster cluster = new OneThreadCluster(6, options -> {
-                    options.oneMachine = true;
-                    options.nodes = 5;
-                    options.partitions = 64;
-                    options.diskDelayNanos = 100_000;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(6, options -> {
+            options.oneMachine = true;
+            options.nodes = 5;
+            options.partitions = 64;
+            options.diskDelayNanos = 100_000;
+        });
         cluster.runUntil(() -> isLedAsWanted(cluster), HANDED_HOME_MILLIS, "the first nodes lead");
         String stalled = key(cluster, Set.of(1, 2, 5)::equals);
         String others = key(cluster, replicas -> replicas.contains(1) && replicas.contains(5) && !replicas.contains(2));

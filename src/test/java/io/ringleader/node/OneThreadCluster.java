@@ -1,17 +1,21 @@
 package io.ringleader.node;
 
+import static io.ringleader.memcached.BinaryPackets.join;
+import static io.ringleader.memcached.BinaryPackets.request;
+import static io.ringleader.memcached.BinaryPackets.response;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
 import io.ringleader.verify.sim.ClusterOptions;
 import io.ringleader.verify.sim.SimCluster;
 import io.ringleader.verify.sim.TextClient;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * error names the seed and the recent events.
  */
 public final class OneThreadCluster extends SimCluster {
+    private static final int NOOP = 0x0a;
+
     static {
         // Hundreds of clusters with many crashes would fill the log.
         ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
@@ -34,11 +40,18 @@ public final class OneThreadCluster extends SimCluster {
         super(seed, chosen(choices));
     }
 
+    /** Returns a cluster whose nodes run, and whose partitions have leaders. */
+    public static OneThreadCluster running(long seed, Consumer<ClusterOptions> choices) {
+        return new OneThreadCluster(seed, choices).start().awaitLeaders();
+    }
+
+    public static OneThreadCluster running(long seed) {
+        return running(seed, options -> {});
+    }
+
     /** Returns three nodes with one partition, which has a leader. */
     public static OneThreadCluster onePartition(long seed) {
-        return new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
+        return running(seed, options -> options.partitions = 1);
     }
 
     /** Sets the key through a new client of this node, and requires the answer {@code STORED}. */
@@ -66,9 +79,25 @@ public final class OneThreadCluster extends SimCluster {
         return this;
     }
 
-    BinaryClient binaryClient(int id) {
-        NodeConfig node = config().node(id).orElseThrow();
-        return new BinaryClient(this, clients(), node.client().toSocketAddress());
+    /**
+     * Sends requests of the binary protocol and a noop through a new client. Returns the answers before the answer to
+     * the noop.
+     */
+    byte[] askBinary(int node, byte[]... requests) {
+        String end = new String(response(NOOP, 0), ISO_8859_1);
+        RawClient client = new RawClient(this, node, new String(join(join(requests), request(NOOP)), ISO_8859_1));
+        runUntil(() -> client.text().endsWith(end), 20_000, "the noop is answered");
+        return client.text().substring(0, client.text().length() - end.length()).getBytes(ISO_8859_1);
+    }
+
+    /** Returns the names and values in the node's answer to a command such as {@code stats raft}. */
+    public Map<String, String> stats(int node, String command) {
+        return client(node)
+                .ask(command)
+                .lines()
+                .filter(line -> line.startsWith("STAT "))
+                .map(line -> line.split(" ", 3))
+                .collect(Collectors.toMap(words -> words[1], words -> words[2]));
     }
 
     /**

@@ -15,17 +15,6 @@ class ReadinessTest {
         return cluster.client(node).ask("version");
     }
 
-    private static long stat(OneThreadCluster cluster, int node, String name) {
-        return cluster.client(node)
-                .ask("stats")
-                .lines()
-                .filter(line -> line.startsWith("STAT " + name + " "))
-                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
-                .mapToLong(Long::parseLong)
-                .findFirst()
-                .orElseThrow();
-    }
-
     private static OneThreadCluster ready(OneThreadCluster cluster) {
         cluster.start().awaitLeaders();
         cluster.runMillis(1_500);
@@ -41,14 +30,14 @@ class ReadinessTest {
         assertThat(version(cluster, 1))
                 .startsWith("SERVER_ERROR this node serves nothing now: no partition has answered it for ")
                 .endsWith(" s, and it reaches 0 of 2 other nodes");
-        assertThat(stat(cluster, 1, "accepting_conns")).isZero();
-        assertThat(stat(cluster, 1, "majority_reached")).isZero();
+        assertThat(cluster.stats(1, "stats")).containsEntry("accepting_conns", "0");
+        assertThat(cluster.stats(1, "stats")).containsEntry("majority_reached", "0");
         assertThat(version(cluster, 2)).startsWith(VERSION);
         cluster.heal();
         cluster.runUntil(() -> cluster.rafts(1).get(0).leader() != 0, 5_000, "node 1 knows a leader");
         cluster.runMillis(1_500);
         assertThat(version(cluster, 1)).startsWith(VERSION);
-        assertThat(stat(cluster, 1, "accepting_conns")).isEqualTo(1);
+        assertThat(cluster.stats(1, "stats")).containsEntry("accepting_conns", "1");
     }
 
     @Test

@@ -12,12 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** With {@code refuse_flush_all}, a node refuses {@code flush_all}. memcached gives the same answer with {@code -F}. */
 class RefusedFlushTest {
-    private final OneThreadCluster cluster = new OneThreadCluster(
-                    32,
-                    options ->
-                            options.clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, false, true))
-            .start()
-            .awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(
+            32, options -> options.clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, false, true));
     private final TextClient client = cluster.client(1);
 
     @Test
@@ -25,8 +21,8 @@ class RefusedFlushTest {
         assertThat(client.ask(TextClient.set("a", 0, "kept"))).isEqualTo("STORED");
         assertThat(client.ask("flush_all")).isEqualTo("CLIENT_ERROR flush_all not allowed");
         assertThat(client.ask("flush_all noreply\r\nflush_all 10")).isEqualTo("CLIENT_ERROR flush_all not allowed");
-        assertThat(cluster.binaryClient(2).exchange(request(0x08))).isEqualTo(error(0x08, 0x20, "Auth failure."));
-        assertThat(cluster.binaryClient(2).exchange(request(0x18))).isEqualTo(error(0x18, 0x20, "Auth failure."));
+        assertThat(cluster.askBinary(2, request(0x08))).isEqualTo(error(0x08, 0x20, "Auth failure."));
+        assertThat(cluster.askBinary(2, request(0x18))).isEqualTo(error(0x18, 0x20, "Auth failure."));
         assertThat(client.value("a")).isEqualTo("kept");
         assertThat(client.ask("stats settings")).contains("STAT flush_enabled no\r\n");
     }

@@ -23,14 +23,12 @@ class RefusedSetTest {
     private OneThreadCluster cluster;
 
     private TextClient start(boolean removes) {
-        cluster = new OneThreadCluster(31, options -> {
-                    options.partitions = 1;
-                    options.itemMaxBytes = ITEM_MAX_BYTES;
-                    options.memoryBytes = 10 * ITEM_MAX_BYTES;
-                    options.clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, removes, false);
-                })
-                .start()
-                .awaitLeaders();
+        cluster = OneThreadCluster.running(31, options -> {
+            options.partitions = 1;
+            options.itemMaxBytes = ITEM_MAX_BYTES;
+            options.memoryBytes = 10 * ITEM_MAX_BYTES;
+            options.clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, removes, false);
+        });
         return cluster.client(1);
     }
 
@@ -63,12 +61,10 @@ class RefusedSetTest {
     void aTooLargeBinarySetDeletesTheOldValue() {
         TextClient client = start(true);
         assertThat(client.ask(TextClient.set("a", 0, "old"))).isEqualTo("STORED");
-        BinaryClient binary = cluster.binaryClient(3);
         byte[] set = request(0x01, "a", ints(0, 0), value, 0);
-        assertThat(binary.exchange(set)).isEqualTo(error(0x01, 3, "Too large."));
+        assertThat(cluster.askBinary(3, set)).isEqualTo(error(0x01, 3, "Too large."));
         assertThat(client.value("a")).isNull();
-        byte[] small = request(0x01, "a", ints(0, 0), "new", 0);
-        binary.exchange(small);
+        cluster.askBinary(3, set, request(0x01, "a", ints(0, 0), "new", 0));
         assertThat(client.value("a")).isEqualTo("new");
     }
 
@@ -94,7 +90,7 @@ class RefusedSetTest {
         String length = Integer.toString(value.length());
         assertThat(left(client, "a", "set a 0 0 " + length)).isEqualTo("old");
         assertThat(left(client, "a", "ms a " + length)).isEqualTo("old");
-        cluster.binaryClient(3).exchange(request(0x01, "a", ints(0, 0), value, 0));
+        cluster.askBinary(3, request(0x01, "a", ints(0, 0), value, 0));
         assertThat(client.value("a")).isEqualTo("old");
     }
 

@@ -12,14 +12,12 @@ class RestartsTest {
     private static final int PARTITIONS = 4;
     private static final long SHORT_MILLIS = 50;
 
-    private final OneThreadCluster cluster = new OneThreadCluster(11, options -> {
-                options.partitions = PARTITIONS;
-                options.electionTimeoutMillis = 500;
-                options.commandTimeoutMillis = 5_000;
-                options.snapshotLogBytes = 1 << 20;
-            })
-            .start()
-            .awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(11, options -> {
+        options.partitions = PARTITIONS;
+        options.electionTimeoutMillis = 500;
+        options.commandTimeoutMillis = 5_000;
+        options.snapshotLogBytes = 1 << 20;
+    });
 
     RestartsTest() {
         cluster.runMillis(8_000); // the preferred leaders lead

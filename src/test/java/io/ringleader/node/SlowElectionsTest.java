@@ -11,9 +11,7 @@ class SlowElectionsTest {
     private static final long ELECTED_MILLIS = 40_000;
 
     private static OneThreadCluster withSlowDisks(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> options.partitions = 1)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> options.partitions = 1);
         cluster.runMillis(1_000);
         cluster.nodes().forEach(node -> cluster.syncDelay(node, SYNC_MILLIS));
         return cluster;

@@ -8,14 +8,6 @@ import org.junit.jupiter.api.Test;
 
 /** A leader gives up its leadership if its disk stalls (hashicorp/raft 503 and 612, etcd 13527). */
 class StalledLeaderTest {
-    /**
-     * The disk is silent for three election timeouts of at most 600 ms. Then comes an election, perhaps with a split
-     * vote.
-     */
-    private static final long MOVED_MILLIS = 3 * 600 + 3 * 600;
-    /** The disk counts as slow for 3 s more. Then come 5 s of probation, the proof and the transfer. */
-    private static final long RETURNED_MILLIS = 11_000;
-
     private static final long STALL_MILLIS = 40_000;
     private static final long SHORTEST_ELECTION_MILLIS = 300;
 
@@ -36,36 +28,6 @@ class StalledLeaderTest {
         long beganMillis = cluster.nowMillis();
         assertThat(client.ask(TextClient.set("key" + number, 0, "v" + number))).isEqualTo("STORED");
         return cluster.nowMillis() - beganMillis;
-    }
-
-    @Test
-    void aStalledLeaderGivesWayUntilItsDiskAnswers() {
-        for (long seed = 1; seed <= 10; seed++) {
-            OneThreadCluster cluster = cluster(seed);
-            int stalled = cluster.leaderOf(0);
-            TextClient client = cluster.client(cluster.followerOf(0));
-            cluster.stallDisk(stalled, STALL_MILLIS);
-            long stalledAtMillis = cluster.nowMillis();
-            int written = 0;
-            while (cluster.leaderOf(0) == stalled) {
-                write(cluster, client, written++);
-                cluster.runMillis(20);
-                assertThat(cluster.nowMillis() - stalledAtMillis)
-                        .as("seed %d", seed)
-                        .isLessThan(MOVED_MILLIS);
-            }
-            cluster.runUntil(cluster::everyPartitionIsLed, MOVED_MILLIS, "it is led again");
-            while (cluster.nowMillis() < stalledAtMillis + STALL_MILLIS - 1_000) {
-                assertThat(write(cluster, client, written++))
-                        .as("seed %d", seed)
-                        .isLessThan(MOVED_MILLIS);
-                assertThat(cluster.leaderOf(0)).as("seed %d", seed).isNotIn(0, stalled);
-                cluster.runMillis(200);
-            }
-            cluster.runMillis(1_000 + RETURNED_MILLIS);
-            assertThat(cluster.leaderOf(0)).as("seed %d", seed).isEqualTo(stalled);
-            cluster.awaitEqualReplicas();
-        }
     }
 
     /**

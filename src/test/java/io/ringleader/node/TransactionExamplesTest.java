@@ -19,7 +19,7 @@ class TransactionExamplesTest {
     @Test
     void theExamplesOfTheDocumentationAnswerAsTheySay() throws IOException {
         String page = Files.readString(Path.of("docs/transactions.md"));
-        TextClient client = new OneThreadCluster(1).start().awaitLeaders().client(1);
+        TextClient client = OneThreadCluster.running(1).client(1);
         Matcher example = EXAMPLE.matcher(page);
         int found = 0;
         while (example.find()) {

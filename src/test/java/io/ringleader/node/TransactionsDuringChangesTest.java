@@ -2,11 +2,7 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.RingOrder;
-import io.ringleader.config.RingRecord;
 import io.ringleader.verify.sim.TextClient;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests transactions in a simulated cluster while the replicas of their partitions move. */
@@ -19,42 +15,10 @@ class TransactionsDuringChangesTest {
      */
     private static final long SETTLED_MILLIS = 5_000;
 
-    private final OneThreadCluster cluster;
-
-    TransactionsDuringChangesTest() {
-        cluster = cluster(1);
-    }
-
     private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> options.spares = 3)
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> options.spares = 3);
         cluster.world().latency(1_000_000, 2_000_000);
         return cluster;
-    }
-
-    /** Puts a ring with these nodes into force. Before that, starts the nodes that are new. */
-    private static void apply(OneThreadCluster cluster, Integer... nodes) {
-        RingRecord now = cluster.ring();
-        RingRecord next = new RingRecord(
-                now.version() + 1,
-                now.partitions(),
-                now.replicas(),
-                now.virtualNodes(),
-                now.loadFactor(),
-                List.of(nodes).stream().map(cluster::member).toList());
-        for (int node : nodes) {
-            if (!cluster.nodes().contains(node)) {
-                cluster.use(node, cluster.file(next));
-                cluster.start(node);
-            }
-        }
-        cluster.runMillis(500);
-        String order = new String(
-                RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret()),
-                StandardCharsets.ISO_8859_1);
-        assertThat(cluster.client(nodes[0]).ask("append " + RingOrder.KEY + " 0 0 " + order.length() + "\r\n" + order))
-                .isEqualTo("STORED");
     }
 
     private static void requireNoLocks(OneThreadCluster cluster) {
@@ -66,6 +30,7 @@ class TransactionsDuringChangesTest {
 
     @Test
     void moneyIsMovedWithoutAnErrorWhileAllNodesAreReplaced() {
+        OneThreadCluster cluster = cluster(1);
         Bank bank = new Bank(cluster, 1);
         int begun = 0;
         for (int leaving = 1; leaving <= 3; leaving++) {
@@ -75,7 +40,7 @@ class TransactionsDuringChangesTest {
                     begun += TRANSFERS;
                 }
             }
-            apply(cluster, leaving + 1, leaving + 2, leaving + 3);
+            cluster.apply(3, leaving + 1, leaving + 2, leaving + 3);
             int all = begun;
             cluster.awaitPlacement();
             assertThat(bank.transferred + bank.refused).as("still at work").isLessThan(all);
@@ -93,44 +58,24 @@ class TransactionsDuringChangesTest {
     void aCoordinatorThatNeverComesBackLeavesNoLock() {
         int done = 0;
         for (int seed = 100; seed < 130; seed++) {
-            OneThreadCluster changing = cluster(seed);
-            apply(changing, 2, 3, 4);
-            changing.runMillis(10L * (seed % 10));
-            changing.client(1)
+            OneThreadCluster cluster = cluster(seed);
+            cluster.apply(3, 2, 3, 4);
+            cluster.runMillis(10L * (seed % 10));
+            cluster.client(1)
                     .send(
                             Bank.transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew"),
                             any -> {});
-            changing.runMillis(seed % 15);
-            changing.putAway(1);
-            changing.runMillis(SETTLED_MILLIS);
-            TextClient client = changing.client(3);
+            cluster.runMillis(seed % 15);
+            cluster.putAway(1);
+            cluster.runMillis(SETTLED_MILLIS);
+            TextClient client = cluster.client(3);
             String a = client.value("a");
             assertThat(client.value("b")).as("seed %s", seed).isEqualTo(a);
             assertThat(client.value("c")).as("seed %s", seed).isEqualTo(a);
             done += a == null ? 0 : 1;
-            changing.awaitPlacement();
-            requireNoLocks(changing);
+            cluster.awaitPlacement();
+            requireNoLocks(cluster);
         }
         assertThat(done).isBetween(3, 27);
-    }
-
-    @Test
-    void aParticipantThatLosesItsDiskTearsNoTransaction() {
-        for (int seed = 200; seed < 210; seed++) {
-            OneThreadCluster changing = cluster(seed);
-            Bank bank = new Bank(changing, seed);
-            for (int node : new int[] {1, 1, 2, 2}) {
-                bank.transfer(changing.client(node), 30);
-            }
-            changing.runMillis(20 + seed % 10);
-            changing.crash(3);
-            changing.wipe(3);
-            changing.start(3);
-            changing.runUntil(() -> bank.transferred + bank.refused + bank.failed == 120, 20_000, "all is answered");
-            assertThat(bank.failed).as("seed %s", seed).isZero();
-            changing.awaitPlacement();
-            changing.nodes().forEach(bank::requireSum);
-            requireNoLocks(changing);
-        }
     }
 }

@@ -3,15 +3,12 @@ package io.ringleader.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.it.KeptBytes;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.net.CapturedLog;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.storage.DataDirectoryException;
@@ -33,7 +30,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests which files node 1 of 3 writes when it joins a cluster or begins one. */
 class ClusterEntryTest {
@@ -185,23 +181,13 @@ class ClusterEntryTest {
     void theLogSaysHowToChangeToTheRingOfTheFile() throws IOException {
         MemoryDisk disk = new MemoryDisk(1);
         start(disk, CLUSTER);
-        Logger logger = (Logger) LoggerFactory.getLogger(ClusterEntry.class);
-        ListAppender<ILoggingEvent> said = new ListAppender<>();
-        Level before = logger.getLevel();
-        logger.setLevel(Level.WARN);
-        said.start();
-        logger.addAppender(said);
-        try {
+        try (CapturedLog log = new CapturedLog(ClusterEntry.class)) {
             new ClusterEntry(new ClusterOptions().changed(options -> options.nodes = 5), 1, disk, RANDOM);
-        } finally {
-            logger.detachAppender(said);
-            logger.setLevel(before);
+            assertThat(log.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("write \"version = 2\" under [ring]", "use \"ringleader apply\"");
         }
-        assertThat(said.list)
-                .singleElement()
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .asString()
-                .contains("write \"version = 2\" under [ring]", "use \"ringleader apply\"");
     }
 
     @Test

@@ -20,12 +20,10 @@ class HealingTest {
     private static final long WHILE_MILLIS = 4_000;
 
     private static OneThreadCluster filled(long seed, int nodes) {
-        OneThreadCluster cluster = new OneThreadCluster(seed, options -> {
-                    options.partitions = 2;
-                    options.nodes = nodes;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
+            options.partitions = 2;
+            options.nodes = nodes;
+        });
         TextClient client = cluster.client(1);
         for (int i = 0; i < KEYS; i++) {
             assertThat(client.ask(TextClient.set("key" + i, 0, i + VALUE))).isEqualTo("STORED");
@@ -168,6 +166,7 @@ class HealingTest {
         }
         cluster.mayFail(node);
         assertThat(cluster.start(node)).isTrue();
+        assertThat(cluster.toString()).contains(".snap, offset ", "does not have the checksum");
         requireWhole(cluster, node);
     }
 

@@ -10,7 +10,6 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
-import io.ringleader.node.replica.MemoryShares;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
@@ -18,12 +17,15 @@ import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.verify.sim.ClusterOptions;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -44,81 +46,30 @@ class PeerCodecTest {
     /** A request that the receiver must pass on to another node. */
     private record Relayed(int target, BatchRequest request) {}
 
-    /** Records the messages of a frame as texts with all their fields. */
-    private static final class Recorder implements PeerCodec.Receiver {
-        final List<String> texts = new ArrayList<>();
+    /** Reads a frame of this node. Returns the arguments of each call of the receiver, as a text with all fields. */
+    private static List<String> read(int node, byte[] bytes, int offset, int length) {
+        List<String> calls = new ArrayList<>();
+        InvocationHandler recorder = (proxy, method, arguments) -> {
+            calls.add(call(arguments));
+            return null;
+        };
+        Class<?>[] types = {PeerCodec.Receiver.class};
+        Object receiver = Proxy.newProxyInstance(PeerCodec.class.getClassLoader(), types, recorder);
+        PeerCodec.read(node, bytes, offset, length, (PeerCodec.Receiver) receiver);
+        return calls;
+    }
 
-        @Override
-        public void onMessage(int partition, Message message) {
-            texts.add(partition + " " + text(message));
-        }
+    private static List<String> read(ByteWriter frame) {
+        return read(NODE, frame.array(), 0, frame.length());
+    }
 
-        @Override
-        public void onReplica(int node, int partition, ReplicaStatus replica) {
-            texts.add(partition + " " + node + " " + replica);
-        }
-
-        @Override
-        public void onMemory(int node, MemoryShares.Room room) {
-            texts.add("memory " + node + " " + room);
-        }
-
-        @Override
-        public void onSize(int node, int partition, long bytes) {
-            texts.add("size " + partition + " " + bytes);
-        }
-
-        @Override
-        public void onLeads(int node, int partition) {
-            texts.add("leads " + node + " " + partition);
-        }
-
-        @Override
-        public void onNewestProcess(int node, int about, AddressBook.Entry newest) {
-            texts.add(node + " says of " + about + ": " + newest);
-        }
-
-        @Override
-        public void onNewNode(int node, ClusterBootstrap.NewNode message) {
-            texts.add(text(message));
-        }
-
-        @Override
-        public void onCluster(int node, Cluster cluster) {
-            texts.add(text(cluster));
-        }
-
-        @Override
-        public void onRequest(BatchRequest request) {
-            texts.add(text(request));
-        }
-
-        @Override
-        public void onRelay(int target, BatchRequest request) {
-            texts.add(text(new Relayed(target, request)));
-        }
-
-        @Override
-        public void onBatchResult(BatchResult response) {
-            texts.add(text(response));
-        }
-
-        @Override
-        public void onHealth(int node, Health health) {
-            texts.add("node " + node + " reports " + health);
-        }
-
-        @Override
-        public void onClocks(int node, ClockDifferences.Reading reading) {
-            texts.add("node " + node + ": " + reading);
-        }
+    private static String call(Object... arguments) {
+        return Stream.of(arguments).map(PeerCodecTest::text).toList().toString();
     }
 
     private static String text(Object message) {
         if (message instanceof BatchRequest r) {
             return "request " + r.from() + r.id() + r.partition() + r.write() + r.commandCount() + hex(r.bytes());
-        } else if (message instanceof Relayed r) {
-            return "for " + r.target() + " " + text(r.request());
         } else if (message instanceof BatchResult r) {
             return "response " + r.requestId() + r.status() + r.leader() + " " + r.answered() + hex(r.results())
                     + " at " + r.appliedIndex() + Arrays.toString(r.changes());
@@ -235,23 +186,26 @@ class PeerCodecTest {
         out.putLong(0); // a frame may begin at any offset
         write(out, 7, first);
         write(out, 8, second);
-        Recorder recorder = new Recorder();
-        PeerCodec.read(NODE, out.array(), Long.BYTES, out.length() - Long.BYTES, recorder);
-        assertThat(recorder.texts).containsExactly(addressed(7, first), addressed(8, second));
+        assertThat(read(NODE, out.array(), Long.BYTES, out.length() - Long.BYTES))
+                .containsExactly(expectedCall(7, first), expectedCall(8, second));
     }
 
-    private static String addressed(int partition, Object message) {
-        if (message instanceof ReplicaStatus) {
-            return partition + " " + NODE + " " + message;
+    private static String expectedCall(int partition, Object message) {
+        if (message instanceof Message) {
+            return call(partition, message);
+        } else if (message instanceof ReplicaStatus) {
+            return call(NODE, partition, message);
+        } else if (message instanceof Relayed relayed) {
+            return call(relayed.target(), relayed.request());
         }
-        return (message instanceof Message ? partition + " " : "") + text(message);
+        return message instanceof BatchRequest || message instanceof BatchResult ? call(message) : call(NODE, message);
     }
 
     @Example
     void aMessageOfAServerOfAnotherNodeIsRefused() {
         ByteWriter out = new ByteWriter();
         PeerCodec.write(out, 7, new Message.TimeoutNow(FROM, SELF, 3));
-        assertThatThrownBy(() -> PeerCodec.read(NODE + 1, out.array(), 0, out.length(), new Recorder()))
+        assertThatThrownBy(() -> read(NODE + 1, out.array(), 0, out.length()))
                 .hasMessageContaining("Node 4 sent a message of a server of node 3.");
     }
 
@@ -261,8 +215,7 @@ class PeerCodecTest {
         write(out, 7, message);
         for (int length = 1; length < out.length(); length++) {
             int cut = length;
-            assertThatThrownBy(() -> PeerCodec.read(NODE, out.array(), 0, cut, new Recorder()))
-                    .isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> read(NODE, out.array(), 0, cut)).isInstanceOf(IllegalArgumentException.class);
         }
     }
 
@@ -282,43 +235,22 @@ class PeerCodecTest {
 
     private static void readOrRefuse(byte[] bytes) {
         try {
-            PeerCodec.read(NODE, bytes, 0, bytes.length, new Recorder());
+            read(NODE, bytes, 0, bytes.length);
         } catch (IllegalArgumentException refused) {
             assertThat(refused).hasMessageNotContaining("null");
         }
     }
 
     @Example
-    void reasonsNotToLeadAreReadAsWritten() {
-        ByteWriter out = new ByteWriter();
-        PeerCodec.write(out, new Health(true, true, false, Health.Syncs.HANGING));
-        PeerCodec.write(out, 7, new Message.TimeoutNow(FROM, SELF, 3));
-        Recorder recorder = new Recorder();
-        PeerCodec.read(NODE, out.array(), 0, out.length(), recorder);
-        assertThat(recorder.texts)
-                .hasSize(2)
-                .first()
-                .isEqualTo("node " + NODE + " reports " + new Health(true, true, false, Health.Syncs.HANGING));
-    }
-
-    @Example
-    void incarnationsAreReadAsWritten() {
-        ByteWriter out = new ByteWriter();
-        PeerCodec.write(out, 5, new AddressBook.Entry(77, InetSocketAddress.createUnresolved("node5", 7000)));
-        Recorder recorder = new Recorder();
-        PeerCodec.read(NODE, out.array(), 0, out.length(), recorder);
-        assertThat(recorder.texts)
-                .containsExactly(NODE + " says of 5: Entry[incarnation=77, address=node5/<unresolved>:7000]");
-    }
-
-    @Example
-    void clocksAreReadAsWritten() {
+    void reportsOfANodeAreReadAsTheyWereWritten() {
+        Health health = new Health(true, true, false, Health.Syncs.HANGING);
+        AddressBook.Entry newest = new AddressBook.Entry(77, InetSocketAddress.createUnresolved("node5", 7000));
         ClockDifferences.Reading reading = new ClockDifferences.Reading(1_700_000_000_000L, -1, true);
         ByteWriter out = new ByteWriter();
+        PeerCodec.write(out, health);
+        PeerCodec.write(out, 5, newest);
         PeerCodec.write(out, reading);
-        Recorder recorder = new Recorder();
-        PeerCodec.read(NODE, out.array(), 0, out.length(), recorder);
-        assertThat(recorder.texts).containsExactly("node " + NODE + ": " + reading);
+        assertThat(read(out)).containsExactly(call(NODE, health), call(NODE, 5, newest), call(NODE, reading));
     }
 
     @Example
@@ -328,7 +260,6 @@ class PeerCodecTest {
         out.truncate(out.length() - Integer.BYTES);
         out.putInt(13);
         out.putBytes(new byte[13 * 13 - 1], 0, 13 * 13 - 1);
-        assertThatThrownBy(() -> PeerCodec.read(NODE, out.array(), 0, out.length(), new Recorder()))
-                .hasMessageContaining("announces 13 entries in 168 bytes");
+        assertThatThrownBy(() -> read(out)).hasMessageContaining("announces 13 entries in 168 bytes");
     }
 }

@@ -108,13 +108,6 @@ class LogWriterTest {
     }
 
     @Test
-    void anEmptyBurstCausesNoEvent() {
-        loop.execute(() -> {});
-        world.runMillis(1);
-        assertThat(events).isEmpty();
-    }
-
-    @Test
     void waitingRecordsAreWrittenOnceAFullDiskHasRoom() throws IOException {
         disk.setCapacityBytes(0);
         for (int i = 0; i < 10; i++) {

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -44,21 +43,12 @@ class MemorySharesTest {
         return stored;
     }
 
-    private String stat(String of, String name) {
-        return cluster.client(1)
-                .ask(of)
-                .lines()
-                .filter(line -> line.startsWith("STAT " + name + " "))
-                .findFirst()
-                .orElseThrow();
-    }
-
     @Test
     void noReplicaTakesMoreThanTheSmallestHeapHasRoomFor() {
         cluster.configure(3, cluster.options().changed(options -> options.memoryBytes = LITTLE));
         cluster.start().awaitLeaders();
         assertThat(fill()).isBetween(LITTLE * 8 / 10, LITTLE);
-        assertThat(stat("stats", "limit_maxbytes")).endsWith(" " + LITTLE);
+        assertThat(cluster.stats(1, "stats")).containsEntry("limit_maxbytes", "" + LITTLE);
     }
 
     /** If the other nodes forgot the small heap of node 3, node 3 would receive too many items when it returns. */
@@ -78,12 +68,10 @@ class MemorySharesTest {
 
     @Test
     void aLargePartitionMayUseTheRoomOfTheOthers() {
-        OneThreadCluster four = new OneThreadCluster(2, options -> {
-                    options.partitions = 4;
-                    options.memoryBytes = MUCH;
-                })
-                .start()
-                .awaitLeaders();
+        OneThreadCluster four = OneThreadCluster.running(2, options -> {
+            options.partitions = 4;
+            options.memoryBytes = MUCH;
+        });
         long stored = 0;
         for (int i = 0;
                 four.client(1)
@@ -112,10 +100,7 @@ class MemorySharesTest {
         cluster.start().awaitLeaders();
         fill();
         Map<String, Long> rows = new TreeMap<>();
-        Pattern.compile("STAT (\\w+) (\\d+)")
-                .matcher(cluster.client(1).ask("stats memory"))
-                .results()
-                .forEach(line -> rows.put(line.group(1), Long.parseLong(line.group(2))));
+        cluster.stats(1, "stats memory").forEach((name, value) -> rows.put(name, Long.parseLong(value)));
         assertThat(rows)
                 .containsKeys(
                         "items_bytes", "old_versions_bytes", "transactions_bytes", "results_bytes", "answers_bytes");
@@ -131,18 +116,17 @@ class MemorySharesTest {
     void operatorsSeeWhichPartitionIsFull() {
         cluster.start().awaitLeaders();
         fill();
-        assertThat(stat("stats raft", "0:limit_maxbytes")).endsWith(" " + MUCH);
-        assertThat(stat("stats raft", "0:store_no_memory")).endsWith(" 1");
+        assertThat(cluster.stats(1, "stats raft")).containsEntry("0:limit_maxbytes", "" + MUCH);
+        assertThat(cluster.stats(1, "stats raft")).containsEntry("0:store_no_memory", "1");
     }
 
     @Test
     void noNodeHoldsMoreThanItsMemoryWhilePartitionsMove() {
-        OneThreadCluster growing = new OneThreadCluster(4, options -> {
+        OneThreadCluster growing = OneThreadCluster.running(4, options -> {
             options.spares = 2;
             options.partitions = 8;
             options.memoryBytes = MUCH;
         });
-        growing.start().awaitLeaders();
         growing.apply(3, 1, 2, 3, 4, 5);
         TextClient client = growing.client(2);
         boolean isMoving = true;

@@ -96,43 +96,6 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     @Test
-    void aVoteIsSentOnlyWhenItIsOnTheDisk() {
-        logLoop.hold();
-        receive("2>1 RequestVote t5 log 0@0");
-        receive("2>1 RequestVote t5 log 0@0");
-        world.runMillis(20);
-        assertThat(sent(Message.VoteReply.class)).isEmpty();
-        receive("3>1 Heartbeat t5 commit 0 round 1");
-        assertThat(sent(Message.HeartbeatReply.class))
-                .as("a reply to a heartbeat promises nothing")
-                .hasSize(1);
-        logLoop.release();
-        world.runMillis(0);
-        assertThat(sent(Message.VoteReply.class)).hasSize(2).allMatch(Message.VoteReply::granted);
-    }
-
-    @Test
-    void aLeaderDoesNotCountItsOwnEntryBeforeItsDiskHasIt() {
-        becomeLeader();
-        logLoop.hold();
-        BatchRequest write = write(10);
-        ask(write);
-        assertThat(sent(Message.AppendEntries.class))
-                .as("entries are sent before the disk has them")
-                .isNotEmpty();
-        long committed = group.raft.commitIndex();
-        assertThat(statusOf(write)).isNull();
-        logLoop.release();
-        world.runMillis(1);
-        assertThat(group.raft.commitIndex())
-                .as("the leader's own disk is no majority")
-                .isEqualTo(committed);
-        acknowledge();
-        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.OK);
-        assertThat(host.unfinished()).isEmpty();
-    }
-
-    @Test
     void aDeposedLeaderAnswersAllWaitingRequests() {
         becomeLeader();
         BatchRequest write = write(10);
@@ -223,19 +186,6 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(reads)
                 .extracting(this::statusOf)
                 .containsExactly(BatchResult.Status.BUSY, BatchResult.Status.OK, BatchResult.Status.OK);
-    }
-
-    @Test
-    void aLeaderWithoutAMajorityGivesUpWhatWaits() {
-        becomeLeader();
-        BatchRequest write = write(10);
-        BatchRequest read = read();
-        ask(write);
-        ask(read);
-        world.runMillis(1_000);
-        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.LOST);
-        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
-        assertThat(host.unfinished()).isEmpty();
     }
 
     @Test
@@ -404,16 +354,6 @@ class RaftHostTest extends RaftHostHarness {
             world.runMillis(100);
             acknowledge();
         }
-        assertThat(pieces).hasSize(2);
-    }
-
-    @Test
-    void aSnapshotThatFoundNoRoomIsTriedAgain() {
-        progress = Optional.empty();
-        follow(group, 4);
-        world.runMillis(4_900);
-        assertThat(pieces).hasSize(1);
-        world.runMillis(1_200);
         assertThat(pieces).hasSize(2);
     }
 

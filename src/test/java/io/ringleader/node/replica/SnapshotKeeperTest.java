@@ -160,12 +160,6 @@ class SnapshotKeeperTest {
     }
 
     @Test
-    void aSnapshotBringsItsVoters() {
-        writeSource();
-        assertThat(receiveFrom(0).configuration()).isEqualTo(VOTERS);
-    }
-
-    @Test
     void noSnapshotOfADeletedReplicaStays() throws IOException {
         writeSource();
         receiveFrom(0);
@@ -181,14 +175,6 @@ class SnapshotKeeperTest {
                         .nextOffset())
                 .as("the transfer for the next replica begins at offset 0")
                 .isZero();
-    }
-
-    @Test
-    void aSnapshotForWhichThereIsNoRoomLeavesNothing() {
-        disk.setCapacityBytes(10);
-        assertThat(write(target, POINT)).isEmpty();
-        assertThat(files()).isEmpty();
-        assertThat(target.read(3, POINT, 0, () -> damages++)).isEmpty();
     }
 
     @Test

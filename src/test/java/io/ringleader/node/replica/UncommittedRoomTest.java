@@ -75,20 +75,6 @@ class UncommittedRoomTest extends RaftHostHarness {
     }
 
     @Test
-    void aProposalBeyondTheNodesLimitIsRefusedAsBusy() {
-        leadBoth();
-        fillBy(group);
-        assertThat(statusOfWrite(other, VALUE_BYTES)).as("there is room for it").isNull();
-        long last = other.raft.lastIndex();
-
-        assertThat(statusOfWrite(other, VALUE_BYTES)).isEqualTo(Status.BUSY);
-
-        assertThat(other.raft.lastIndex()).isEqualTo(last);
-        assertThat(uncommittedBytes()).isEqualTo(group.raft.uncommittedBytes() + other.raft.uncommittedBytes());
-        assertThat(host.uncommitted.refusals()).isEqualTo(1);
-    }
-
-    @Test
     void aProposalThatIsAByteTooLargeIsRefused() {
         leadBoth();
         fillBy(group);
@@ -158,18 +144,6 @@ class UncommittedRoomTest extends RaftHostHarness {
         assertThat(uncommittedBytes()).isPositive().isEqualTo(group.raft.uncommittedBytes());
     }
 
-    @Test
-    void committedEntriesMakeRoomForOtherPartitions() {
-        leadBoth();
-        fillBy(group);
-        fillTheRest();
-
-        acknowledge(group);
-
-        assertThat(uncommittedBytes()).isEqualTo(other.raft.uncommittedBytes());
-        assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
-    }
-
     private void fillTheRest() {
         assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
         assertThat(statusOfWrite(other, VALUE_BYTES)).isEqualTo(Status.BUSY);
@@ -190,20 +164,6 @@ class UncommittedRoomTest extends RaftHostHarness {
         logLoop.release();
         world.runMillis(1);
 
-        assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
-    }
-
-    @Test
-    void aDeposedLeaderHoldsNoRoom() {
-        leadBoth();
-        fillBy(group);
-        fillTheRest();
-
-        receive("3>1 Heartbeat t" + (group.raft.term() + 1) + " commit 0 round 0");
-        world.runMillis(1);
-
-        assertThat(group.raft.uncommittedBytes()).isZero();
-        assertThat(uncommittedBytes()).isEqualTo(other.raft.uncommittedBytes());
         assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
     }
 

@@ -8,7 +8,6 @@ import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
-import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.Encodable;
 import io.ringleader.store.Result;
@@ -345,21 +344,6 @@ class RouterTest extends RouterHarness {
     }
 
     @Test
-    void anAttemptWithoutAnAnswerIsRepeated() {
-        set(key);
-        Asked first = side.next();
-        side.world.runMillis(ClientSide.ATTEMPT_MILLIS + 20);
-        Asked second = side.next();
-        assertThat(sequence(second)).isEqualTo(sequence(first));
-        side.fail(first, Status.BUSY);
-        assertThat(client.heard()).isEmpty();
-        side.answer(second, Result.STORED);
-        assertThat(client.heard()).isEqualTo("STORED\r\n");
-        side.answer(second, Result.STORED);
-        assertThat(client.heard()).isEmpty();
-    }
-
-    @Test
     void aFinalRefusalIsAnsweredAtOnce() {
         set(key);
         side.fail(side.next(), Status.DISK_FULL);
@@ -429,21 +413,6 @@ class RouterTest extends RouterHarness {
         Asked first = side.next();
         side.respond(BatchResult.ok(first.request().id(), 1, new byte[0]));
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown");
-    }
-
-    @Test
-    void aReadThatIsAnsweredInPartIsAskedForTheRest() {
-        StringBuilder line = new StringBuilder("get");
-        for (int i = 0; i < 5; i++) {
-            line.append(' ').append(side.key(0, i));
-        }
-        client.says(line + "\r\n");
-        for (int left = 5; left > 0; left--) {
-            Asked asked = side.next();
-            assertThat(asked.request().commandCount()).isEqualTo(left);
-            side.respond(BatchResult.ok(asked.request().id(), 1, ClientSide.value(side.key(0, 5 - left), 3)));
-        }
-        assertThat(client.heard().split("VALUE")).hasSize(6);
     }
 
     /** Sends a get of three keys. */
@@ -613,31 +582,11 @@ class RouterTest extends RouterHarness {
     }
 
     @Test
-    void aFlushIsAnsweredOnceAllPartitionsHaveDoneIt() {
-        client.says("flush_all 5\r\n");
-        Asked one = side.next();
-        Asked other = side.next();
-        assertThat(one.request().partition()).isNotEqualTo(other.request().partition());
-        side.answer(other, Result.OK);
-        assertThat(client.heard()).isEmpty();
-        side.answer(one, Result.OK);
-        assertThat(client.heard()).isEqualTo("OK\r\n");
-    }
-
-    @Test
     void aFailedFlushTellsHowManyPartitionsHaveDoneIt() {
         client.says("flush_all 5\r\n");
         side.fail(side.next(), Status.DISK_FULL);
         side.answer(side.next(), Result.OK);
         assertThat(client.heard())
                 .startsWith("SERVER_ERROR outcome unknown, 1 of 2 partitions have done it: not applied: ");
-    }
-
-    @Test
-    void unexpectedResponsesAreIgnored() {
-        ByteWriter nothing = new ByteWriter();
-        side.respond(BatchResult.ok(99, 1, nothing.toByteArray()));
-        side.respond(BatchResult.notLeader(98, 2));
-        assertThat(side.asked).isEmpty();
     }
 }

@@ -13,13 +13,11 @@ class AdmissionTest {
     private static final int CLIENTS_MAX = 10;
     private static final String NO_ROOM = "SERVER_ERROR too many open connections";
 
-    private final OneThreadCluster cluster = new OneThreadCluster(1, options -> {
-                options.nodes = 1;
-                options.partitions = 1;
-                options.maxConnections = CLIENTS_MAX;
-            })
-            .start()
-            .awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+        options.nodes = 1;
+        options.partitions = 1;
+        options.maxConnections = CLIENTS_MAX;
+    });
 
     private final List<TextClient> clients = new ArrayList<>();
 

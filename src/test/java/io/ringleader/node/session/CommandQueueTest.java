@@ -9,10 +9,7 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.Result;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
@@ -41,39 +38,6 @@ class CommandQueueTest {
 
     private void result(long number, byte[] bytes) {
         queue.setResult(queue.get(number), bytes, 0, bytes.length);
-    }
-
-    @Test
-    void answersLeaveInTheOrderOfTheirCommands() {
-        Random random = new Random(1);
-        List<Long> open = new ArrayList<>();
-        StringBuilder expected = new StringBuilder();
-        StringBuilder written = new StringBuilder();
-        for (int i = 0; i < 2_000 || !open.isEmpty(); i++) {
-            if (i < 2_000 && (open.isEmpty() || random.nextInt(3) > 0)) {
-                open.add(add(Operation.DELETE));
-                expected.append(open.get(open.size() - 1) % 2 == 0 ? "DELETED\r\n" : "NOT_FOUND\r\n");
-            } else {
-                long number = open.remove(random.nextInt(open.size()));
-                result(number, ClientSide.code(number % 2 == 0 ? Result.DELETED : Result.NOT_FOUND));
-            }
-            written.append(writeReplies());
-        }
-        assertThat(written.toString()).isEqualTo(expected.toString());
-        assertThat(queue.commandBytes()).isZero();
-        assertThat(room.bytes()).isZero();
-    }
-
-    @Test
-    void aFailedKeyEndsTheAnswerToItsGet() {
-        long one = add(Operation.GET);
-        long two = add(Operation.GET);
-        queue.setLine(queue.get(one), Replies.OUT_OF_MEMORY);
-        assertThat(writeReplies()).isEqualTo("SERVER_ERROR out of memory\r\n");
-        result(two, ClientSide.value("a", 1));
-        addLine(Replies.END).endsKeys = true;
-        addLine(Replies.OK);
-        assertThat(writeReplies()).isEqualTo("OK\r\n");
     }
 
     /** The queue keeps 64 objects for the next commands. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.node.Bank;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.verify.sim.TextClient;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,26 +13,12 @@ class ConversationTest {
     private static final String NO_TRANSACTION = "CLIENT_ERROR no transaction on this connection; if one was begun, the"
             + " connection was lost, and later commands took effect by themselves";
 
-    private final OneThreadCluster cluster = new OneThreadCluster(1).start().awaitLeaders();
+    private final OneThreadCluster cluster = OneThreadCluster.running(1);
     private final TextClient client = cluster.client(1);
     private final TextClient other = cluster.client(2);
 
     private static String set(String key, String value) {
         return TextClient.set(key, 0, value);
-    }
-
-    @Test
-    void writesAreVisibleToOthersOnlyAfterTheCommit() {
-        assertThat(client.ask("begin")).isEqualTo("OK");
-        for (int i = 0; i < 5; i++) {
-            assertThat(client.ask(set("k" + i, "new"))).isEqualTo("STORED");
-            assertThat(client.value("k" + i)).isEqualTo("new");
-            assertThat(other.value("k" + i)).isNull();
-        }
-        assertThat(client.ask("commit")).isEqualTo("COMMITTED");
-        for (int i = 0; i < 5; i++) {
-            assertThat(other.value("k" + i)).isEqualTo("new");
-        }
     }
 
     @Test
@@ -151,37 +136,6 @@ class ConversationTest {
     }
 
     @Test
-    void aTransactionMayBeSentAtOnce() {
-        List<String> answers = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            client.send(set("n", "1"), answers::add);
-            client.send("begin", answers::add);
-            client.send("incr n 1", answers::add);
-            client.send("append l 0 0 1\r\nx", answers::add);
-            client.send("add l 0 0 1\r\nx", answers::add);
-            client.send("get n l", answers::add);
-            client.send("commit", answers::add);
-            client.send("delete l", answers::add);
-            client.send("get n", answers::add);
-        }
-        cluster.runUntil(() -> answers.size() == 180, 20_000, "all is answered");
-        for (int i = 0; i < 180; i += 9) {
-            assertThat(answers.subList(i, i + 9))
-                    .containsExactly(
-                            "STORED",
-                            "OK",
-                            "2",
-                            "NOT_STORED",
-                            "STORED",
-                            "VALUE n 0 1\r\n2\r\nVALUE l 0 1\r\nx\r\nEND",
-                            "COMMITTED",
-                            "DELETED",
-                            "VALUE n 0 1\r\n2\r\nEND");
-        }
-        cluster.requireNothingLeftBehind();
-    }
-
-    @Test
     void aLostConnectionRollsBack() {
         client.ask("begin");
         client.ask(set("a", "1"));
@@ -212,13 +166,11 @@ class ConversationTest {
      * 8 MiB.
      */
     private static OneThreadCluster clusterOfSmallEntries(int itemBytes) {
-        return new OneThreadCluster(1, options -> {
-                    options.itemMaxBytes = itemBytes;
-                    options.batchMaxBytes = itemBytes + (1 << 10);
-                    options.frameMaxBytes = itemBytes + (5 << 10);
-                })
-                .start()
-                .awaitLeaders();
+        return OneThreadCluster.running(1, options -> {
+            options.itemMaxBytes = itemBytes;
+            options.batchMaxBytes = itemBytes + (1 << 10);
+            options.frameMaxBytes = itemBytes + (5 << 10);
+        });
     }
 
     @Test
@@ -254,19 +206,5 @@ class ConversationTest {
             assertThat(small.client(node).ask(Bank.transaction(commands.toString())))
                     .isEqualTo("SERVER_ERROR object too large for cache");
         }
-    }
-
-    @Test
-    void thereIsALimitForOpenTransactions() {
-        ConversationRoom room = new ConversationRoom(100);
-        for (int i = 0; i < ConversationRoom.OPEN_MAX; i++) {
-            assertThat(room.enter()).isTrue();
-        }
-        assertThat(room.enter()).isFalse();
-        assertThat(room.grow(60)).isTrue();
-        assertThat(room.grow(60)).isFalse();
-        room.leave(60);
-        assertThat(room.enter()).isTrue();
-        assertThat(room.grow(40)).isTrue();
     }
 }

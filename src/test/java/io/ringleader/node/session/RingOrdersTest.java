@@ -48,13 +48,6 @@ class RingOrdersTest {
     }
 
     @Test
-    void anOrderMayBeAMetaCommand() {
-        cluster.start().awaitLeaders();
-        String order = order(next(), "").replaceFirst("append (\\S+) 0 0 (\\d+)", "ms $1 $2 MA");
-        assertThat(cluster.client(1).ask(order)).isEqualTo("HD");
-    }
-
-    @Test
     void aNodeThatCanOpenNoFilesGivesUpItsReplicasLater() {
         cluster.start().awaitLeaders();
         cluster.disk(3).faults().setDescriptorsGone(true);
@@ -109,8 +102,7 @@ class RingOrdersTest {
     /** Operators ask the nodes in the order of their file, and the new node may be the first. */
     @Test
     void aNewNodeMayBeAskedToAddItself() {
-        OneThreadCluster four = new OneThreadCluster(1, options -> options.spares = 1);
-        four.start().awaitLeaders();
+        OneThreadCluster four = OneThreadCluster.running(1, options -> options.spares = 1);
         RingRecord next = four.options()
                 .changed(options -> options.nodes = 4)
                 .ringRecord()

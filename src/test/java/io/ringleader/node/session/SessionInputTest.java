@@ -64,4 +64,23 @@ class SessionInputTest {
         assertThat(client.closing).isTrue();
         assertThat(side.asked).isEmpty();
     }
+
+    /** The rest of the command may never come. */
+    @Test
+    void aStoppingNodeDoesNotWaitForTheRestOfACommand() {
+        String text = "set " + key + " 0 0 2\r\nab\r\nget " + key + " " + key + "\r\nversion\r\ndelete " + key
+                + "\r\nnonsense\r\nget " + key + "\r\nset " + key + " 0 0 9000\r\nabcdef";
+        for (int cut = 0; cut <= text.length(); cut++) {
+            Client stopped = side.client().says(text.substring(0, cut));
+            while (!side.asked.isEmpty()) {
+                ClientSide.Asked asked = side.next();
+                boolean read = !asked.request().write();
+                side.answer(asked, read ? Result.MISS : Result.STORED);
+            }
+            assertThat(stopped.closing).isFalse();
+            stopped.session.end(false);
+            side.settle();
+            assertThat(stopped.closing).as("after " + text.substring(0, cut)).isTrue();
+        }
+    }
 }

@@ -34,10 +34,6 @@ class StepsTest {
         return Bank.transaction("delete " + key) + "\r\n";
     }
 
-    private void agree(Asked asked) {
-        side.respond(BatchResult.ok(asked.request().id(), 1, new byte[] {Result.VOTE, Vote.YES, 0, 0, 0, 0}));
-    }
-
     private static byte firstOp(Asked write) {
         return write.request().bytes()[CommandBatch.HEADER_BYTES];
     }
@@ -70,7 +66,7 @@ class StepsTest {
     void anEndedTransactionReleasesItsKeysBeforeItsAnswerIsWritten() {
         client.says(transactionOf(key) + transactionOf(other) + transactionOf(other));
         side.next();
-        agree(side.next());
+        side.vote(side.next(), Vote.YES);
         assertThat(client.heard()).isEmpty();
         assertThat(side.next().request().partition()).isEqualTo(1);
     }
@@ -178,5 +174,18 @@ class StepsTest {
         client.says("delete " + key + " noreply\r\n");
         side.answer(side.next(), Result.DELETED);
         assertThat(side.stats.commands()).anyMatch(each -> each.command().equals("delete") && each.count() == 1);
+    }
+
+    @Test
+    void aFlushIsNoSuccessIfTransactionsWereLetInTooEarly() {
+        client.says("flush_all\r\n");
+        side.vote(side.next(), Vote.YES);
+        side.vote(side.next(), Vote.YES);
+        side.answer(side.next(), Result.OK);
+        side.answer(side.next(), Result.OK);
+        side.vote(side.next(), Vote.YES);
+        assertThat(client.heard()).isEmpty();
+        side.vote(side.next(), Vote.NOTHING);
+        assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown, part of a transaction may be left");
     }
 }

@@ -2,11 +2,9 @@ package io.ringleader.node.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.net.CapturedLog;
 import io.ringleader.node.replica.DiskSpace;
 import io.ringleader.node.replica.LogWriter;
 import io.ringleader.storage.WriteAheadLog;
@@ -21,7 +19,6 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests that the client loop notices a disk that hangs, and does not blame the disk for a busy processor. */
 class DiskWatchTest {
@@ -29,7 +26,7 @@ class DiskWatchTest {
     private final VirtualProcess process = world.process("node1");
     private final Loop clientLoop = process.loop("client", 0);
     private final Loop logLoop = process.loop("log", 0);
-    private final ListAppender<ILoggingEvent> said = new ListAppender<>();
+    private final CapturedLog log = new CapturedLog(DiskWatch.class);
     private final MemoryDisk disk = new MemoryDisk(1);
     private DiskWatch watch;
 
@@ -49,10 +46,6 @@ class DiskWatchTest {
 
     @BeforeEach
     void start() throws IOException {
-        Logger logger = (Logger) LoggerFactory.getLogger(DiskWatch.class);
-        logger.setLevel(ch.qos.logback.classic.Level.WARN);
-        said.start();
-        logger.addAppender(said);
         WriteAheadLog wal = WriteAheadLog.open(
                         disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), any -> 0)
                 .log();
@@ -67,11 +60,7 @@ class DiskWatchTest {
 
     @AfterEach
     void stopListening() {
-        ((Logger) LoggerFactory.getLogger(DiskWatch.class)).detachAppender(said);
-    }
-
-    private List<String> said() {
-        return said.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        log.close();
     }
 
     private Map<String, Long> stats() {
@@ -82,7 +71,7 @@ class DiskWatchTest {
 
     @Test
     void aDiskThatAnswersIsNotLogged() {
-        assertThat(said()).isEmpty();
+        assertThat(log.warnings()).isEmpty();
         assertThat(stats()).containsEntry("disk_hangs_millis", 0L).containsKey("disk_usable_bytes");
     }
 
@@ -93,7 +82,7 @@ class DiskWatchTest {
         assertThat(stats()).containsEntry("disk_hangs_millis", 0L);
         process.stall("client", 10_000_000_000L);
         world.runMillis(15_000);
-        assertThat(said()).isEmpty();
+        assertThat(log.warnings()).isEmpty();
     }
 
     /** The sync cannot return while the process stands still, and returns soon afterwards. */
@@ -105,7 +94,7 @@ class DiskWatchTest {
         world.runMillis(10_050);
         assertThat(stats()).containsEntry("disk_hangs_millis", 0L);
         world.runMillis(2_000);
-        assertThat(said()).isEmpty();
+        assertThat(log.warnings()).isEmpty();
     }
 
     @Test
@@ -113,15 +102,15 @@ class DiskWatchTest {
         disk.hangWhile(() -> process.isStalled("log"));
         process.stall("log", 10_000_000_000L);
         world.runMillis(2_000);
-        assertThat(said())
+        assertThat(log.warnings())
                 .singleElement()
                 .asString()
                 .startsWith("The disk hangs: a write or an fsync has not returned");
         assertThat(stats().get("disk_hangs_millis")).isBetween(1_000L, 2_000L);
         world.runMillis(6_000);
-        assertThat(said()).hasSize(1);
+        assertThat(log.warnings()).hasSize(1);
         world.runMillis(3_000);
-        assertThat(said()).hasSize(2).last().asString().startsWith("The disk answers again, after 9");
+        assertThat(log.warnings()).hasSize(2).last().asString().startsWith("The disk answers again, after 9");
         assertThat(stats()).containsEntry("disk_hangs_millis", 0L);
     }
 }

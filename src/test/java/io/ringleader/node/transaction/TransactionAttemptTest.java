@@ -3,13 +3,11 @@ package io.ringleader.node.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Bank;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.Op;
-import io.ringleader.store.Result;
 import io.ringleader.store.Vote;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -39,12 +37,8 @@ class TransactionAttemptTest {
         side.asked.clear();
         assertThat(asked).hasSize(votes.length).allMatch(each -> opOf(each) == op);
         for (Asked each : asked) {
-            vote(each, votes.length == 1 ? votes[0] : votes[each.request().partition()]);
+            side.vote(each, votes.length == 1 ? votes[0] : votes[each.request().partition()]);
         }
-    }
-
-    private void vote(Asked asked, byte vote) {
-        side.respond(BatchResult.ok(asked.request().id(), 1, new byte[] {Result.VOTE, vote, 0, 0, 0, 0}));
     }
 
     private static byte opOf(Asked asked) {
@@ -92,11 +86,11 @@ class TransactionAttemptTest {
      */
     private void endByOthers(byte late) {
         client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        vote(side.next(), Vote.YES);
+        side.vote(side.next(), Vote.YES);
         side.asked.clear();
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS + LONGEST_PAUSE_MILLIS);
         for (Asked each : List.of(side.next(), side.next())) {
-            vote(each, opOf(each) == Op.WITHDRAW ? Vote.NOTHING : late);
+            side.vote(each, opOf(each) == Op.WITHDRAW ? Vote.NOTHING : late);
         }
     }
 
@@ -107,10 +101,10 @@ class TransactionAttemptTest {
         Asked first = side.next();
         Asked second = side.next();
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS * 3 / 4);
-        vote(first, Vote.YES);
+        side.vote(first, Vote.YES);
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS * 5 / 4);
         assertThat(side.asked).noneMatch(each -> opOf(each) == Op.WITHDRAW);
-        vote(second, Vote.YES);
+        side.vote(second, Vote.YES);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
