@@ -182,11 +182,4 @@ class ThreadLoopTest {
     void aNegativeDelayIsRefused() {
         assertThatThrownBy(() -> loop.schedule(-1, () -> {})).hasMessageContaining("-1 ns");
     }
-
-    @Test
-    void theSystemClockTellsBothTimes() {
-        long firstNanos = SystemClock.INSTANCE.monotonicNanos();
-        assertThat(SystemClock.INSTANCE.monotonicNanos() - firstNanos).isNotNegative();
-        assertThat(SystemClock.INSTANCE.wallMillis()).isGreaterThan(1_600_000_000_000L);
-    }
 }

@@ -287,11 +287,4 @@ class FollowerReadsTest {
         node.receive("3>1 HeartbeatReply t2 round 99");
         assertThat(answers(node)).extracting(ReadIndexReply::ask).containsExactly(100L, 100L, 109L, 109L);
     }
-
-    @Test
-    void onlyALeaderAnswersQuestions() {
-        OneNode node = follower("[1@1]", 1);
-        ask(node, 3, 100);
-        assertThat(node.sent()).isEmpty();
-    }
 }

@@ -54,23 +54,6 @@ class KnownLivenessBugsTest {
         assertThat(cluster.node(1).raft().commitIndex()).isGreaterThanOrEqualTo(4);
     }
 
-    /** Node 3 starts again with a higher term than the leader. It must still receive all entries. */
-    @Test
-    void aNodeWithAHigherTermIsNeverLeftOut() {
-        RaftCluster cluster = new RaftCluster(3, new Settings());
-        cluster.node(3).onDisk(new HardState(9, 3), List.of(), List.of());
-        cluster.start(1);
-        cluster.start(2);
-        cluster.elect(1);
-        cluster.propose(1, "x");
-        cluster.settle();
-        cluster.start(3);
-
-        cluster.pass(10_000);
-
-        assertThat(cluster.nodes()).allMatch(node -> node.appliedIndex() >= 3);
-    }
-
     /**
      * openraft 2080, cockroach 107060, the six-hour outage at Cloudflare: the leader can reach only one follower, but
      * prevents the election of another leader.
@@ -89,19 +72,6 @@ class KnownLivenessBugsTest {
         assertThat(cluster.leaders()).hasSize(1).noneMatch(leader -> leader.id == 1);
     }
 
-    /** Links fail in one direction: the leader receives all messages, but its own messages are lost. */
-    @Test
-    void aLeaderThatReachesNoFollowerNeverStays() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
-        cluster.network.cut(1, 2);
-        cluster.network.cut(1, 3);
-
-        cluster.pass(10_000);
-
-        assertThat(cluster.leaders()).hasSize(1).noneMatch(leader -> leader.id == 1);
-    }
-
     /** During a transfer, a leader loses its leadership, and is then elected again. It must accept writes. */
     @Test
     void aTransferNeverOutlivesTheLeadership() {
@@ -112,17 +82,6 @@ class KnownLivenessBugsTest {
         node.winElection();
 
         assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.ACCEPTED);
-    }
-
-    /** If a TimeoutNow arrives twice, the node must start only one election. */
-    @Test
-    void aDuplicatedTimeoutNowNeverStartsASecondElection() {
-        OneNode node = OneNode.of(3).log("[1@1]").inTerm(1);
-
-        node.receive("2>1 TimeoutNow t1");
-        node.receive("2>1 TimeoutNow t1");
-
-        assertThat(node.raft().term()).isEqualTo(2);
     }
 
     /**

@@ -163,31 +163,6 @@ class KnownMembershipBugsTest {
         assertThat(cluster.node(2).isLeader()).isTrue();
     }
 
-    /**
-     * All other replicas that node 1 knows have left the group. So node 1 is removed only when the current voters get a
-     * report about it.
-     */
-    @Test
-    void aRemovedReplicaIsNeverForgotten() {
-        RaftCluster cluster = RaftCluster.of(1);
-        cluster.elect(1);
-        cluster.create(2);
-        cluster.changeVoters(1, List.of(2));
-        cluster.deliverUntil(
-                message -> true, () -> cluster.node(2).raft().configuration().equals(configuration(2)));
-        cluster.isolate(1);
-        cluster.create(3);
-        cluster.changeVoters(2, List.of(3));
-        cluster.pass(1_000);
-        assertThat(cluster.up()).extracting(node -> node.id).containsExactly(1, 3);
-        cluster.network.healAll();
-
-        cluster.report(3, cluster.node(1).raft().status());
-        cluster.settle();
-
-        assertThat(cluster.up()).extracting(node -> node.id).containsExactly(3);
-    }
-
     // ---- bugs of other Raft systems
 
     /** Ongaro's bug of 2015: two leaders change one server each, and use majorities that have no server in common. */

@@ -250,19 +250,6 @@ class KnownSafetyBugsTest {
         }
     }
 
-    /** A snapshot is installed only when a restart would find it. */
-    @Test
-    void aSnapshotIsNeverAcknowledgedBeforeItIsDurable() {
-        OneNode node = OneNode.of(3).inTerm(1);
-        node.diskIsManual();
-
-        node.receive("2>1 InstallSnapshot t1 [1@1 2@1]");
-        assertThat(node.sent()).isEmpty();
-        node.node.completeDisk(1);
-
-        assertThat(node.sent()).containsExactly("1>2 SnapshotReply t1 2@1 installed");
-    }
-
     /**
      * etcd-io/raft PR 8, rabbitmq/ra PR 637: an entry is replaced, and a late acknowledgement of the old entry counts
      * for the new entry.

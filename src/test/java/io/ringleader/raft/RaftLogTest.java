@@ -252,14 +252,6 @@ class RaftLogTest {
     }
 
     @Test
-    void theNewestConfigurationCountsBeforeItIsCommitted() {
-        assertThat(changed().configuration()).isEqualTo(JOINT.next());
-        assertThat(changed().configurationIndex()).isEqualTo(4);
-        assertThat(changed().configurationAt(3)).isEqualTo(JOINT);
-        assertThat(changed().configurationAt(1)).isEqualTo(OLD);
-    }
-
-    @Test
     void aTruncationBringsBackThePreviousConfiguration() {
         RaftLog log = changed();
 

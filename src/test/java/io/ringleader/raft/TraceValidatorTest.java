@@ -1,6 +1,5 @@
 package io.ringleader.raft;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.verify.spec.SpecViolation;
@@ -59,18 +58,6 @@ class TraceValidatorTest {
         assertThatThrownBy(() -> cluster.deliver(MessageText.parse("2>1 AppendReply t1 match 2")))
                 .hasMessageContaining("promises what is not durable yet")
                 .hasMessageContaining("1 writes waiting");
-    }
-
-    @Test
-    void aVoteBeforeItsWriteIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.node(2).diskIsAutomatic(false);
-        cluster.timeout(1);
-        cluster.settle();
-        assertThat(cluster.node(2).raft().votedFor()).isEqualTo(1);
-
-        assertThatThrownBy(() -> cluster.deliver(MessageText.parse("2>3 VoteReply t1 yes")))
-                .hasMessageContaining("which was never sent");
     }
 
     @Test

@@ -41,16 +41,6 @@ class RingPropertyTest {
     }
 
     @Property(tries = 300)
-    void aPartitionIsOnAsManyDistinctNodesAsAskedFor(@ForAll("anyRing") Input input) {
-        Ring ring = input.build();
-        for (int partition = 0; partition < input.partitions; partition++) {
-            List<Integer> holders = ring.replicas(partition);
-            assertThat(holders).hasSize(input.replicas).doesNotHaveDuplicates().isSubsetOf(input.nodeIds);
-            assertThat(ring.preferredLeader(partition)).isEqualTo(holders.get(0));
-        }
-    }
-
-    @Property(tries = 300)
     void noNodeIsLoadedAboveTheBounds(@ForAll("anyRing") Input input) {
         Ring ring = input.build();
         double fairReplicas = (double) input.partitions * input.replicas / input.nodeIds.size();

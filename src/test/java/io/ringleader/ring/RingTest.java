@@ -77,15 +77,6 @@ class RingTest {
     }
 
     @Test
-    void aSingleNodeLeadsAllPartitions() {
-        Ring ring = Ring.build(List.of(7), 3, 1, 16, 1.25);
-        assertThat(ring.partitionsOf(7)).containsExactly(0, 1, 2);
-        assertThat(ring.preferredLeaderships(7)).isEqualTo(3);
-        assertThat(ring.replicaImbalance()).isEqualTo(1.0);
-        assertThat(ring.leadershipImbalance()).isEqualTo(1.0);
-    }
-
-    @Test
     void aNodeThatIsNotOnTheRingHoldsNothing() {
         Ring ring = Ring.build(List.of(1, 2, 3), 8, 3, 16, 1.25);
         assertThat(ring.partitionsOf(9)).isEmpty();

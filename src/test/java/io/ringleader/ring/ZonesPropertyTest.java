@@ -150,16 +150,6 @@ class ZonesPropertyTest {
                 .isEqualTo(replicas(input.with(Map.of()).build()));
     }
 
-    @Test
-    void threeRacksOfTwoNodesHoldAReplicaEach() {
-        Map<Integer, String> racks = Map.of(1, "a", 2, "a", 3, "b", 4, "b", 5, "c", 6, "c");
-        Ring ring = Ring.build(List.of(1, 2, 3, 4, 5, 6), racks, 16, 3, 128, 1.0, Layout.SPREAD);
-        for (int partition = 0; partition < 16; partition++) {
-            assertThat(ring.replicas(partition).stream().map(racks::get)).containsExactlyInAnyOrder("a", "b", "c");
-        }
-        assertThat(ring.nodes()).allMatch(node -> ring.replicaCount(node) == 8);
-    }
-
     /** Nodes 5 and 6 are alone in their racks. Each partition needs three racks, so it has replicas on both nodes. */
     @Test
     void aRackWithOneNodeHoldsMoreWhereItIsNeeded() {

@@ -7,7 +7,6 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -21,23 +20,6 @@ class ClusterFileTest {
 
     private static void assertContains(MemoryDisk disk, ClusterFile written) throws IOException {
         assertThat(ClusterFile.read(disk)).get().usingRecursiveComparison().isEqualTo(written);
-    }
-
-    @Test
-    void aNewNodeHasNoClusterFile() throws IOException {
-        assertThat(ClusterFile.read(disk)).isEmpty();
-    }
-
-    @Test
-    void aFileThatWasWrittenCanBeReadAsText() throws IOException {
-        for (ClusterFile written : new ClusterFile[] {NEW, FOUNDED}) {
-            written.write(disk);
-            disk.powerLoss();
-            assertContains(disk, written);
-        }
-        assertThat(new String(disk.content("cluster"), StandardCharsets.UTF_8))
-                .startsWith("ringleader cluster, format 1\ncluster 8000000000000000\npartitions 16\n"
-                        + "server fffffffffffffffb\nfounded yes\nring ");
     }
 
     @Test

@@ -163,21 +163,10 @@ class DataDirectoryTest {
     }
 
     @Test
-    void oneProcessHoldsADirectoryOnce() throws IOException {
-        try (DataDirectory held = open("c", 1)) {
-            assertThatThrownBy(() -> open("c", 1))
-                    .isInstanceOf(DataDirectoryException.class)
-                    .hasMessageContaining("in use by a running node");
-            assertThat(held.node()).isEqualTo(1);
-        }
-        open("c", 1).close();
-    }
-
-    @Test
     void anOpenDirectoryIsRefusedToAnotherProcess() throws Exception {
         DataDirectory held = open("c", 1);
         assertThat(openInAnotherProcess()).isEqualTo(DataDirectoryHolder.REFUSED);
-        assertThatThrownBy(() -> open("c", 1)).isInstanceOf(DataDirectoryException.class);
+        assertThatThrownBy(() -> open("c", 1)).hasMessageContaining("in use by a running node");
         assertThat(openInAnotherProcess()).isEqualTo(DataDirectoryHolder.REFUSED);
         held.close();
         assertThat(openInAnotherProcess()).isEqualTo(DataDirectoryHolder.OPENED);

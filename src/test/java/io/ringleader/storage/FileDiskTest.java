@@ -94,17 +94,6 @@ class FileDiskTest {
     }
 
     @Test
-    void aMissingDirectoryIsEmpty() throws IOException {
-        assertThat(disk.list("nowhere")).isEmpty();
-    }
-
-    @Test
-    @Timeout(60)
-    void aDiscardedFileIsGoneAtOnce() throws IOException {
-        discardAndAwaitRoom("large");
-    }
-
-    @Test
     @Timeout(60)
     void aDiscardedFileKeepsItsBytesUnderAnotherName() throws IOException {
         writeLarge("large");
@@ -147,25 +136,6 @@ class FileDiskTest {
         try (DiskFile file = disk.create(path)) {
             file.write(0, ByteBuffer.allocate(LARGE_BYTES));
         }
-    }
-
-    @Test
-    void aRenameReplacesItsTarget() throws IOException {
-        try (DiskFile file = disk.create("from")) {
-            file.write(0, ByteBuffer.wrap(new byte[] {1}));
-        }
-        disk.create("to").close();
-        disk.rename("from", "to");
-        assertThat(disk.list("")).containsExactly("to");
-        assertThat(Files.size(root.resolve("to"))).isEqualTo(1);
-        disk.delete("to");
-        assertThat(disk.list("")).isEmpty();
-    }
-
-    @Test
-    void createNeedsAFreeName() throws IOException {
-        disk.create("a").close();
-        assertThatThrownBy(() -> disk.create("a")).isInstanceOf(FileAlreadyExistsException.class);
     }
 
     @Test

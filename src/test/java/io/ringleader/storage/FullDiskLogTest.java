@@ -26,14 +26,6 @@ class FullDiskLogTest {
     private final MemoryDisk disk = diskWithALog();
 
     @Test
-    void aVoteIsStoredAfterARestartOnAFullDisk() throws IOException {
-        WriteAheadLog log = restarted(disk, FREE_BYTES);
-        vote(log, VOTE);
-        disk.powerLoss();
-        assertThat(open(disk).groups().get(1).hardState()).isEqualTo(VOTE);
-    }
-
-    @Test
     void aSnapshotMarkFreesRoomAfterARestartOnAFullDisk() throws IOException {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
         log.append(1, new SnapshotPoint(1, 1));

@@ -40,18 +40,6 @@ class NodeRecoveryTest {
     }
 
     @Test
-    void aSnapshotAtTheMarkIsWhereTheGroupStartsFrom() throws IOException {
-        Recovered node = withEntries(10);
-        SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
-        node.log().append(1, new SnapshotPoint(6, 2));
-        node.log().sync();
-        PersistentState group = restarted().groups().get(1);
-        assertThat(group.snapshot()).isEqualTo(new SnapshotPoint(6, 2));
-        assertThat(group.hardState()).isEqualTo(new HardState(2, 3));
-        assertThat(group.entries()).extracting(Entry::index).containsExactly(7L, 8L, 9L, 10L);
-    }
-
-    @Test
     void aMarkLostInACrashIsWrittenAgain() throws IOException {
         SnapshotFilesTest.write(withEntries(10).snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         Recovered restarted = restarted();

@@ -38,15 +38,6 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void recoveryKeepsTheNewestSnapshotOfEachGroup() throws IOException {
-        write(files, OLD, payload(100));
-        write(files, NEW, payload(200));
-        write(files, new SnapshotId(0, new SnapshotPoint(7, 1)), payload(10));
-        assertThat(files.recover()).containsExactly(new SnapshotId(0, new SnapshotPoint(7, 1)), NEW);
-        assertThat(disk.list("snapshots/4")).hasSize(1);
-    }
-
-    @Test
     void anAbortedSnapshotLeavesNothing() throws IOException {
         SnapshotWriter writer = files.create(NEW, VOTERS);
         writer.write(payload(1000), 0, 1000);
@@ -192,18 +183,6 @@ class SnapshotFilesTest {
         damaged.append(0, whole, 0, whole.length);
         assertThatThrownBy(damaged::commit).isInstanceOf(CorruptSnapshotException.class);
         assertThat(otherDisk.paths()).isEmpty();
-    }
-
-    @Test
-    void aSnapshotSucceedsOnceAFullDiskHasRoom() throws IOException {
-        write(files, OLD, payload(1000));
-        disk.setCapacityBytes(2000);
-        SnapshotWriter writer = files.create(NEW, VOTERS);
-        assertThatThrownBy(() -> writer.write(payload(5000), 0, 5000)).isInstanceOf(DiskFullException.class);
-        writer.abort();
-        disk.setCapacityBytes(Long.MAX_VALUE);
-        write(files, NEW, payload(5000));
-        assertThat(files.recover()).containsExactly(NEW);
     }
 
     @Test

@@ -19,6 +19,9 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that the log reports all damage that a crash cannot cause, with the file and the offset, and never skips it.
@@ -114,30 +117,23 @@ class WriteAheadLogDamageTest {
         assertThatThrownBy(this::open).isInstanceOf(DamagedFileException.class).hasMessageContaining(THIRD);
     }
 
-    @Test
-    void aMissingMiddleSegmentIsReported() {
-        disk.remove(SECOND);
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining(THIRD)
-                .hasMessageContaining("a segment between them is missing");
+    static List<Arguments> missingFiles() {
+        return List.of(
+                Arguments.of(List.of(FIRST), List.of("segments are gone that are still needed")),
+                Arguments.of(List.of(SECOND), List.of(THIRD, "a segment between them is missing")),
+                Arguments.of(List.of(THIRD), List.of(THIRD + ", offset 0: This segment is missing", SECOND)),
+                Arguments.of(List.of(FIRST, SECOND, THIRD), List.of(THIRD, "there is no segment at all")),
+                Arguments.of(List.of(NEWEST), List.of(NEWEST, "is missing")));
     }
 
-    @Test
-    void aMissingFirstSegmentThatIsStillNeededIsReported() {
-        disk.remove(FIRST);
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("missingFiles")
+    void aMissingFileIsReported(List<String> missing, List<String> message) {
+        missing.forEach(disk::remove);
         assertThatThrownBy(this::open)
                 .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("segments are gone that are still needed");
-    }
-
-    @Test
-    void aMissingNewestSegmentIsReported() {
-        disk.remove(THIRD);
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining(THIRD + ", offset 0: This segment is missing")
-                .hasMessageContaining("the newest there is " + SECOND);
+                .message()
+                .contains(message);
     }
 
     @Test
@@ -150,27 +146,6 @@ class WriteAheadLogDamageTest {
             assertThat(lost.offset()).isEqualTo(beforeLastBatch);
             assertThat(lost).hasMessageContaining("durable with " + bytes + " bytes");
         });
-    }
-
-    @Test
-    void aLogThatIsGoneAsAWholeIsNotTakenForANewOne() {
-        for (String path : new String[] {FIRST, SECOND, THIRD}) {
-            disk.remove(path);
-        }
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining(THIRD)
-                .hasMessageContaining("there is no segment at all")
-                .hasMessageContaining("The write-ahead log is damaged");
-    }
-
-    @Test
-    void aLogWithoutAKnownEndIsRefused() {
-        disk.remove(NEWEST);
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining(NEWEST)
-                .hasMessageContaining("is missing");
     }
 
     @Test

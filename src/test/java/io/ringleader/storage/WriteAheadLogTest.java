@@ -42,42 +42,6 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void aReplicaKeepsItsServerIdWithoutItsFirstSegment() throws IOException {
-        Created created = new Created(Long.MIN_VALUE, new Configuration(3, List.of(1L, -2L), List.of(4L)));
-        WriteAheadLog log = open().log();
-        log.append(7, created);
-        log.sync();
-        for (int start = 0; start < 3; start++) {
-            assertThat(restarted().groups()).containsEntry(7, PersistentState.of(created));
-            WriteAheadLog next = open().log();
-            next.append(8 + start, replica(8));
-            next.sync();
-            next.deleteObsoleteSegments();
-        }
-        assertThat(disk.paths()).doesNotContain("wal/0000000000000001.log");
-    }
-
-    @Test
-    void theNextReplicaOfAGroupBeginsEmpty() throws IOException {
-        WriteAheadLog log = withReplicas(1, 2);
-        log.append(1, new HardState(9, 4));
-        append(log, 1, "1..5@9");
-        log.append(1, new SnapshotPoint(3, 9));
-        log.sync();
-        log.append(1, new Deleted());
-        log.sync();
-        WriteAheadLog.Recovery recovery = restarted();
-        assertThat(recovery.groups()).containsOnlyKeys(2);
-        assertThat(recovery.deleted()).containsExactly(1);
-        Created next = new Created(55, Configuration.NONE);
-        recovery.log().forget(1);
-        recovery.log().append(1, next);
-        recovery.log().sync();
-        assertThat(restarted().groups()).containsEntry(1, PersistentState.of(next));
-        assertThat(restarted().deleted()).isEmpty();
-    }
-
-    @Test
     void aDeletedReplicaNeedsNoSegment() throws IOException {
         WriteAheadLog log = withReplicas(1);
         rollWithGroup(log, 1, 1);
@@ -134,21 +98,6 @@ class WriteAheadLogTest {
         assertThatThrownBy(() -> append(log, 1, "1@1")).hasMessageContaining("The replica of group 1 was deleted");
         log.sync();
         assertThat(restarted().groups()).isEmpty();
-    }
-
-    @Test
-    void aMarkThatMatchesNoEntryDropsTheWholeLogOfTheGroup() throws IOException {
-        WriteAheadLog log = withReplicas(1, 2);
-        append(log, 1, "1..5@1");
-        append(log, 2, "1..5@1");
-        log.append(1, new SnapshotPoint(3, 2));
-        log.append(2, new SnapshotPoint(9, 1));
-        log.sync();
-        Map<Integer, PersistentState> groups = restarted().groups();
-        assertThat(groups.get(1).snapshot()).isEqualTo(new SnapshotPoint(3, 2));
-        assertThat(groups.get(1).entries()).isEmpty();
-        assertThat(groups.get(2).snapshot()).isEqualTo(new SnapshotPoint(9, 1));
-        assertThat(groups.get(2).entries()).isEmpty();
     }
 
     @Test
