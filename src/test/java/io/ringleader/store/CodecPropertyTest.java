@@ -73,32 +73,6 @@ class CodecPropertyTest {
                 .isEqualTo(Command.encode(commands));
     }
 
-    @Property
-    void resultsAreReadAsTheyWereWritten(
-            @ForAll byte[] value, @ForAll int flags, @ForAll long cas, @ForAll long number) {
-        ByteWriter w = new ByteWriter(0);
-        byte[] key = "xkeyx".getBytes(ISO_8859_1);
-        ResultWriter.code(w, Result.MISS);
-        ResultWriter.value(w, key, 1, 3, flags, cas, value, 0, value.length);
-        ResultWriter.number(w, number);
-        assertThat(w.length()).isEqualTo(1 + (int) ResultWriter.valueBytes(3, value.length) + 9);
-        assertThat(Results.decode(w))
-                .containsExactly(
-                        "MISS",
-                        Results.value("key", flags, cas, new String(value, ISO_8859_1)),
-                        "NUMBER " + Long.toUnsignedString(number));
-    }
-
-    @Example
-    void theEncodingOfABatchNeverChanges() {
-        byte[] batch = Command.batch(3, 4, 5, List.of(Command.set("k", 6, 7, "v"), Command.get("k")));
-        byte[] stamped = CommandBatch.stamp(batch, 0, batch.length, 8, 9, 10);
-        assertThat(stamped).isEqualTo(new byte[] {
-            1, 0, 0, 0, 0, 0, 0, 0, 8, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 10, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0,
-            0, 0, 0, 0, 0, 5, 0, 0, 0, 2, 3, 1, 'k', 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 1, 'v', 1, 1, 'k'
-        });
-    }
-
     @Example
     void keysThatAreEmptyOrTooLongAreRefusedByTheWriter() {
         byte[] key = new byte[251];

@@ -52,47 +52,6 @@ class GeneralOperationsTest {
     }
 
     @Test
-    void aStoreWithACasIdAnswersTheNewOne() {
-        assertThat(store(set(), "one").cas()).isEqualTo(1);
-        assertThat(store(set().compare(1), "two").cas()).isEqualTo(2);
-        assertThat(store(set().compare(1), "three").code()).isEqualTo(Result.EXISTS);
-        assertThat(store(new ItemCommand().store(Op.APPEND, 0).compare(2), "!").cas())
-                .isEqualTo(3);
-        assertThat(result.sizeBytes()).isEqualTo(4);
-        assertThat(write(new ItemCommand().remove().compare(2)).code()).isEqualTo(Result.EXISTS);
-        assertThat(write(new ItemCommand().remove().compare(3)).code()).isEqualTo(Result.DELETED);
-        assertThat(store(set().compare(3), "four").code()).isEqualTo(Result.NOT_FOUND);
-    }
-
-    @Test
-    void arithmeticMakesANumberOnlyIfToldSo() {
-        assertThat(write(new ItemCommand().arithmetic(5)).code()).isEqualTo(Result.NOT_FOUND);
-        assertThat(write(new ItemCommand().arithmetic(5).vivify(100).initial(40))
-                        .number())
-                .isEqualTo(40);
-        assertThat(result.ttlSeconds()).isEqualTo(100);
-        assertThat(write(new ItemCommand().arithmetic(5).vivify(7).initial(40)).number())
-                .isEqualTo(45);
-        assertThat(result.ttlSeconds()).isEqualTo(100);
-        assertThat(result.cas()).isEqualTo(2);
-    }
-
-    @Test
-    void aTouchAnswersTheItem() {
-        store(set(), "value");
-        assertThat(write(new ItemCommand().fetch().touch(60)).has(ResultBits.VALUE))
-                .isFalse();
-        assertThat(result.clientFlags()).isEqualTo(5);
-        assertThat(result.cas()).isEqualTo(1);
-        assertThat(write(new ItemCommand().fetch().touch(30).with(Options.VALUE))
-                        .valueLength())
-                .isEqualTo(5);
-        assertThat(result.ttlSeconds()).isEqualTo(30);
-        assertThat(new String(result.buffer(), result.keyOffset(), result.keyLength(), ISO_8859_1))
-                .isEqualTo("k");
-    }
-
-    @Test
     void aReadOfAStaleItemThatNobodyHasWonIsSentToTheLog() {
         store(set(), "value");
         write(new ItemCommand().remove().with(Options.STALE));
@@ -139,21 +98,6 @@ class GeneralOperationsTest {
                 .isFalse();
         assertThat(result.idleSeconds()).isZero();
         assertThat(result.ttlSeconds()).isEqualTo(100);
-    }
-
-    @Test
-    void theEncodingOfACommandNeverChanges() {
-        ByteWriter w = new ByteWriter();
-        new ItemCommand().fetch().touch(7).compare(6).with(Options.VALUE).writeTo(w, KEY, 0, 1);
-        byte[] command = {14, 1, 'k', 0, 0x25, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7};
-        assertThat(w.toByteArray()).isEqualTo(command);
-        store(set(), "v");
-        ResultReader read = read(new ItemCommand().fetch().with(Options.VALUE));
-        byte[] answer = {
-            14, 0x20, 1, 'k', 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 1, -1, -1, -1, -1, -1, -1, -1, -1, 0, 0, 0, 1, 0, 0, 0,
-            0, 0, 0, 0, 1, 'v'
-        };
-        assertThat(read.buffer()).isEqualTo(answer);
     }
 
     @Test

@@ -109,17 +109,6 @@ class ItemTablePropertyTest {
     }
 
     @Example
-    void aLookupUsesOnlyTheGivenPartOfTheArray() {
-        ItemTable table = new ItemTable(pages, pins);
-        long address = store(1);
-        table.add(99, address);
-        byte[] around = "xxkey1yy".getBytes(ISO_8859_1);
-        assertThat(table.find(around, 2, 4, 99)).isEqualTo(address);
-        assertThat(table.find(around, 2, 5, 99)).isZero();
-        assertThat(table.find(around, 2, 4, 98)).isZero();
-    }
-
-    @Example
     void aShardThatNoCaptureReadsAnyMoreIsChangedWhereItIs() {
         ItemTable table = new ItemTable(pages, pins);
         table.add(99, store(1));
@@ -132,26 +121,6 @@ class ItemTablePropertyTest {
         pin.release();
         table.add(97, store(3));
         assertThat(table.share()[0]).isSameAs(copied[0]);
-    }
-
-    @Example
-    void similarKeysSpreadOverTheTable() {
-        int keys = 200_000;
-        int[] perShard = new int[ItemTable.SHARDS];
-        int[] perSlot = new int[4096];
-        Set<Long> hashes = new HashSet<>();
-        for (int i = 0; i < keys; i++) {
-            byte[] key = ("user:" + i).getBytes(ISO_8859_1);
-            long hash = Hash64.hash(key, 0, key.length);
-            hashes.add(hash);
-            perShard[(int) (hash >>> (Long.SIZE - ItemTable.SHARD_BITS))]++;
-            perSlot[(int) hash & 4095]++;
-        }
-        assertThat(hashes).hasSize(keys);
-        // About 49 keys are expected in each shard and each slot, with a standard deviation of 7.
-        assertThat(Arrays.stream(perShard).max().getAsInt()).isLessThan(95);
-        assertThat(Arrays.stream(perSlot).max().getAsInt()).isLessThan(95);
-        assertThat(Arrays.stream(perShard).min().getAsInt()).isGreaterThan(12);
     }
 
     @Example

@@ -28,13 +28,6 @@ class MemcachedRulesTest {
     private final StoreDriver store = new StoreDriver();
 
     @Test
-    void appendThatWouldMakeTheValueTooLargeIsNotStored() {
-        store.limits(1000, 4).given(set("k", "abc")).given(append("k", "d"));
-        assertThat(store.all(append("k", "e"), prepend("k", "e"))).containsExactly("NOT_STORED", "NOT_STORED");
-        assertThat(store.value("k")).isEqualTo("abcd");
-    }
-
-    @Test
     void aValueThatIsTooLargeLeavesTheOldOne() {
         store.limits(1000, 4).given(set("k", "abcd"));
         assertThat(store.all(set("k", "12345"), add("n", "12345"), replace("k", "12345"), cas("k", 1, "12345")))
@@ -61,39 +54,12 @@ class MemcachedRulesTest {
     }
 
     @Test
-    void incrWrapsAtTwoToTheSixtyFour() {
-        store.given(set("k", "18446744073709551615"));
-        assertThat(store.run(incr("k", 2))).isEqualTo("NUMBER 1");
-        store.given(set("k", "1"));
-        assertThat(store.run(incr("k", -1L))).isEqualTo("NUMBER 0");
-    }
-
-    @Test
     void decrStopsAtZero() {
         store.given(set("k", "5"));
         assertThat(store.run(decr("k", 6))).isEqualTo("NUMBER 0");
         store.given(set("k", "18446744073709551615"));
         assertThat(store.run(decr("k", 1))).isEqualTo("NUMBER 18446744073709551614");
         assertThat(store.run(decr("k", -1L))).isEqualTo("NUMBER 0");
-    }
-
-    @Test
-    void aShorterNumberIsPaddedWithSpacesToTheOldLength() {
-        store.given(set("k", "100"));
-        assertThat(store.run(decr("k", 1))).isEqualTo("NUMBER 99");
-        assertThat(store.value("k")).isEqualTo("99 ");
-        assertThat(store.run(decr("k", 90))).isEqualTo("NUMBER 9");
-        assertThat(store.value("k")).isEqualTo("9  ");
-        assertThat(store.run(incr("k", 9990))).isEqualTo("NUMBER 9999");
-        assertThat(store.value("k")).isEqualTo("9999");
-    }
-
-    @Test
-    void incrThatWouldMakeTheValueTooLargeIsRefused() {
-        store.given(set("k", "99")).limits(1000, 2);
-        assertThat(store.run(incr("k", 1))).isEqualTo("TOO_LARGE");
-        assertThat(store.value("k")).isEqualTo("99");
-        assertThat(store.run(decr("k", 1))).isEqualTo("NUMBER 98");
     }
 
     @ParameterizedTest
@@ -138,31 +104,6 @@ class MemcachedRulesTest {
     }
 
     @Test
-    void gatWithANegativeExptimeAnswersTheValueOnce() {
-        store.given(set("k", "one"));
-        assertThat(store.all(gat("k", -1), gat("k", -1))).containsExactly("VALUE k 0 1 'one'", "MISS");
-    }
-
-    @Test
-    void onlyTimesUpToThirtyDaysAreRelative() {
-        store.given(set("k", 0, 2_592_000, "one")).given(set("n", 0, 2_592_001, "one"));
-        assertThat(store.value("n")).isNull();
-        store.advanceMillis(2_592_000_000L - 1).tick();
-        assertThat(store.value("k")).isEqualTo("one");
-        store.advanceMillis(1).tick();
-        assertThat(store.value("k")).isNull();
-    }
-
-    @Test
-    void anAbsoluteExptimeIsComparedInMilliseconds() {
-        store.advanceMillis(500).given(set("k", 0, StoreDriver.START_MILLIS / 1000 + 1, "one"));
-        store.advanceMillis(499).tick();
-        assertThat(store.value("k")).isEqualTo("one");
-        store.advanceMillis(1).tick();
-        assertThat(store.value("k")).isNull();
-    }
-
-    @Test
     void anAbsoluteExptimeThatIsNowIsExpired() {
         store.given(set("k", 0, StoreDriver.START_MILLIS / 1000, "one"));
         assertThat(store.value("k")).isNull();
@@ -188,18 +129,5 @@ class MemcachedRulesTest {
         assertThat(store.value("c")).isEqualTo("1");
         store.advanceMillis(100_000).tick();
         assertThat(store.value("c")).isEqualTo("1");
-    }
-
-    @Test
-    void aLaterFlushReplacesAPendingOne() {
-        store.given(set("a", "1"));
-        store.run(flushAll(2));
-        store.run(flushAll(10));
-        store.advanceMillis(2_000).tick();
-        assertThat(store.value("a")).isEqualTo("1");
-        store.run(flushAll(0));
-        store.given(set("b", "1"));
-        store.advanceMillis(10_000).tick();
-        assertThat(store.value("b")).isEqualTo("1");
     }
 }

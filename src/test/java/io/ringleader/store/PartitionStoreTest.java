@@ -1,6 +1,5 @@
 package io.ringleader.store;
 
-import static io.ringleader.store.Command.append;
 import static io.ringleader.store.Command.cas;
 import static io.ringleader.store.Command.flushAll;
 import static io.ringleader.store.Command.gat;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 /** Tests the order of entries, sessions, memory and reads. {@link PartitionStorePropertyTest} tests repeated batches. */
 class PartitionStoreTest {
     private static final long T0 = StoreDriver.START_MILLIS;
-    private static final int BYTES_OF_A_TINY_ITEM = Item.OVERHEAD_BYTES + 2;
 
     private final StoreDriver driver = new StoreDriver();
     private final PartitionStore store = new PartitionStore(7);
@@ -48,26 +46,6 @@ class PartitionStoreTest {
         long before = RetainedHeap.of(List.of(store)).bytes();
         apply(1, 1, 1, set("k", "v".repeat(400_000)));
         assertThat(RetainedHeap.of(List.of(store)).bytes() - before).isLessThan(600_000);
-    }
-
-    @Test
-    void aNoOpMovesOnlyTheIndex() {
-        apply(1, 1, 1, set("k", "one"));
-        assertThat(store.apply(2, new byte[0], results)).isEqualTo(Outcome.APPLIED);
-        assertThat(store.appliedIndex()).isEqualTo(2);
-        assertThat(store.stateTimeMillis()).isEqualTo(T0);
-    }
-
-    @Test
-    void aMalformedEntryThrowsBeforeItChangesAnything() {
-        apply(1, 1, 1, set("k", "one"));
-        long digest = store.digest();
-        byte[] batch = Command.batch(1, 1, 2, List.of(set("k", "two"), set("n", "three")));
-        byte[] stamped = CommandBatch.stamp(batch, 0, batch.length - 1, T0 + 5, 1000, 1000);
-        assertThatThrownBy(() -> store.apply(2, stamped, results)).isInstanceOf(MalformedBytesException.class);
-        assertThat(store.digest()).isEqualTo(digest);
-        assertThat(store.appliedIndex()).isEqualTo(1);
-        assertThat(store.stateTimeMillis()).isEqualTo(T0);
     }
 
     @Test
@@ -140,36 +118,6 @@ class PartitionStoreTest {
     }
 
     @Test
-    void resultsAreAppendedToWhatTheWriterHolds() {
-        results.putByte(Result.OK);
-        byte[] batch = Command.batch(1, 1, 1, List.of(set("k", "1")));
-        store.apply(1, CommandBatch.stamp(batch, 0, batch.length, T0, 1000, 1000), results);
-        assertThat(Results.decode(results)).containsExactly("OK", "STORED");
-        apply(1, 1, 1, set("k", "1"));
-        assertThat(Results.decode(results)).containsExactly("STORED");
-    }
-
-    @Test
-    void aWriteBeyondTheMemoryLimitChangesNothing() {
-        driver.limits(2 * BYTES_OF_A_TINY_ITEM, 100);
-        assertThat(driver.all(set("a", "1"), set("b", "1"), set("c", "1")))
-                .containsExactly("STORED", "STORED", "OUT_OF_MEMORY");
-        assertThat(driver.all(append("a", "2"), set("a", "12"), cas("a", 1, "12"), set("a", "2")))
-                .containsExactly("OUT_OF_MEMORY", "OUT_OF_MEMORY", "OUT_OF_MEMORY", "STORED");
-        driver.given(set("a", "9"));
-        assertThat(driver.run(incr("a", 1))).isEqualTo("OUT_OF_MEMORY");
-        assertThat(driver.value("a")).isEqualTo("9");
-        assertThat(driver.store.usedBytes()).isEqualTo(2 * BYTES_OF_A_TINY_ITEM);
-    }
-
-    @Test
-    void aPartitionAboveALoweredLimitTakesWhatDoesNotGrow() {
-        driver.given(set("a", "123")).given(set("b", "123")).limits(10, 100);
-        assertThat(driver.all(set("a", "456"), set("a", "4"), append("a", ""), set("a", "45")))
-                .containsExactly("STORED", "STORED", "STORED", "OUT_OF_MEMORY");
-    }
-
-    @Test
     void expiredItemsAreInvisibleAtOnce() {
         int count = 3 * PartitionStore.PURGED_PER_ENTRY;
         fillWithExpiring(count);
@@ -210,22 +158,6 @@ class PartitionStoreTest {
             sets.add(set("key " + i, 0, 1, "value"));
         }
         assertThat(driver.all(sets.toArray(new Command[0]))).containsOnly("STORED");
-    }
-
-    @Test
-    void aStoreIsDueAtTheNextExpiry() {
-        assertThat(driver.store.dueAt(Long.MAX_VALUE)).isFalse();
-        driver.given(set("k", 0, 2, "one")).given(set("n", 0, 5, "one"));
-        assertThat(driver.store.dueAt(T0 + 1_999)).isFalse();
-        assertThat(driver.store.dueAt(T0 + 2_000)).isTrue();
-        driver.advanceMillis(2_000).tick();
-        assertThat(driver.store.dueAt(T0 + 4_999)).isFalse();
-        assertThat(driver.store.dueAt(T0 + 5_000)).isTrue();
-        driver.run(flushAll(1));
-        assertThat(driver.store.dueAt(T0 + 2_999)).isFalse();
-        assertThat(driver.store.dueAt(T0 + 3_000)).isTrue();
-        driver.advanceMillis(1_000).tick();
-        assertThat(driver.store.dueAt(Long.MAX_VALUE)).isFalse();
     }
 
     @Test

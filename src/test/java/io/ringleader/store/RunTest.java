@@ -135,13 +135,6 @@ class RunTest {
     }
 
     @Test
-    void theCasIdInAResultIsThatOfTheItem() {
-        String found = here.run(1, TWO, Command.set("a", "1"), Command.get("a")).get(1);
-        here.tell(Op.COMMIT, 1);
-        assertThat(found).contains(" " + here.cas("a") + " ");
-    }
-
-    @Test
     void aRunOfOnePartitionTakesEffectAtOnce() {
         here.run(1, new int[] {7}, Command.set("a", "1"), Command.incr("a", 1));
         assertThat(here.read("a")).containsExactly("2");

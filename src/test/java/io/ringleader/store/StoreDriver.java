@@ -65,10 +65,6 @@ final class StoreDriver {
         return Long.parseLong(read(key).split(" ", -1)[3]);
     }
 
-    int flagsOf(String key) {
-        return Integer.parseInt(read(key).split(" ", -1)[2]);
-    }
-
     String read(String key) {
         byte[] commands = Command.encode(List.of(Command.get(key)));
         results.clear();

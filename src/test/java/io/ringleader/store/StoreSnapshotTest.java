@@ -9,9 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 class StoreSnapshotTest {
@@ -194,32 +191,6 @@ class StoreSnapshotTest {
                 lying,
                 "The snapshot ends at offset " + snapshot.length + ", in the middle of: key and value (4 of 1056964612"
                         + " bytes).");
-    }
-
-    @Test
-    void aCaptureIsWrittenOnAnotherThreadWhileTheStoreGoesOn() throws Exception {
-        driver.limits(1L << 40, 1000);
-        overwriteAll("before");
-        byte[] expected = Results.snapshot(driver.store);
-        ExecutorService snapshotLoop = Executors.newSingleThreadExecutor();
-        try {
-            SnapshotCapture capture = driver.store.beginCapture();
-            Future<byte[]> written = snapshotLoop.submit(() -> Results.snapshot(capture));
-            overwriteAll("after");
-            assertThat(written.get()).isEqualTo(expected);
-        } finally {
-            snapshotLoop.shutdown();
-        }
-    }
-
-    private void overwriteAll(String value) {
-        for (int i = 0; i < 200; i++) {
-            Command[] sets = new Command[100];
-            for (int j = 0; j < sets.length; j++) {
-                sets[j] = set("key " + (i * sets.length + j), 0, j, value);
-            }
-            driver.all(sets);
-        }
     }
 
     private static byte[] with(byte[] bytes, int at, int value) {

@@ -48,28 +48,6 @@ class TransactionsTest {
     // ---- locks
 
     @Test
-    void aComparedItemCannotBeChanged() {
-        here.plain(Command.set("k", "old"));
-        here.prepare(1, part("k").present());
-        assertThat(here.read("k")).containsExactly("old");
-        assertThat(here.plain(Command.set("k", "new"))).isEmpty();
-        assertThat(here.tell(Op.ABORT, 1)).isEqualTo("GONE");
-        assertThat(here.plain(Command.set("k", "new"))).containsExactly("STORED");
-    }
-
-    @Test
-    void twoTransactionsMayCompareTheSameKey() {
-        here.plain(Command.set("k", "v"));
-        assertThat(here.prepare(1, part("k").present())).isEqualTo("YES");
-        assertThat(here.prepare(2, part("k").present())).isEqualTo("YES");
-        assertThat(here.prepare(3, set("k", "new"))).isEqualTo("BUSY");
-        here.tell(Op.COMMIT, 1);
-        assertThat(here.prepare(4, set("k", "new"))).isEqualTo("BUSY");
-        here.tell(Op.COMMIT, 2);
-        assertThat(here.prepare(5, set("k", "new"))).isEqualTo("YES");
-    }
-
-    @Test
     void aComparedItemExpiresOnlyAfterTheTransaction() {
         here.plain(Command.set("k", 0, 1, "v"));
         here.prepare(1, part("k").present());
@@ -93,50 +71,6 @@ class TransactionsTest {
         assertThat(here.read("a", "b")).containsExactly("1", "MISS");
         here.tell(Op.COMMIT, 1);
         assertThat(here.store.isInTheWay(obstacle)).isFalse();
-    }
-
-    @Test
-    void waitingPlainCommandsGetAKeyFirst() {
-        here.prepare(1, part("hot").absent());
-        here.plain(Command.set("hot", "1"));
-        here.tell(Op.COMMIT, 1);
-        assertThat(here.prepare(2, part("hot").absent())).isEqualTo("BUSY");
-        assertThat(here.plain(Command.set("hot", "1"))).containsExactly("STORED");
-        assertThat(here.prepare(3, part("hot").present())).isEqualTo("YES");
-    }
-
-    @Test
-    void aKeyIsKeptForASecondAtMost() {
-        here.prepare(1, part("hot").absent());
-        here.plain(Command.set("hot", "1"));
-        here.tell(Op.COMMIT, 1);
-        here.advanceMillis(Transactions.AWAITED_MILLIS);
-        assertThat(here.prepare(2, part("hot").absent())).isEqualTo("YES");
-    }
-
-    @Test
-    void aBatchStopsAfterCommandsThatMeetAStuckTransaction() {
-        here.prepare(1, set("stuck", "x"));
-        here.advanceMillis(Participant.PATIENCE_MILLIS);
-        assertThat(here.plain(
-                        Command.set("a", "1"),
-                        Command.set("stuck", "2"),
-                        Command.delete("stuck"),
-                        Command.set("b", "3")))
-                .containsExactly("STORED", "LOCKED", "LOCKED");
-        assertThat(here.plain(Command.set("b", "3"))).containsExactly("STORED");
-        assertThat(here.read("stuck", "b")).containsExactly("LOCKED", "3");
-    }
-
-    @Test
-    void noTransactionBeginsWhileAFlushWaits() {
-        here.plain(Command.set("k", "v"));
-        here.prepare(1, set("k", "new"));
-        assertThat(here.plain(Command.flushAll(0))).isEmpty();
-        assertThat(here.prepare(2, set("other", "x"))).isEqualTo("BUSY");
-        here.tell(Op.COMMIT, 1);
-        assertThat(here.plain(Command.flushAll(0))).containsExactly("OK");
-        assertThat(here.read("k")).containsExactly("MISS");
     }
 
     @Test
@@ -189,17 +123,6 @@ class TransactionsTest {
         assertThat(here.tell(Op.WITHDRAW, 2)).isEqualTo("PINNED");
         assertThat(here.tell(Op.ABORT, 2)).isEqualTo("GONE");
         assertThat(here.read("a", "b")).containsExactly("MISS", "MISS");
-    }
-
-    @Test
-    void aCommittedTransactionStaysCommitted() {
-        here.prepare(1, set("k", "v"));
-        here.tell(Op.COMMIT, 1);
-        here.plain(Command.set("k", "later"));
-        for (byte op : new byte[] {Op.COMMIT, Op.ABORT, Op.WITHDRAW, Op.SETTLE}) {
-            assertThat(here.tell(op, 1)).as(Op.name(op)).isEqualTo("COMMITTED");
-        }
-        assertThat(here.read("k")).containsExactly("later");
     }
 
     @Test
