@@ -7,8 +7,7 @@ import io.ringleader.jepsen.Finding.Validity;
 import io.ringleader.jepsen.JepsenRun.Plan;
 import io.ringleader.jepsen.JepsenRun.Result;
 import io.ringleader.namespaces.UnavailableException;
-import io.ringleader.verify.linearizability.History;
-import io.ringleader.verify.linearizability.HistoryReader;
+import io.ringleader.verify.linearizability.EdnReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,8 +50,8 @@ class JepsenIT {
         assertThat(result.findings()).noneMatch(each -> each.validity() == Validity.INVALID);
         assertThat(result.faults()).isPositive();
         assertThat(result.counts().ok()).isGreaterThan(500);
-        History history = HistoryReader.read(Files.readString(directory.resolve("run/history.edn")));
-        assertThat(history.size()).isEqualTo(result.counts().asked());
+        String history = Files.readString(directory.resolve("run/history.edn"));
+        assertThat(EdnReader.invocations(history)).isEqualTo(result.counts().asked());
         assertThat(directory.resolve("run"))
                 .isDirectoryContaining("glob:**/results.edn")
                 .isDirectoryContaining("glob:**/latency.svg")

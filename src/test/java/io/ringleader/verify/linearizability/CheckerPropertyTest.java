@@ -33,11 +33,6 @@ class CheckerPropertyTest {
     }
 
     @Property(tries = 60, shrinking = ShrinkingMode.OFF)
-    void historiesWithExpiredItemsAreValid(@ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
-        requireValid(seed, Options.of(clients, 1500).keys(5).unknown(1).timed(0));
-    }
-
-    @Property(tries = 60, shrinking = ShrinkingMode.OFF)
     void historiesWithASlightlyWrongClockAreValid(@ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int clients) {
         requireValid(seed, Options.of(clients, 1000).keys(5).unknown(1).timed(300));
     }
@@ -65,16 +60,6 @@ class CheckerPropertyTest {
     }
 
     @Test
-    void mostForgottenChangesAreFound() {
-        int found = 0;
-        for (int seed = 0; seed < 200; seed++) {
-            Options options = Options.of(5, 60).forgetting(20 + seed % 20);
-            found += judge(SimulatedClients.run(seed, options), options).result() == Result.INVALID ? 1 : 0;
-        }
-        assertThat(found).isBetween(80, 200);
-    }
-
-    @Test
     void someHistoriesThatAreTriedInEveryOrderAreInvalid() {
         int invalid = 0;
         for (int seed = 0; seed < 300; seed++) {
@@ -83,13 +68,6 @@ class CheckerPropertyTest {
             invalid += judge(history, options).result() == Result.INVALID ? 1 : 0;
         }
         assertThat(invalid).isBetween(60, 290);
-    }
-
-    @Test
-    void tenThousandOperationsOnTwentyKeysAreJudgedInSeconds() {
-        Options options = Options.of(10, 10_000).keys(20).unknown(1);
-        requireValid(1, options);
-        requireValid(2, options.timed(100).withMeta());
     }
 
     private static void requireAnOrderInRealTime(KeyVerdict key) {

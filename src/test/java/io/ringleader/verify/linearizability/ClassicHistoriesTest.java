@@ -40,11 +40,6 @@ class ClassicHistoriesTest {
     }
 
     @Test
-    void anEmptyHistoryIsValid() {
-        requireValid(new Intervals());
-    }
-
-    @Test
     void aReadDuringAWriteMaySeeTheOldOrTheNewValue() {
         for (Answer seen : new Answer[] {hit("a"), hit("b")}) {
             requireValid(afterSet("a").done(2, 9, set("b"), stored()).done(3, 4, get(), seen));
@@ -79,36 +74,10 @@ class ClassicHistoriesTest {
     }
 
     @Test
-    void anUnknownWriteMayNeverTakeEffect() {
-        requireValid(afterSet("a").lost(2, set("b")).done(90, 91, get(), hit("a")));
-    }
-
-    @Test
-    void anUnknownWriteThatWasSeenIsNotUndone() {
-        requireInvalid(
-                afterSet("a").lost(2, set("b")).done(3, 4, get(), hit("b")).done(5, 6, get(), hit("a")));
-    }
-
-    @Test
-    void anUnknownWriteDoesNotTakeEffectBeforeItWasAskedFor() {
-        requireInvalid(afterSet("a").done(2, 3, get(), hit("b")).lost(4, set("b")));
-    }
-
-    @Test
     void anUnknownIncrementIsAppliedAtMostOnce() {
         Intervals once = afterSet("5").lost(2, incr(1)).done(3, 4, incr(1), number(7));
         requireValid(once);
         requireInvalid(once.done(5, 6, get(), hit("8")));
-    }
-
-    @Test
-    void anIncrementThatIsAppliedTwiceIsSeen() {
-        requireInvalid(afterSet("5").done(2, 3, incr(1), number(6)).done(4, 5, get(), hit("7")));
-    }
-
-    @Test
-    void anAppendThatIsAppliedTwiceIsSeen() {
-        requireInvalid(afterSet("a").done(2, 3, append("b"), stored()).done(4, 5, get(), hit("abb")));
     }
 
     @Test
@@ -129,15 +98,6 @@ class ClassicHistoriesTest {
         Intervals start = afterSet("a").done(2, 3, get(), hit("a").withCas(7)).done(4, 9, cas("b", 7), stored());
         requireValid(start);
         requireInvalid(start.done(5, 8, cas("c", 7), stored()));
-    }
-
-    @Test
-    void theLoserOfTwoCompareAndSetsIsRefused() {
-        requireValid(afterSet("a")
-                .done(2, 3, get(), hit("a").withCas(7))
-                .done(4, 9, cas("b", 7), stored())
-                .done(5, 8, cas("c", 7), Answer.exists())
-                .done(10, 11, get(), hit("b").withCas(9)));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * Reads the forms of EDN that a history has, so that tests can check it: maps, vectors, strings, keywords, integers,
  * booleans and nil. It refuses all other text.
  */
-final class EdnReader {
+public final class EdnReader {
     private static final Pattern TOKEN = Pattern.compile(
             "([\\[\\]{}]|\"(?:[^\"\\\\]++|\\\\[\"\\\\u])*+\"|(?::[a-z][\\w+-]*|-?\\d+|nil|true|false)(?=[\\s,\\]}]))[\\s,]*");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|(.))");
@@ -24,6 +24,17 @@ final class EdnReader {
     EdnReader(String text) {
         this.text = text;
         token = TOKEN.matcher(text);
+    }
+
+    /** Reads a whole history, and counts the operations of clients. The events of Jepsen's nemesis do not count. */
+    public static int invocations(String history) {
+        int count = 0;
+        for (EdnReader reader = new EdnReader(history); reader.hasNext(); ) {
+            Map<?, ?> event = (Map<?, ?>) reader.next();
+            boolean isOfClient = event.get(Edn.keyword("process")) instanceof BigInteger;
+            count += isOfClient && Edn.keyword("invoke").equals(event.get(Edn.keyword("type"))) ? 1 : 0;
+        }
+        return count;
     }
 
     boolean hasNext() {

@@ -2,23 +2,51 @@ package io.ringleader.verify.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.verify.linearizability.SimulatedClients.Options;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class HistoryEdnTest {
-    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
-    void aHistoryIsReadAsItWasWritten(@ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int clients) {
-        History history = SimulatedClients.run(
-                seed, Options.of(clients, 100).keys(3).unknown(5).timed(0).withMeta());
-        String text = HistoryEdn.write(history);
-        assertThat(HistoryReader.read(text)).isEqualTo(history);
+    static List<Arguments> commands() {
+        return List.of(
+                Arguments.of(
+                        new Command.Store(Command.Mode.APPEND, "v", -1, 2, 3L, 4L, 5L, true),
+                        ":append, :value [\"k\" {:value \"v\", :flags 4294967295, :exptime 2, :compare 3, :cas 4,"
+                                + " :vivify 5, :invalidate true}]"),
+                Arguments.of(
+                        new Command.Fetch(1L, 2L, 3L, true),
+                        ":get, :value [\"k\" {:exptime 1, :vivify 2, :recache 3, :wins true}]"),
+                Arguments.of(
+                        new Command.Delete(1L, 2L, 3L, true, false),
+                        ":delete, :value [\"k\" {:compare 1, :cas 2, :exptime 3, :stale true}]"),
+                Arguments.of(new Command.Delete(null, null, null, false, true), ":delete, :value [\"k\" {:empty true}]"),
+                Arguments.of(
+                        new Command.Count(false, 1, 2L, 3L, 4L, 5L, 6),
+                        ":incr, :value [\"k\" {:delta 1, :compare 2, :cas 3, :exptime 4, :vivify 5, :initial 6}]"),
+                Arguments.of(Command.touch(1), ":touch, :value [\"k\" {:exptime 1}]"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void everyFieldOfACommandIsWritten(Command command, String text) {
+        assertThat(HistoryEdn.write(new Intervals().lost(0, command).history())).contains(":f " + text);
+    }
+
+    @Test
+    void everyFieldOfAnAnswerIsWritten() {
+        Answer answer = new Answer(Answer.Status.HIT, "v", 1, 2L, 3L, 4L, true, false, true);
+        History history = new Intervals().done(0, 1, Command.get(), answer).history();
+        assertThat(HistoryEdn.write(history))
+                .contains("{:status :hit, :value \"v\", :flags 1, :cas 2, :number 3, :ttl 4, :stale true,"
+                        + " :taken false, :won true}");
     }
 
     @Property(tries = 100, shrinking = ShrinkingMode.OFF)
@@ -48,7 +76,7 @@ class HistoryEdnTest {
             assertThat(before)
                     .isIn(begins ? new Object[] {null, Edn.keyword("ok")} : new Object[] {Edn.keyword("invoke")});
         }
-        assertThat(HistoryReader.read(text)).isEqualTo(history);
+        assertThat(EdnReader.invocations(text)).isEqualTo(history.size());
     }
 
     @Test
@@ -79,6 +107,5 @@ class HistoryEdnTest {
                                 + " :value [\"k\\u00ff\" {:delta 18446744073709551615}]}",
                         "{:index 5, :time 5000, :process 0, :client 4, :type :info, :f :flush-all,"
                                 + " :value [nil {:delay 0}]}");
-        assertThat(HistoryReader.read(HistoryEdn.write(recorder.history()))).isEqualTo(recorder.history());
     }
 }

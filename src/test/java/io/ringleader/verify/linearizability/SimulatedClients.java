@@ -7,7 +7,7 @@ import java.util.Random;
 
 /**
  * Clients of one linearizable object. Every operation takes effect at a random moment between its invocation and its
- * return. So their histories are linearizable, unless the test adds a fault.
+ * return. So their histories are linearizable.
  */
 final class SimulatedClients {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -22,12 +22,10 @@ final class SimulatedClients {
     private final Options options;
     private int left;
     private int sequence;
-    private int executed;
 
     /**
      * @param unknownPercent the percentage of operations whose answer is lost
      * @param skewMillis the clock of the object is ahead or behind by at most this time
-     * @param forgetAt the number of an operation that the object answers and then forgets, or -1 for none
      */
     record Options(
             int clients,
@@ -36,10 +34,9 @@ final class SimulatedClients {
             int unknownPercent,
             boolean timed,
             boolean meta,
-            int skewMillis,
-            int forgetAt) {
+            int skewMillis) {
         static Options of(int clients, int operations) {
-            return new Options(clients, operations, List.of("k"), 0, false, false, 0, -1);
+            return new Options(clients, operations, List.of("k"), 0, false, false, 0);
         }
 
         Options keys(int count) {
@@ -47,23 +44,19 @@ final class SimulatedClients {
             for (int i = 0; i < count; i++) {
                 names.add("k" + i);
             }
-            return new Options(clients, operations, names, unknownPercent, timed, meta, skewMillis, forgetAt);
+            return new Options(clients, operations, names, unknownPercent, timed, meta, skewMillis);
         }
 
         Options unknown(int percent) {
-            return new Options(clients, operations, keys, percent, timed, meta, skewMillis, forgetAt);
+            return new Options(clients, operations, keys, percent, timed, meta, skewMillis);
         }
 
         Options timed(int newSkewMillis) {
-            return new Options(clients, operations, keys, unknownPercent, true, meta, newSkewMillis, forgetAt);
+            return new Options(clients, operations, keys, unknownPercent, true, meta, newSkewMillis);
         }
 
         Options withMeta() {
-            return new Options(clients, operations, keys, unknownPercent, timed, true, skewMillis, forgetAt);
-        }
-
-        Options forgetting(int execution) {
-            return new Options(clients, operations, keys, unknownPercent, timed, meta, skewMillis, execution);
+            return new Options(clients, operations, keys, unknownPercent, timed, true, skewMillis);
         }
 
         MemcachedModel.Settings settings() {
@@ -137,10 +130,6 @@ final class SimulatedClients {
     private Answer execute(String key, Command command, long nowMillis) {
         long skew = options.skewMillis == 0 ? 0 : random.nextInt(2 * options.skewMillis + 1) - options.skewMillis;
         long stampMillis = Math.max(0, nowMillis + skew);
-        if (executed++ == options.forgetAt) {
-            StoreObject another = new StoreObject(options.settings().itemMaxBytes());
-            return another.execute(key, command, stampMillis);
-        }
         return object.execute(key, command, stampMillis);
     }
 

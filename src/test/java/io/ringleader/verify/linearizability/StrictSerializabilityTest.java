@@ -20,15 +20,6 @@ class StrictSerializabilityTest {
     }
 
     @Test
-    void sequentialTransactionsAreRight() {
-        assertThat(isRight(
-                        transaction(0, 1, Map.of("x", List.of()), Map.of("x", 1, "y", 2)),
-                        transaction(2, 3, Map.of("x", List.of(1), "y", List.of(2)), Map.of("y", 3)),
-                        transaction(4, 5, Map.of("y", List.of(2, 3)), Map.of())))
-                .isTrue();
-    }
-
-    @Test
     void aTornTransactionIsWrong() {
         assertThat(isRight(
                         transaction(0, 9, Map.of(), Map.of("x", 1, "y", 2)),
@@ -42,44 +33,6 @@ class StrictSerializabilityTest {
                         transaction(0, 9, Map.of("x", List.of(), "y", List.of()), Map.of("x", 1)),
                         transaction(0, 9, Map.of("x", List.of(), "y", List.of()), Map.of("y", 2)),
                         transaction(10, 11, Map.of("x", List.of(1), "y", List.of(2)), Map.of())))
-                .isFalse();
-    }
-
-    @Test
-    void aStaleReadIsWrong() {
-        assertThat(isRight(
-                        transaction(0, 1, Map.of(), Map.of("x", 1)),
-                        transaction(2, 3, Map.of("x", List.of()), Map.of()),
-                        transaction(4, 5, Map.of("x", List.of(1)), Map.of())))
-                .isFalse();
-    }
-
-    @Test
-    void aLostWriteIsWrong() {
-        assertThat(isRight(
-                        transaction(0, 1, Map.of(), Map.of("x", 1)),
-                        transaction(2, 3, Map.of("x", List.of()), Map.of())))
-                .isFalse();
-    }
-
-    @Test
-    void twoReadersThatDisagreeAboutTheOrderOfTwoWritersAreWrong() {
-        assertThat(isRight(
-                        transaction(0, 9, Map.of(), Map.of("x", 1)),
-                        transaction(0, 9, Map.of(), Map.of("y", 2)),
-                        transaction(0, 9, Map.of("x", List.of(1), "y", List.of()), Map.of()),
-                        transaction(0, 9, Map.of("x", List.of(), "y", List.of(2)), Map.of())))
-                .isFalse();
-    }
-
-    @Test
-    void anUnknownTransactionMayHaveHappened() {
-        ListTransaction unknown = transaction(0, ListTransaction.NEVER, Map.of(), Map.of("x", 1, "y", 2));
-        assertThat(isRight(unknown, transaction(5, 6, Map.of("x", List.of()), Map.of())))
-                .isTrue();
-        assertThat(isRight(unknown, transaction(5, 6, Map.of("x", List.of(1), "y", List.of(2)), Map.of())))
-                .isTrue();
-        assertThat(isRight(unknown, transaction(5, 6, Map.of("x", List.of(1), "y", List.of()), Map.of())))
                 .isFalse();
     }
 

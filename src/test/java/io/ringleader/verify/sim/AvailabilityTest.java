@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,91 +44,42 @@ class AvailabilityTest {
 
     /** A fault that begins at once at node 1, and lasts. */
     private enum Trouble {
-        CRASH(3, Set.of(2, 3)) {
-            @Override
-            void begin(SimCluster cluster) {
-                cluster.crash(1);
-            }
-        },
-        PAUSE(3, Set.of(2, 3)) {
-            @Override
-            void begin(SimCluster cluster) {
-                cluster.pause(1, FAULT_MILLIS);
-            }
-        },
-        STALLED_DISK(3, Set.of(2, 3)) {
-            @Override
-            void begin(SimCluster cluster) {
-                cluster.stallDisk(1, FAULT_MILLIS);
-            }
-        },
-        ISOLATED(3, Set.of(2, 3)) {
-            @Override
-            void begin(SimCluster cluster) {
-                cluster.isolate(1);
-            }
-        },
-        NOT_HEARD(3, Set.of(2, 3)) {
-            @Override
-            void begin(SimCluster cluster) {
-                cut(cluster, 1, 2);
-                cut(cluster, 1, 3);
-            }
-        },
-        DEAF(3, Set.of(2, 3)) {
-            @Override
-            void begin(SimCluster cluster) {
-                cut(cluster, 2, 1);
-                cut(cluster, 3, 1);
-            }
-        },
-        CUT_FROM_ONE(3, Set.of(1, 2, 3), DETOUR_MILLIS) {
-            @Override
-            void begin(SimCluster cluster) {
-                cut(cluster, 1, 2);
-                cut(cluster, 2, 1);
-            }
-        },
-        ONE_WAY_TO_ONE(3, Set.of(1, 2, 3), DETOUR_MILLIS) {
-            @Override
-            void begin(SimCluster cluster) {
-                cut(cluster, 1, 2);
-            }
-        },
+        CRASH(3, Set.of(2, 3), ELECTION_MILLIS, cluster -> cluster.crash(1)),
+        PAUSE(3, Set.of(2, 3), ELECTION_MILLIS, cluster -> cluster.pause(1, FAULT_MILLIS)),
+        STALLED_DISK(3, Set.of(2, 3), ELECTION_MILLIS, cluster -> cluster.stallDisk(1, FAULT_MILLIS)),
+        ISOLATED(3, Set.of(2, 3), ELECTION_MILLIS, cluster -> cluster.isolate(1)),
+        NOT_HEARD(3, Set.of(2, 3), ELECTION_MILLIS, cut(List.of(1), List.of(2, 3))),
+        DEAF(3, Set.of(2, 3), ELECTION_MILLIS, cut(List.of(2, 3), List.of(1))),
+        CUT_FROM_ONE(3, Set.of(1, 2, 3), DETOUR_MILLIS, cutBothWays(List.of(1), List.of(2))),
+        ONE_WAY_TO_ONE(3, Set.of(1, 2, 3), DETOUR_MILLIS, cut(List.of(1), List.of(2))),
         /** Nodes 1 and 2 do not reach nodes 4 and 5. All of them reach node 3. */
-        BRIDGE(5, Set.of(1, 2, 3, 4, 5), DETOUR_MILLIS) {
-            @Override
-            void begin(SimCluster cluster) {
-                for (int left : List.of(1, 2)) {
-                    for (int right : List.of(4, 5)) {
-                        cut(cluster, left, right);
-                        cut(cluster, right, left);
-                    }
-                }
-            }
-        };
+        BRIDGE(5, Set.of(1, 2, 3, 4, 5), DETOUR_MILLIS, cutBothWays(List.of(1, 2), List.of(4, 5)));
 
         final int nodes;
         /** The nodes whose clients should notice little. */
         final Set<Integer> served;
 
         final long boundMillis;
+        final Consumer<SimCluster> begin;
 
-        Trouble(int nodes, Set<Integer> served) {
-            this(nodes, served, ELECTION_MILLIS);
-        }
-
-        Trouble(int nodes, Set<Integer> served, long boundMillis) {
+        Trouble(int nodes, Set<Integer> served, long boundMillis, Consumer<SimCluster> begin) {
             this.nodes = nodes;
             this.served = served;
             this.boundMillis = boundMillis;
+            this.begin = begin;
         }
+    }
 
-        abstract void begin(SimCluster cluster);
+    private static Consumer<SimCluster> cut(List<Integer> senders, List<Integer> receivers) {
+        return cluster -> {
+            for (int from : senders) {
+                receivers.forEach(to -> cluster.world().cutLink(SimCluster.host(from), SimCluster.host(to)));
+            }
+        };
+    }
 
-        private static void cut(SimCluster cluster, int from, int to) {
-            cluster.world().cutLink(SimCluster.host(from), SimCluster.host(to));
-        }
+    private static Consumer<SimCluster> cutBothWays(List<Integer> left, List<Integer> right) {
+        return cut(left, right).andThen(cut(right, left));
     }
 
     @BeforeAll
@@ -146,7 +98,7 @@ class AvailabilityTest {
             cluster.start().awaitLeaders();
             List<SteadyClient> clients = clientsOf(cluster, trouble.served);
             cluster.runMillis(BEFORE_MILLIS);
-            trouble.begin(cluster);
+            trouble.begin.accept(cluster);
             cluster.runMillis(UNREST_MILLIS);
             List<String> rested = leaderships(cluster, trouble.served);
             cluster.runMillis(FAULT_MILLIS - UNREST_MILLIS);

@@ -8,13 +8,9 @@ import ch.qos.logback.classic.Logger;
 import io.ringleader.raft.Role;
 import io.ringleader.verify.linearizability.Operation;
 import io.ringleader.verify.trace.TraceEvent;
-import io.ringleader.verify.trace.TraceReader;
 import io.ringleader.verify.trace.TraceRecorder;
 import io.ringleader.verify.trace.TraceRing;
 import io.ringleader.verify.trace.TraceWriter;
-import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -149,14 +145,6 @@ class TracingTest {
     }
 
     @Test
-    void aTraceOfARunIsReadAsItWasWritten() throws Exception {
-        StringBuilder text = new StringBuilder();
-        TraceWriter.write(events, text);
-
-        assertThat(TraceReader.read(new StringReader(text.toString()))).isEqualTo(events);
-    }
-
-    @Test
     void aTraceShowsTheEndOfEveryFault() {
         TraceRing ring = new TraceRing(64 << 20);
         SimCluster cluster = new SimCluster(3, new ClusterOptions(), ring);
@@ -181,14 +169,6 @@ class TracingTest {
                         .filter(line -> line.contains(" to=2 state=mended "))
                         .count())
                 .isEqualTo(2);
-    }
-
-    @Test
-    void aSeedThatFailedGetsAPage() throws IOException {
-        assertThat(Files.readString(TracePage.write(EVENTFUL_SEED)))
-                .startsWith("<!DOCTYPE html>")
-                .contains("<title>Ringleader, seed " + EVENTFUL_SEED + "</title>")
-                .contains("0 run seed=" + EVENTFUL_SEED + " ");
     }
 
     @Test

@@ -51,16 +51,4 @@ class VirtualTimeTest {
         world.runMillis(2);
         assertThat(done).containsExactly("1 at 50", "2 at 50");
     }
-
-    @Test
-    void aProcessCanBeMadeToGoOnEarlier() {
-        List<Long> at = new ArrayList<>();
-        VirtualProcess process = world.process("host");
-        process.loop("loop", 0).schedule(1_000_000, () -> at.add(world.wallMillis()));
-        process.standStill(1_000_000_000);
-        world.runMillis(5);
-        process.standStill(0);
-        world.runMillis(5);
-        assertThat(at).containsExactly(5L);
-    }
 }

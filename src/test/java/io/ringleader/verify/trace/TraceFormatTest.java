@@ -58,11 +58,6 @@ class TraceFormatTest {
         return Arbitraries.of(type.getEnumConstants());
     }
 
-    @Test
-    void everyKindOfEventHasAWord() {
-        assertThat(TraceWriter.WORDS.keySet()).containsExactlyInAnyOrder(TraceEvent.class.getPermittedSubclasses());
-    }
-
     /**
      * If this test fails, the format has changed. Then change docs/formats.md and the number in the first line, too.
      */

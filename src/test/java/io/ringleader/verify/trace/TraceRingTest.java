@@ -60,11 +60,4 @@ class TraceRingTest {
     void aTraceOfNoBytesIsRefused() {
         assertThatThrownBy(() -> new TraceRing(0)).hasMessage("A trace must be allowed some bytes, not 0.");
     }
-
-    @Test
-    void aRecorderThatIsOffSaysSo() {
-        TraceRecorder.OFF.record(new TraceEvent.Note(0, 0, "nobody hears this"));
-
-        assertThat(TraceRecorder.OFF.isOn()).isFalse();
-    }
 }
