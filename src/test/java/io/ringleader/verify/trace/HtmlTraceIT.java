@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -53,7 +54,7 @@ class HtmlTraceIT {
 
         assertThat(text("#run"))
                 .isEqualTo(String.format(
-                        Locale.ROOT, "an example · seed 8 · 3 nodes · 2 partitions · %,d events", EVENTFUL.size()));
+                        Locale.ROOT, "simulated · seed 8 · 3 nodes · 2 partitions · %,d events", EVENTFUL.size()));
         assertThat(all("#heads .name")).containsExactly("node 1", "node 2", "node 3");
         assertThat(all("#replicas tbody tr td:first-child")).containsExactly("1", "2", "3");
         for (String shown : List.of(
@@ -62,7 +63,7 @@ class HtmlTraceIT {
                 "#diagram .event.sync",
                 "#diagram .event.commit",
                 "#diagram .strip.leader",
-                "#diagram .operation .point",
+                "#diagram .operation",
                 "#logs .entry.committed.durable",
                 "#cluster .node.leader .crown")) {
             assertThat(count(shown)).as(shown).isPositive();
@@ -71,15 +72,24 @@ class HtmlTraceIT {
 
     @Test
     void aLostMessageEndsInACross() throws Exception {
-        open(EVENTFUL);
-        browser.press("/");
-        for (String key : "lost on the way".split("")) {
-            browser.press(key);
-        }
-        browser.press("Enter");
+        open(List.of(
+                new TraceEvent.Run(0, 1, 2, 1, 2, "a loss"),
+                new TraceEvent.Sent(1, 1, 0, 1, 2, "RequestVote", 1, ""),
+                new TraceEvent.Dropped(2, 1, 0, 1, 2, "RequestVote", 1, "the link is cut")));
+        browser.press("End");
 
-        assertThat(text("#event .what")).endsWith("is lost: lost on the way");
+        assertThat(text("#event .what")).isEqualTo("RequestVote is lost: the link is cut");
         assertThat(isInTheWindow("#diagram .message.selected .lost-sign")).isTrue();
+    }
+
+    @Test
+    void aPointShowsWhenAnOperationTookEffect() throws Exception {
+        open(List.of(
+                new TraceEvent.Run(0, 1, 1, 1, 1, "a write"),
+                new TraceEvent.Invoked(1, 1, 1, 0, "k", "set"),
+                new TraceEvent.Completed(3, 1, 1, 2, "STORED", false)));
+
+        assertThat(isInTheWindow("#diagram .operation .point")).isTrue();
     }
 
     @Test
@@ -131,7 +141,7 @@ class HtmlTraceIT {
         browser.press("j");
         browser.press("ArrowDown");
         assertThat(text("#position")).startsWith("3 / ");
-        assertThat(text("#event .what")).isEqualTo("recovered: term 0, log to 0");
+        assertThat(text("#event .what")).isEqualTo("start");
         browser.press("k");
         assertThat(text("#position")).startsWith("2 / ");
         browser.press("ArrowUp");
@@ -143,28 +153,20 @@ class HtmlTraceIT {
 
     @Test
     void keysGoFromOneElectionOrFailureToTheNext() throws Exception {
+        String stop = " *\\d+ (role .* partition=0 .* role=leader|life .* phase=crash|fail) .*";
+        int[] stops = IntStream.range(0, EVENTFUL.size())
+                .filter(i -> TraceWriter.line(EVENTFUL.get(i)).matches(stop))
+                .toArray();
+        assertThat(stops).hasSizeGreaterThan(4);
         open(EVENTFUL);
         browser.press("Home");
 
-        List<String> stops = new ArrayList<>();
-        int before = -1;
-        while (selected() != before) {
-            before = selected();
+        for (int next : stops) {
             browser.press("n");
-            stops.add(text("#event .what"));
+            assertThat(selected()).isEqualTo(next);
         }
-        assertThat(stops)
-                .contains(
-                        "leader: won the election of term 1",
-                        "leader: won the election of term 2",
-                        "crash: the power went",
-                        "leader: won the election of term 3")
-                .last()
-                .asString()
-                .startsWith("Partition 0: node 3 applied");
         browser.press("p");
-        List<String> different = stops.stream().distinct().toList();
-        assertThat(text("#event .what")).isEqualTo(different.get(different.size() - 2));
+        assertThat(selected()).isEqualTo(stops[stops.length - 2]);
     }
 
     @Test
