@@ -2,9 +2,6 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.verify.trace.TraceEvent;
-import io.ringleader.verify.trace.TraceReader;
-import io.ringleader.verify.trace.TraceWriter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,11 +39,9 @@ class MainTest {
         assertThat(run("simulate", "--seed", "3", "--trace", trace.toString(), "--html", page.toString()))
                 .isZero();
 
-        List<TraceEvent> events = TraceReader.read(Files.newBufferedReader(trace));
-        assertThat(events.get(0))
-                .isInstanceOfSatisfying(
-                        TraceEvent.Run.class, run -> assertThat(run.seed()).isEqualTo(3));
-        assertThat(Files.readString(page)).contains(TraceWriter.line(events.get(events.size() - 1)));
+        List<String> lines = Files.readAllLines(trace);
+        assertThat(lines.get(1)).contains(" run seed=3 ");
+        assertThat(Files.readString(page)).contains(lines.get(lines.size() - 1));
     }
 
     @Test

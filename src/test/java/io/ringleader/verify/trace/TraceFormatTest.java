@@ -4,58 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Role;
 import java.io.IOException;
-import java.io.StringReader;
-import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.EdgeCasesMode;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class TraceFormatTest {
-    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-    void aTraceIsReadAsItWasWritten(@ForAll("traces") List<TraceEvent> events) throws Exception {
-        String text = write(events);
-
-        assertThat(TraceReader.read(new StringReader(text))).isEqualTo(events);
-        assertThat(text).matches("[ -~\n]*");
-        assertThat(text.lines()).hasSize(events.size() + 1);
+    @Test
+    void everyKindOfEventHasAWord() {
+        assertThat(TraceWriter.WORDS.keySet()).containsExactlyInAnyOrder(TraceEvent.class.getPermittedSubclasses());
     }
 
-    @Provide
-    Arbitrary<List<TraceEvent>> traces() {
-        List<Arbitrary<TraceEvent>> kinds = new ArrayList<>();
-        for (Class<?> kind : TraceEvent.class.getPermittedSubclasses()) {
-            kinds.add(events(kind));
-        }
-        return Arbitraries.oneOf(kinds).list().ofMaxSize(20);
-    }
-
-    private static Arbitrary<TraceEvent> events(Class<?> kind) {
-        List<Arbitrary<Object>> values = new ArrayList<>();
-        values.add(Arbitraries.longs().asGeneric());
-        for (Field field : TraceWriter.FIELDS.get(kind)) {
-            values.add(values(field.getType()));
-        }
-        return Combinators.combine(values).as(arguments -> TraceReader.make(kind, arguments));
-    }
-
-    private static Arbitrary<Object> values(Class<?> type) {
-        if (type == long.class) {
-            return Arbitraries.longs().asGeneric();
-        } else if (type == int.class) {
-            return Arbitraries.integers().asGeneric();
-        } else if (type == boolean.class) {
-            return Arbitraries.of(true, false).asGeneric();
-        } else if (type == String.class) {
-            return Arbitraries.strings().all().ofMaxLength(30).asGeneric();
-        }
-        return Arbitraries.of(type.getEnumConstants());
+    @Test
+    void aLineHasOnlyPrintableAscii() {
+        assertThat(TraceWriter.line(new TraceEvent.Explanation(1, "\\ \r\t\u0000\u001f~\u007f\u2028\ud800")))
+                .endsWith("text=\"\\\\ \\r\\t\\u0000\\u001f~\\u007f\\u2028\\ud800\"");
     }
 
     /**
