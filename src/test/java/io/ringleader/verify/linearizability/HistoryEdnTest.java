@@ -27,7 +27,8 @@ class HistoryEdnTest {
                 Arguments.of(
                         new Command.Delete(1L, 2L, 3L, true, false),
                         ":delete, :value [\"k\" {:compare 1, :cas 2, :exptime 3, :stale true}]"),
-                Arguments.of(new Command.Delete(null, null, null, false, true), ":delete, :value [\"k\" {:empty true}]"),
+                Arguments.of(
+                        new Command.Delete(null, null, null, false, true), ":delete, :value [\"k\" {:empty true}]"),
                 Arguments.of(
                         new Command.Count(false, 1, 2L, 3L, 4L, 5L, 6),
                         ":incr, :value [\"k\" {:delta 1, :compare 2, :cas 3, :exptime 4, :vivify 5, :initial 6}]"),
