@@ -101,12 +101,12 @@ target/play/repository: always
 RULE ?=
 exercise: ## Write a rule of Raft yourself, without it in a copy of the code (RULE=name; without a name, lists the exercises)
 	@mkdir -p target/exercise
-	@javac -d target/exercise -sourcepath src/test/java src/test/java/io/ringleader/mutants/MakeExercise.java
+	@javac -d target/exercise -sourcepath src/tools/java src/tools/java/io/ringleader/mutants/MakeExercise.java
 	@java -cp target/exercise io.ringleader.mutants.MakeExercise '$(RULE)'
 
 handout: ## Make the folder "handout" for students: all exercises, and no solutions
 	@mkdir -p target/exercise
-	@javac -encoding UTF-8 -d target/exercise -sourcepath src/test/java src/test/java/io/ringleader/mutants/Handout.java
+	@javac -encoding UTF-8 -d target/exercise -sourcepath src/tools/java src/tools/java/io/ringleader/mutants/Handout.java
 	@java -cp target/exercise io.ringleader.mutants.Handout
 
 FROM ?= exercise

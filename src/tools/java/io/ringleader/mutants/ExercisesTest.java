@@ -112,9 +112,9 @@ class ExercisesTest {
     /** The Makefile compiles these two programs without Maven. */
     @Test
     void exercisesAndTheHandoutAreMadeWithoutLibraries() {
-        String programs = "src/test/java/io/ringleader/mutants/";
+        String programs = "src/tools/java/io/ringleader/mutants/";
         List<String> arguments = new ArrayList<>(List.of("-cp", directory.toString(), "-d", directory.toString()));
-        arguments.addAll(List.of("-encoding", "UTF-8", "-sourcepath", "src/test/java"));
+        arguments.addAll(List.of("-encoding", "UTF-8", "-sourcepath", "src/tools/java"));
         arguments.addAll(List.of(programs + "MakeExercise.java", programs + "Handout.java"));
 
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
