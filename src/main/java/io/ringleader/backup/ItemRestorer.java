@@ -51,7 +51,7 @@ public final class ItemRestorer {
                 return false;
             }
             // Send a duration if it is short enough, because the node compares a Unix time with its own clock, which
-            // may be wrong. The seconds are rounded up, as in the answers of a node about the time to live.
+            // may be wrong. The seconds are rounded up, as in the replies of a node about the time to live.
             long seconds = (leftMillis + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND;
             // An item may expire later than a meta command can say. For example, binary clients can store items that
             // expire in 2100. Such an item gets the latest possible expiry, because the node would refuse a later one.

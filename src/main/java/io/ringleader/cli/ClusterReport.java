@@ -166,7 +166,7 @@ final class ClusterReport {
     }
 
     /**
-     * Returns whether the cluster is healthy: all nodes are up and serve clients, their disks work and have room, all
+     * Returns whether the cluster is healthy: all nodes are up and serve clients, their disks work and have space, all
      * partitions can be written, the replicas of each partition have the same data, and the ring of the configuration
      * file is in force, unless the file is older.
      */

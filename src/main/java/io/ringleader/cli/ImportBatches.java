@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Gathers items in one batch for each partition, and gives full batches to idle workers. A worker sends all writes of a
- * batch without waiting for the answers in between. If a batch had writes to several partitions, the node would usually
+ * batch without waiting for the replies in between. If a batch had writes to several partitions, the node would usually
  * handle one after the other, and the import would take longer. This class is not thread-safe.
  */
 final class ImportBatches implements Closeable {

@@ -36,10 +36,10 @@ final class ImportWorker implements Closeable {
 
     private static final String IF_ABSENT = " ME";
     /**
-     * The answers after which a command need not be repeated. After any other answer, the worker sends the commands for
+     * The replies after which a command need not be repeated. After any other reply, the worker sends the commands for
      * all items of the batch again, to the next node. For example, a partition may have had no leader.
      */
-    private static final Pattern ANSWER =
+    private static final Pattern REPLY =
             Pattern.compile("(HD|NF|NS|EX).*|CLIENT_ERROR .*|SERVER_ERROR (object too large|out of memory).*");
 
     private final boolean overwrite;
@@ -105,22 +105,22 @@ final class ImportWorker implements Closeable {
         readSource(changed);
         for (int round = 0; !changed.isEmpty(); round++) {
             List<Copy> sent = List.copyOf(changed);
-            List<String> answers = askCluster(connection -> store(sent, connection));
+            List<String> replies = askCluster(connection -> store(sent, connection));
             readSource(sent);
             changed.clear();
             for (int i = 0; i < sent.size(); i++) {
                 Copy copy = sent.get(i);
-                String answer = answers.get(i);
-                if (answer.startsWith("NS") || answer.startsWith("EX")) {
+                String reply = replies.get(i);
+                if (reply.startsWith("NS") || reply.startsWith("EX")) {
                     present.add(copy); // a client has written to the cluster meanwhile
-                } else if (answer.startsWith("NF")) {
+                } else if (reply.startsWith("NF")) {
                     countMissing(copy);
-                } else if (!answer.startsWith("HD")) {
-                    tally.leftOut("refused with \"" + answer + "\"", copy.listed.key());
+                } else if (!reply.startsWith("HD")) {
+                    tally.leftOut("refused with \"" + reply + "\"", copy.listed.key());
                 } else if (round < CORRECTIONS_MAX && !isSame(copy.stored, copy.item, ItemReader.SLACK_MILLIS)) {
-                    // If the command has deleted the copy, the answer has no cas id. Then the next command may store
+                    // If the command has deleted the copy, the reply has no cas id. Then the next command may store
                     // the item only if the key is still absent.
-                    copy.condition = answer.startsWith("HD c") ? " C" + answer.substring(4) : IF_ABSENT;
+                    copy.condition = reply.startsWith("HD c") ? " C" + reply.substring(4) : IF_ABSENT;
                     changed.add(copy);
                 } else if (copy.stored == null) {
                     countMissing(copy);
@@ -134,7 +134,7 @@ final class ImportWorker implements Closeable {
 
     /**
      * For each item, sends a command that makes the copy in the cluster equal to the item in memcached. Returns the
-     * answers.
+     * replies.
      */
     private static List<String> store(List<Copy> copies, NodeConnection node) throws IOException {
         long nowMillis = System.currentTimeMillis();
@@ -150,15 +150,15 @@ final class ImportWorker implements Closeable {
                 sent[i] = true;
             }
         }
-        List<String> answers = new ArrayList<>();
+        List<String> replies = new ArrayList<>();
         for (boolean isSent : sent) {
-            String answer = isSent ? node.line() : "NF";
-            if (!ANSWER.matcher(answer).matches()) {
-                throw new IOException("it answers \"" + answer + "\"");
+            String reply = isSent ? node.line() : "NF";
+            if (!REPLY.matcher(reply).matches()) {
+                throw new IOException("it answers \"" + reply + "\"");
             }
-            answers.add(answer);
+            replies.add(reply);
         }
-        return answers;
+        return replies;
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The ways to read an item from memcached or from a node, as a client does. */
 enum ItemReader {
-    /** The command {@code mg}. Only its answer has the time to live, and says whether the value is stale. */
+    /** The command {@code mg}. Only its reply has the time to live, and says whether the value is stale. */
     META {
         @Override
         void ask(NodeConnection server, byte[] key) throws IOException {
@@ -20,7 +20,7 @@ enum ItemReader {
         }
 
         @Override
-        Found answer(NodeConnection server, ItemRecord listed) throws IOException {
+        Found readReply(NodeConnection server, ItemRecord listed) throws IOException {
             String line = server.line();
             if (line.equals("EN")) {
                 return Found.NOTHING;
@@ -47,7 +47,7 @@ enum ItemReader {
         }
 
         @Override
-        Found answer(NodeConnection server, ItemRecord listed) throws IOException {
+        Found readReply(NodeConnection server, ItemRecord listed) throws IOException {
             String line = server.line();
             if (line.equals("END")) {
                 return Found.NOTHING;
@@ -74,7 +74,7 @@ enum ItemReader {
         }
 
         @Override
-        Found answer(NodeConnection server, ItemRecord listed) throws IOException {
+        Found readReply(NodeConnection server, ItemRecord listed) throws IOException {
             ByteBuffer header = ByteBuffer.wrap(server.exactly(HEADER_BYTES));
             require("no binary response", header.getShort(0) == RESPONSE_GET && header.getInt(8) >= 0);
             byte[] body = server.exactly(header.getInt(8));
@@ -117,7 +117,7 @@ enum ItemReader {
 
     abstract void ask(NodeConnection server, byte[] key) throws IOException;
 
-    abstract Found answer(NodeConnection server, ItemRecord listed) throws IOException;
+    abstract Found readReply(NodeConnection server, ItemRecord listed) throws IOException;
 
     /**
      * Reads the items as they are now.
@@ -131,7 +131,7 @@ enum ItemReader {
         }
         List<Found> found = new ArrayList<>();
         for (ItemRecord item : listed) {
-            found.add(answer(server, item));
+            found.add(readReply(server, item));
         }
         return found;
     }
@@ -145,9 +145,9 @@ enum ItemReader {
                 : Found.of(listed.key(), flags, listed.expiresAtMillis(), value);
     }
 
-    private static void require(String answer, boolean isValue) throws IOException {
+    private static void require(String reply, boolean isValue) throws IOException {
         if (!isValue) {
-            throw new IOException("it answers \"" + answer + "\" when it is asked for a value");
+            throw new IOException("it answers \"" + reply + "\" when it is asked for a value");
         }
     }
 }

@@ -134,9 +134,9 @@ record MemcachedKeys(Memcached memcached, ImportTally tally, int pauseMillis) im
         throw new IOException("its lru_crawler is busy all the time. Try again later");
     }
 
-    private static IOException refusal(String answer, String command) {
-        return new IOException("it does not list its keys: it answers \"" + answer + "\" to \"" + command + "\""
-                + (answer.endsWith("not allowed") ? ", because it runs with -X" : ""));
+    private static IOException refusal(String reply, String command) {
+        return new IOException("it does not list its keys: it answers \"" + reply + "\" to \"" + command + "\""
+                + (reply.endsWith("not allowed") ? ", because it runs with -X" : ""));
     }
 
     /** Copies the keys that the crawler lists. Returns the line that ends the list: END, or an error. */

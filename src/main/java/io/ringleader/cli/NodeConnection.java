@@ -34,7 +34,7 @@ final class NodeConnection implements Closeable {
      * Connects and logs in.
      *
      * @param login user and password with a space between them; empty if clients need not log in
-     * @param timeoutMillis how long to wait for the connection, and later for each part of an answer
+     * @param timeoutMillis how long to wait for the connection, and later for each part of a reply
      */
     NodeConnection(NodeTarget target, Optional<String> login, int timeoutMillis) throws IOException {
         InetSocketAddress address = target.resolved();
@@ -47,9 +47,9 @@ final class NodeConnection implements Closeable {
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
             out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
             if (login.isPresent()) {
-                String answer = store("set login", login.get().getBytes(StandardCharsets.UTF_8));
-                if (!answer.equals("STORED")) {
-                    throw new IOException("it does not accept the login: " + answer);
+                String reply = store("set login", login.get().getBytes(StandardCharsets.UTF_8));
+                if (!reply.equals("STORED")) {
+                    throw new IOException("it does not accept the login: " + reply);
                 }
             }
         } catch (IOException e) {
@@ -58,7 +58,7 @@ final class NodeConnection implements Closeable {
         }
     }
 
-    /** Sends a storage command with this value, and returns the answer. */
+    /** Sends a storage command with this value, and returns the reply. */
     String store(String commandAndKey, byte[] value) throws IOException {
         send(commandAndKey + " 0 0 " + value.length + "\r\n");
         send(value);
@@ -66,13 +66,13 @@ final class NodeConnection implements Closeable {
         return line();
     }
 
-    /** Sends a command and returns the first line of the answer. */
+    /** Sends a command and returns the first line of the reply. */
     String ask(String command) throws IOException {
         send(command + "\r\n");
         return line();
     }
 
-    /** Sends a command such as {@code stats settings}, and returns the values of the answer by their names. */
+    /** Sends a command such as {@code stats settings}, and returns the values of the reply by their names. */
     Map<String, String> stats(String command) throws IOException {
         Map<String, String> stats = new TreeMap<>();
         for (String line = ask(command); !line.equals("END"); line = line()) {
@@ -96,7 +96,7 @@ final class NodeConnection implements Closeable {
         out.write(bytes);
     }
 
-    /** Sends the buffered bytes, and returns the next line of the answer, without its line end. */
+    /** Sends the buffered bytes, and returns the next line of the reply, without its line end. */
     String line() throws IOException {
         out.flush();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -111,7 +111,7 @@ final class NodeConnection implements Closeable {
         return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
     }
 
-    /** Sends the buffered bytes, and returns whether no byte of an answer arrives within this time. */
+    /** Sends the buffered bytes, and returns whether no byte of a reply arrives within this time. */
     boolean isQuiet(int millis) throws IOException {
         out.flush();
         int usualMillis = socket.getSoTimeout();
@@ -128,14 +128,14 @@ final class NodeConnection implements Closeable {
         }
     }
 
-    /** Returns the next bytes of the answer, and skips the line end after them. */
+    /** Returns the next bytes of the reply, and skips the line end after them. */
     byte[] bytes(int length) throws IOException {
         byte[] bytes = exactly(length);
         exactly(2);
         return bytes;
     }
 
-    /** Sends the buffered bytes, and returns the next bytes of the answer. */
+    /** Sends the buffered bytes, and returns the next bytes of the reply. */
     byte[] exactly(int length) throws IOException {
         out.flush();
         byte[] bytes = in.readNBytes(length);

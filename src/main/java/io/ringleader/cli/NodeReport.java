@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param id id of the node; 0 if unknown
  * @param address client address of the node, for messages
  * @param problem why the node did not answer; empty if it did
- * @param settings the node's answer to {@code stats settings}
- * @param raft the node's answer to {@code stats raft}
- * @param general the node's answer to {@code stats}
+ * @param settings the node's reply to {@code stats settings}
+ * @param raft the node's reply to {@code stats raft}
+ * @param general the node's reply to {@code stats}
  * @param ring the ring that the node uses; empty if the node did not answer or has not joined a cluster yet
  */
 record NodeReport(

@@ -83,7 +83,7 @@ record NodeTarget(int id, String name, InetSocketAddress address) {
         try {
             all.get(timeoutMillis + SLACK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // go on: below, each node without an answer gets a report that it did not answer in time
+            // go on: below, each node without a reply gets a report that it did not answer in time
         }
         List<NodeReport> reports = new ArrayList<>();
         asked.forEach((target, report) ->

@@ -32,13 +32,13 @@ final class RestoreCommand extends Subcommand {
     private static final long PATIENCE_NANOS = 60_000_000_000L;
 
     /**
-     * After these answers, the command tries again, because the problem may be over soon. For example, a partition may
+     * After these replies, the command tries again, because the problem may be over soon. For example, a partition may
      * have no leader for a moment.
      */
     private static final Pattern PASSING = Pattern.compile(
             "SERVER_ERROR (not applied(?!: some nodes run release)|outcome unknown|this node|too many open)");
 
-    /** The command sends this many bytes of items before it reads the answers. */
+    /** The command sends this many bytes of items before it reads the replies. */
     private static final long WINDOW_BYTES = 1 << 20;
 
     /**
@@ -162,8 +162,8 @@ final class RestoreCommand extends Subcommand {
                     for (ItemRecord item : window) {
                         sent[0] += ItemRestorer.store(item, System.currentTimeMillis(), connection::send) ? 1 : 0;
                     }
-                    // The node sends no answer for an item that it stores, only for an item that it refuses. It always
-                    // answers the command mn with MN. So if the first answer is not MN, an item was refused.
+                    // The node sends no reply for an item that it stores, only for an item that it refuses. It always
+                    // answers the command mn with MN. So if the first reply is not MN, an item was refused.
                     return connection.ask("mn");
                 },
                 "MN");

@@ -45,15 +45,15 @@ final class RingClient {
         List<String> problems = new ArrayList<>();
         for (NodeTarget target : targets) {
             try (NodeConnection node = new NodeConnection(target, login, TIMEOUT_MILLIS)) {
-                String answer = node.store("append " + RingOrder.KEY, order);
-                if (answer.equals("STORED")) {
+                String reply = node.store("append " + RingOrder.KEY, order);
+                if (reply.equals("STORED")) {
                     return;
-                } else if (answer.startsWith("CLIENT_ERROR ")) {
+                } else if (reply.startsWith("CLIENT_ERROR ")) {
                     // Ask the next node, too. Suppose the disk of this node was full when the ring last changed. Then
                     // this node knows only the former ring, and refuses the version of the new one.
-                    refusals.add(answer.substring("CLIENT_ERROR ".length()).replaceFirst("\\.$", ""));
+                    refusals.add(reply.substring("CLIENT_ERROR ".length()).replaceFirst("\\.$", ""));
                 }
-                problems.add("node " + target.id() + " at " + target.name() + ": " + answer);
+                problems.add("node " + target.id() + " at " + target.name() + ": " + reply);
             } catch (IOException e) {
                 problems.add("node " + target.id() + " at " + target.name() + ": " + Reason.of(e));
             }

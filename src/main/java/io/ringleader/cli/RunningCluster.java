@@ -177,14 +177,14 @@ final class RunningCluster {
     private void fixMoments(List<Replica> replicas, NodeTarget node, int heldMillis) throws IOException {
         holder = ThreadLocalRandom.current().nextInt(1, MAX_HOLDER);
         try (NodeConnection first = connect(node)) {
-            String answer = first.ask("backup hold " + holder + " " + heldMillis);
-            if (answer.equals("OK")) {
-                answer = openAll(replicas);
+            String reply = first.ask("backup hold " + holder + " " + heldMillis);
+            if (reply.equals("OK")) {
+                reply = openAll(replicas);
             }
             // end the hold even if a partition could not be captured, because new transactions wait until the hold ends
             String ended = first.ask("backup hold " + holder + " 0");
-            if (!answer.equals("OK") || !ended.equals("OK")) {
-                throw new IOException(answer.equals("OK") ? ended : answer);
+            if (!reply.equals("OK") || !ended.equals("OK")) {
+                throw new IOException(reply.equals("OK") ? ended : reply);
             }
         }
     }

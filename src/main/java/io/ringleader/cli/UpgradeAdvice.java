@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The answer of {@code ringleader status --upgrade}: whether the next node may be upgraded now.
+ * The advice of {@code ringleader status --upgrade}: whether the next node may be upgraded now.
  *
  * @param mayGoOn whether the operator may stop the next node, or all nodes are upgraded
  * @param lines the explanation for the operator

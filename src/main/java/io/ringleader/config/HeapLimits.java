@@ -33,8 +33,8 @@ public final class HeapLimits {
     public static final int LOG_SHARE = 16;
 
     /**
-     * How much heap a connection takes at most, without the requests and answers in its buffers. This includes the first
-     * 12 KiB of its unanswered commands, which is enough for about 60 small commands.
+     * How much heap a connection takes at most, without the requests and replies in its buffers. This includes the
+     * first 12 KiB of its unanswered commands, which is enough for about 60 small commands.
      */
     private static final long CONNECTION_BYTES = 16 << 10;
     /**
@@ -77,7 +77,7 @@ public final class HeapLimits {
                 0,
                 0,
                 0);
-        // Only half of clientBuffersMaxBytes counts: this limit also includes unread answers, and they are outside the
+        // Only half of clientBuffersMaxBytes counts: this limit also includes unread replies, and they are outside the
         // heap.
         long underWayBytes =
                 underWay.clientQueueMaxBytes() + underWay.clientBuffersMaxBytes() / 2 + underWay.uncommittedMaxBytes();

@@ -9,14 +9,14 @@ package io.ringleader.config;
  *     chooses it
  * @param itemMaxBytes greatest size of one value
  * @param maxConnections greatest number of clients of one node
- * @param connectionOutputMaxBytes greatest size of the answers that one client has not read yet. Above half of this
+ * @param connectionOutputMaxBytes greatest size of the replies that one client has not read yet. Above half of this
  *     size, the node reads no more commands of the client
- * @param clientBuffersMaxBytes greatest size of the unfinished requests and unread answers of all clients of a node.
+ * @param clientBuffersMaxBytes greatest size of the unfinished requests and unread replies of all clients of a node.
  *     Above this limit, the node disconnects the client that needs the most memory
- * @param clientQueueMaxBytes greatest total size of the client commands in a node that wait for an answer from their
+ * @param clientQueueMaxBytes greatest total size of the client commands in a node that wait for a result from their
  *     partition. Above this limit, the node reads no more commands
- * @param batchMaxBytes greatest size of the commands in one batch, which is one Raft entry, and of the results in one
- *     answer to a batch of reads
+ * @param batchMaxBytes greatest size of the commands in one batch, which is one Raft entry, and of the results that a
+ *     partition returns at once for a batch of reads
  * @param maxAppendBytes greatest size of the entries in one AppendEntries message
  * @param maxInflightBytes greatest size of the entries that were sent to one follower of one partition and are not
  *     acknowledged yet

@@ -98,7 +98,7 @@ final class Admission {
     // ---- this process
 
     /**
-     * Passes the answer of the other node to the claim, and carries out what the claim decides. Returns whether the
+     * Passes the reply of the other node to the claim, and carries out what the claim decides. Returns whether the
      * other node objects.
      */
     private boolean passToClaim(Done done, long toldIncarnation) {

@@ -36,7 +36,7 @@ final class BufferPool {
         }
     }
 
-    /** Returns an empty buffer with room for at least the given number of bytes, which must be 1 to 2^30. */
+    /** Returns an empty buffer with space for at least the given number of bytes, which must be 1 to 2^30. */
     ByteBuffer take(int bytes) {
         if (bytes < 1 || bytes > 1 << SIZE_CLASSES - 1) {
             throw new IllegalArgumentException("A buffer cannot have " + bytes + " bytes.");

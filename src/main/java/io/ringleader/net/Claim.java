@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether this process may act as its node, if another process has the same node id. A pure state machine. Its
- * input are the answers of other nodes in handshakes: a node <em>objects</em> if it is connected to the other process,
+ * input are the replies of other nodes in handshakes: a node <em>objects</em> if it is connected to the other process,
  * and otherwise it <em>consents</em>.
  *
  * <pre>

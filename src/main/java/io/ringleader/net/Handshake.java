@@ -153,7 +153,7 @@ final class Handshake {
     /** Wait until the buffer has this many bytes, counted from its position. */
     record NeedBytes(int bytes) implements Outcome {}
 
-    /** Send these bytes and wait for an answer. */
+    /** Send these bytes and wait for a reply. */
     record Reply(byte[] bytes) implements Outcome {}
 
     /**

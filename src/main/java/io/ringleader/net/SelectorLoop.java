@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>In each turn, the loop first waits for a socket, a task or a timer. Then it handles the sockets that are ready,
  * and runs a burst of tasks and the end-of-burst hooks. While there are new tasks, it runs more bursts, up to a limit.
- * Then it passes the output of all connections to the kernel, so that many answers to a client leave together.
+ * Then it passes the output of all connections to the kernel, so that many replies to a client leave together.
  *
  * <p>{@link #close} ends the loop in an orderly way. The loop runs the tasks that were submitted before, and gives
  * connections a quarter of a second to send their output. Then it closes them and notifies their handlers.
@@ -267,8 +267,8 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         if (toFlush.isEmpty()) {
             return false;
         }
-        // Send everything before the first handler is notified. Suppose 1,500 clients get small answers, and the first
-        // handler then writes 4 MiB. With the buffers of the small answers, this could exceed the limit of the network,
+        // Send everything before the first handler is notified. Suppose 1,500 clients get small replies, and the first
+        // handler then writes 4 MiB. With the buffers of the small replies, this could exceed the limit of the network,
         // and the network would close a connection.
         sendEarly();
         List<TcpConnection> due = toFlush;

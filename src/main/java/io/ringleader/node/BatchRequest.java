@@ -21,8 +21,8 @@ public record BatchRequest(int from, long id, int partition, boolean write, int 
 
     /**
      * Returns the id of the first request of a process. Each process begins at a random id, so two processes
-     * practically never use the same ids. Suppose a node sends request 7 and restarts before the answer arrives. If the
-     * new process had also sent a request 7, it would mistake the old answer for the answer to its own request.
+     * practically never use the same ids. Suppose a node sends request 7 and restarts before the result arrives. If the
+     * new process had also sent a request 7, it would mistake the old result for the result of its own request.
      */
     public static long firstId(long incarnation) {
         return new SplittableRandom(incarnation).nextLong() >>> 2;

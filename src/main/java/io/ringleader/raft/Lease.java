@@ -70,7 +70,7 @@ final class Lease {
      * Returns whether the lease is valid. If so, no other leader was elected before {@code nowNanos}.
      *
      * <p>Suppose the process pauses right after this call, and answers a read only after another leader has taken over.
-     * The answer is still linearizable: it contains everything that was committed at {@code nowNanos}, and the read had
+     * The result is still linearizable: it contains everything that was committed at {@code nowNanos}, and the read had
      * already arrived at that time.
      */
     boolean isValid(long nowNanos) {

@@ -24,7 +24,7 @@ public final class SnapshotReceiver extends TemporarySnapshot {
     /**
      * Writes a chunk if it begins at the next missing byte. Otherwise ignores the chunk, which came twice or too early.
      *
-     * @return the offset of the next missing byte, for the answer to the sender
+     * @return the offset of the next missing byte, for the reply to the sender
      */
     public long append(long offset, byte[] chunk, int from, int length) throws IOException {
         if (offset == nextOffset) {

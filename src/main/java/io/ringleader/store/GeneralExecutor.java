@@ -24,7 +24,7 @@ final class GeneralExecutor {
     }
 
     /**
-     * Answers a fetch without the log. If the client could win the right to renew a stale item, the answer is
+     * Answers a fetch without the log. If the client could win the right to renew a stale item, the result is
      * NEEDS_LOG, because all replicas must remember that a client has won.
      *
      * @param item null if there is none
@@ -252,7 +252,7 @@ final class GeneralExecutor {
             makeNumber(c, results);
             return;
         }
-        // As in memcached, the answer for an empty value is NON_NUMERIC, even if the cas id is wrong, too.
+        // As in memcached, the result for an empty value is NON_NUMERIC, even if the cas id is wrong, too.
         boolean exists = old.valueLength() > 0 && mismatches(c, old);
         byte refusal = exists ? Result.EXISTS : shared.compute(c, old);
         if (refusal != 0) {

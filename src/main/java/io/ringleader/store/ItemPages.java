@@ -78,7 +78,7 @@ final class ItemPages {
     private long allLiveBytes;
     /**
      * The memory of all holes. The unused ends of pages do not count, because moving items does not always make these
-     * ends smaller. Suppose each cell has 112,000 bytes, and each new page has 213,000 bytes. Then a page has room for
+     * ends smaller. Suppose each cell has 112,000 bytes, and each new page has 213,000 bytes. Then a page has space for
      * only one cell. If the store moves this cell to a new page, the end of the new page is unused again.
      */
     private long allHoleBytes;
@@ -115,7 +115,7 @@ final class ItemPages {
         if (mayGrow && cellBytes > GROWING_BYTES) {
             page = add(HeapRegions.longestArray(cellBytes));
         } else {
-            page = cellBytes > LARGE_BYTES ? add(cellBytes) : roomFor(cellBytes);
+            page = cellBytes > LARGE_BYTES ? add(cellBytes) : pageFor(cellBytes);
         }
         int at = filledBytes[page];
         filledBytes[page] += cellBytes;
@@ -239,7 +239,7 @@ final class ItemPages {
         return HeapRegions.arrayBytes(page.length) - page.length;
     }
 
-    private int roomFor(int cellBytes) {
+    private int pageFor(int cellBytes) {
         if (filling != NO_PAGE && pages[filling].length - filledBytes[filling] >= cellBytes) {
             return filling;
         }

@@ -33,7 +33,7 @@ public final class Options {
     public static final int VALUE = 1 << 5;
     /**
      * The first client that finds the item marked stale wins the right to renew it. All replicas must remember that a
-     * client has won. So if a fetch without the log finds such an item, the answer is {@link Result#NEEDS_LOG}.
+     * client has won. So if a fetch without the log finds such an item, the result is {@link Result#NEEDS_LOG}.
      */
     public static final int WIN_STALE = 1 << 6;
     /** The result contains the time to live that the item had before a touch or vivify. */

@@ -40,7 +40,7 @@ public final class Result {
      */
     public static final byte NEEDS_LOG = 15;
     /**
-     * The answer to an entry of a transaction. After this code come the {@link Vote} and the index of the {@link Part}
+     * The result of an entry of a transaction. After this code come the {@link Vote} and the index of the {@link Part}
      * or command that is the reason for the vote; -1 if there is none.
      */
     public static final byte VOTE = 16;

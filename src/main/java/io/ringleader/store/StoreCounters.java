@@ -13,7 +13,7 @@ public final class StoreCounters {
         /** Items removed because their time had passed. */
         ITEMS_EXPIRED,
         /**
-         * Commands and transactions refused because the partition had no room for an item, or the answer had no room
+         * Commands and transactions refused because the partition had no room for an item, or the results had no room
          * for a value.
          */
         OUT_OF_MEMORY,

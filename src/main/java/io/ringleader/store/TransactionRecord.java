@@ -8,7 +8,7 @@ final class TransactionRecord {
         /** The transaction has taken effect. The record is kept as long as another node may ask for the outcome. */
         COMMITTED,
         /**
-         * Another node asked for the outcome before the transaction was prepared here, and got the answer NOTHING. So
+         * Another node asked for the outcome before the transaction was prepared here, and got the result NOTHING. So
          * the transaction must never be prepared here.
          */
         REFUSED;

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * What an open transaction sees: copies of the items that it has read, with its own changes. Commands are executed on
- * these copies as in a partition, so their answers are right if the transaction commits. Until then, nothing is locked.
+ * these copies as in a partition, so their results are right if the transaction commits. Until then, nothing is locked.
  * At the end, {@link #writeTo} lists what the transaction has read and what it changes. This class is not thread-safe.
  *
  * <p>A view has its own time: the wall clock of the node to which the client is connected. Unix times in commands refer

@@ -101,7 +101,7 @@ final class Transactions {
         room.begin(rules);
     }
 
-    /** Executes the entry at which the reader {@code c} is placed, and appends the answer. */
+    /** Executes the entry at which the reader {@code c} is placed, and appends the result. */
     void execute(CommandReader c, ByteWriter results) {
         refusedPart = NO_PART;
         if (c.op() == Op.HOLD) {
@@ -199,7 +199,7 @@ final class Transactions {
 
     /**
      * Executes the commands of a run and appends their results. If a command cannot be part of the run now, nothing
-     * changes. Then the answer is the vote BUSY with the index of this command.
+     * changes. Then the result is the vote BUSY with the index of this command.
      */
     private void run(TransactionId id, byte[] buffer, int at, int end, ByteWriter results) {
         TransactionRecord known = begin(id, buffer, at);

@@ -23,7 +23,7 @@ public final class Vote {
     public static final byte OUT_OF_MEMORY = 5;
     public static final byte TOO_LARGE = 6;
     /**
-     * The partition has no prepared or committed transaction with this id. After this answer to a SETTLE, it will never
+     * The partition has no prepared or committed transaction with this id. After this result of a SETTLE, it will never
      * prepare the transaction.
      */
     public static final byte NOTHING = 7;

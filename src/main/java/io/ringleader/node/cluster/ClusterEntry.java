@@ -180,7 +180,7 @@ public final class ClusterEntry {
      * log loop, or before the loops run.
      *
      * @param existing partitions of which the node has a replica already
-     * @throws DiskFullException if there is no room; then this may be called again
+     * @throws DiskFullException if there is no space; then this may be called again
      * @return the new replicas; empty if the node is not one of the founders of the cluster, or if a later ring is in
      *     force by now. Such a node creates its replicas later, like any node that joins an existing cluster
      */

@@ -189,7 +189,7 @@ public final class PeerDirectory {
 
     /**
      * Returns whether all nodes of the cluster can read runs in their logs. If this node has never been connected to a
-     * node, the answer is false, because that node may have an older release. Any thread may call this.
+     * node, this method returns false, because that node may have an older release. Any thread may call this.
      */
     public boolean doAllKnowRuns() {
         return doAllKnowRuns;

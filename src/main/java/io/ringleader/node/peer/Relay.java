@@ -13,10 +13,10 @@ import java.util.Map;
 /**
  * Sends the requests of this node's router to the replicas of this node or to other nodes. Also passes on the requests
  * of other nodes. Suppose node 1 cannot reach node 2. Then node 1 sends its requests for node 2 to this node, which
- * passes them on to node 2 and returns the answers.
+ * passes them on to node 2 and returns the results.
  *
- * <p>This class remembers which requests it has passed on, so that it can return the answers. For each partition, a
- * router has three queues, and each queue waits for the answer to its newest request only. So when a newer request
+ * <p>This class remembers which requests it has passed on, so that it can return the results. For each partition, a
+ * router has three queues, and each queue waits for the result of its newest request only. So when a newer request
  * arrives, this class forgets the older request of the same queue. There are at most nodes × partitions × 3 requests to
  * remember.
  */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Delays a read, or the answer to a write, while a transaction locks the key of the command. An immediate answer would
+ * Delays a read, or the result of a write, while a transaction locks the key of the command. An immediate result would
  * only make the router repeat the command at once. The delay ends after {@link #HELD_NANOS}, even if the key is still
- * locked. The answer shows the router that this node is alive, and the router can refuse the command if it has waited
+ * locked. The result shows the router that this node is alive, and the router can refuse the command if it has waited
  * for too long. Only the store loop uses this class.
  */
 final class LockWaiters {

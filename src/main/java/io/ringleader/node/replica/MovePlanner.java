@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Chooses the next voters of a group, on its way to the nodes that the ring assigns to it. A pure function: the leader
- * asks again every second, and follows the newest answer.
+ * asks again every second, and follows the newest result.
  *
  * <ul>
  *   <li><b>Dead voters leave first</b>, even if the ring names their nodes. Suppose a group moves from nodes 1, 2 and 3

@@ -7,7 +7,7 @@ import io.ringleader.node.routing.Router;
 /**
  * The parts of the node to which the raft loop sends work.
  *
- * @param resultSender sends the raft loop's answers to requests
+ * @param resultSender sends the results of the requests that the raft loop answers
  * @param readLoop reads old log entries from the disk
  * @param times the time of each partition, which any loop may read
  */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   every node              creates an empty learner for each replica that the ring assigns to it and that it lacks
- *   every such learner      announces itself once a second, until it votes. It pauses while the disk has no room
+ *   every such learner      announces itself once a second, until it votes. It pauses while the disk has no space
  *   the partition's leader  changes the voters as {@link MovePlanner} says, and removes all other replicas
  * </pre>
  *
@@ -125,7 +125,7 @@ public final class Replicas {
     }
 
     /**
-     * Returns whether to announce this learner, so that the leader fills it. While the disk of this node has no room
+     * Returns whether to announce this learner, so that the leader fills it. While the disk of this node has no space
      * for a copy, the learner is not announced, because the leader would wait for it. A leader moves only a few
      * partitions at a time, so the other partitions could not move meanwhile.
      *
@@ -189,7 +189,7 @@ public final class Replicas {
                         last != null && last.term() == term ? last : new Seen(term, new TreeMap<>(), new HashMap<>()));
     }
 
-    /** Tells the planner what this leader knows of the replicas of the group, and returns its answer. */
+    /** Tells the planner what this leader knows of the replicas of the group, and returns its result. */
     private Step plan(PartitionGroup group, long nowNanos) {
         Raft raft = group.raft;
         Seen here = seenIn(group);

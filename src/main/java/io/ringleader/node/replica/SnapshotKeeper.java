@@ -204,7 +204,7 @@ public class SnapshotKeeper {
      * Stores a chunk from the leader, and loads the snapshot after the last chunk. If the file turns out to be damaged,
      * the transfer begins again at offset 0.
      *
-     * @return empty if the disk is full or no file can be opened. The leader then gets no answer, and sends the chunk
+     * @return empty if the disk is full or no file can be opened. The leader then gets no reply, and sends the chunk
      *     again later
      */
     public Optional<Received> receive(int partition, InstallSnapshot chunk) {

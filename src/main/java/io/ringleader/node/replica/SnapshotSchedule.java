@@ -21,7 +21,7 @@ import java.util.function.ToDoubleFunction;
  */
 final class SnapshotSchedule<P> {
     /**
-     * If a snapshot has failed, for example because the disk had no room, its partition tries again after this time.
+     * If a snapshot has failed, for example because the disk had no space, its partition tries again after this time.
      */
     static final long RETRY_NANOS = 5_000_000_000L;
     /**

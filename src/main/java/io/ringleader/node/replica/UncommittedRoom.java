@@ -12,7 +12,7 @@ package io.ringleader.node.replica;
  * quarter for one batch at a time: when the batch is committed, the partition may append the next one. Healthy
  * partitions have to wait only if the first batches of stuck partitions fill the quarter, too.
  *
- * <p>Other failures fill the room only for a short time, because the leader steps down. If it gets no answers, it does
+ * <p>Other failures fill the room only for a short time, because the leader steps down. If it gets no replies, it does
  * so after the shortest election timeout. If its own disk hangs, it transfers its leadership, see {@link LeaderRule}.
  */
 public final class UncommittedRoom {

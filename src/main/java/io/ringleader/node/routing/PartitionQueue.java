@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Gathers the commands of one kind that this node sends to one partition. The kinds are plain writes, reads, and
- * entries of transactions. Only one batch of a queue is under way at a time. Until its answer arrives, new commands
+ * entries of transactions. Only one batch of a queue is under way at a time. Until its result arrives, new commands
  * gather in the next batch. So under load the batches are large, and without load a command is sent immediately.
  *
  * <p>Because only one batch is under way, the commands keep their order. Each batch of writes has a number, by which
@@ -169,8 +169,8 @@ final class PartitionQueue {
      * partition answers in about 500 parts, and the reads of other clients wait for only one of these parts.
      *
      * <p>Returns false and changes nothing if no reads wait, or if some of them belong to a client of this batch. The
-     * reads of one client must keep their order. Otherwise a later answer could have an older value than an earlier
-     * answer.
+     * reads of one client must keep their order. Otherwise a later result could have an older value than an earlier
+     * result.
      */
     boolean letOthersPass(Batch rest) {
         if (write || (sealed.isEmpty() && !isGathering())) {

@@ -43,7 +43,7 @@ public final class Readiness implements ClusterListener {
      */
     private final Map<Integer, Long> leaderless = new HashMap<>();
 
-    /** The number of answers at the last check. */
+    /** The number of results at the last check. */
     private long resultCount;
 
     private long lastResultNanos;

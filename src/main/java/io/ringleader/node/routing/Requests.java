@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The requests of the router that may still get an answer. If a batch gets no answer in time, the router sends it again
- * with a new id. A late answer to an earlier request counts, too. Suppose each sync of the leader's disk takes two
- * seconds: the router repeats the batch after one second, and the answer to the first request comes first.
+ * The requests of the router that may still get a result. If a batch gets no result in time, the router sends it again
+ * with a new id. A late result of an earlier request counts, too. Suppose each sync of the leader's disk takes two
+ * seconds: the router repeats the batch after one second, and the result of the first request comes first.
  */
 final class Requests {
     private final Map<Long, PartitionQueue> queues = new HashMap<>();
@@ -36,7 +36,7 @@ final class Requests {
         batch.lastError = lastError;
     }
 
-    /** From now on, no answer to a request with the present bytes of the batch counts. */
+    /** From now on, no result of a request with the present bytes of the batch counts. */
     void end(Batch batch) {
         queues.remove(batch.requestId);
         batch.requestId = 0;

@@ -77,7 +77,7 @@ public record NodeFacts(
     public record Queue(String name, long bytes, long limitBytes) {}
 
     /**
-     * @param full whether the log has no room to grow
+     * @param full whether the log has no space to grow
      * @param hangsMillis for how long a write or an fsync has not returned; 0 if less than a second
      * @param usableBytes free space of the file system; -1 if it is not known yet
      * @param wantedBytes the free space below which the disk counts as nearly full

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * Coordinates the transactions of this node's clients. The partitions that have some of the keys are the
  * <em>participants</em>. The coordinator usually sends a PREPARE to all participants at once. If all of them vote YES,
- * the transaction is committed: the client gets its answer, and the coordinator sends the outcome to the participants.
+ * the transaction is committed: the client gets its reply, and the coordinator sends the outcome to the participants.
  * If another transaction holds a key, the coordinator tries again under a new number.
  */
 public final class Coordinator implements TransactionAttempt.Coordinator {
@@ -76,7 +76,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     /**
-     * @param timeoutNanos the time within which the client gets an answer, even if the answer is an error
+     * @param timeoutNanos the time within which the client gets a reply, even if the reply is an error
      * @param patienceNanos how long the coordinator waits for the votes of silent participants before it releases the
      *     keys of the other participants
      * @param entryMaxBytes limit for the size of one transaction, so that it fits into one log entry even if all its
@@ -102,11 +102,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      */
     private static final int ORDERLY_FROM = 4;
 
-    /** A transaction of a client, from its first attempt to the answer to the client. */
+    /** A transaction of a client, from its first attempt to the reply to the client. */
     private final class Transaction {
         final TransactionPlan plan;
         final long beganNanos;
-        /** Null once the client has its answer. */
+        /** Null once the client has its reply. */
         Client client;
 
         TransactionAttempt attempt;
@@ -318,7 +318,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private void conclude(Transaction transaction, TransactionId id) {
         TransactionAttempt attempt = transaction.attempt;
         if (transaction.client == null || attempt == null || !attempt.id.equals(id)) {
-            return; // the client has its answer, or this vote belongs to an earlier attempt
+            return; // the client has its reply, or this vote belongs to an earlier attempt
         }
         if (transaction.plan.isRun()) {
             concludeRun(transaction, false);
@@ -377,7 +377,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                         client ->
                                 ((RunClient) client).onResults(attempt.results().get()));
             } else if (!attempt.isPreparing()) {
-                // The answer of a participant was lost, and with it the results of its commands. The coordinator tried
+                // The reply of a participant was lost, and with it the results of its commands. The coordinator tried
                 // to withdraw the run, but another node had already asked for the outcome. So the run is committed, but
                 // some results are missing.
                 fail(transaction, "the answer of a partition was lost", true);

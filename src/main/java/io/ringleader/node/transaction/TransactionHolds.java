@@ -115,12 +115,12 @@ public final class TransactionHolds {
      * and gets OK again. The first OK says that no partition had a prepared transaction. The second OK says that no
      * partition has prepared a transaction since then. So each transaction in the backup was committed before the first
      * OK, and is in the captures of all its partitions. This does not depend on clocks: if a hold has ended too early,
-     * the second answer is a failure.
+     * the second reply is a failure.
      *
-     * @param answer receives the reason of a failure; empty if there was none
+     * @param onDone receives the reason of a failure; empty if there was none
      */
-    public void askAll(Encodable command, Consumer<String> answer) {
-        Poll poll = new Poll(command, answer);
+    public void askAll(Encodable command, Consumer<String> onDone) {
+        Poll poll = new Poll(command, onDone);
         for (int partition = 0; partition < router.partitions(); partition++) {
             poll.ask(partition);
         }
@@ -128,14 +128,14 @@ public final class TransactionHolds {
 
     private final class Poll implements ResultHandler {
         private final Encodable command;
-        private final Consumer<String> answer;
+        private final Consumer<String> onDone;
         private final long beganNanos = clock.monotonicNanos();
         private int missing = router.partitions();
         private String failure = "";
 
-        Poll(Encodable command, Consumer<String> answer) {
+        Poll(Encodable command, Consumer<String> onDone) {
             this.command = command;
-            this.answer = answer;
+            this.onDone = onDone;
         }
 
         void ask(int partition) {
@@ -167,7 +167,7 @@ public final class TransactionHolds {
         private void answered() {
             missing--;
             if (missing == 0) {
-                answer.accept(failure);
+                onDone.accept(failure);
             }
         }
     }
@@ -242,8 +242,8 @@ public final class TransactionHolds {
         }
 
         /**
-         * Sends the client one answer for each partition that was flushed. If {@code notHeld} is not empty, a hold has
-         * ended too early, and each answer is an error.
+         * Sends the client one result for each partition that was flushed. If {@code notHeld} is not empty, a hold has
+         * ended too early, and each result is an error.
          */
         private void answer(String notHeld) {
             for (int flushed = router.partitions() - failed; flushed > 0; flushed--) {

@@ -39,7 +39,7 @@ public final class TransactionRecovery implements ClusterListener {
 
     private long settled;
 
-    /** @param timeoutMillis every client gets its answer within this time */
+    /** @param timeoutMillis every client gets its reply within this time */
     public TransactionRecovery(Router router, Coordinator coordinator, Clock clock, long timeoutMillis) {
         this.router = router;
         this.coordinator = coordinator;
@@ -81,8 +81,8 @@ public final class TransactionRecovery implements ClusterListener {
             return false;
         }
         // If the transaction holds no keys, it is committed here, and only its record is left. Keep the record for a
-        // while: the coordinator may only be slow, and it needs the records of the participants until its client has an
-        // answer.
+        // while: the coordinator may only be slow, and it needs the records of the participants until its client has a
+        // reply.
         return each.holdsKeys() ? isAbandoned(each.id()) || ageMillis >= timeoutMillis : ageMillis >= 2 * timeoutMillis;
     }
 
