@@ -28,12 +28,7 @@ public final class DiskFaults {
     private static final int BITS = 8;
 
     /** A range of bytes of a file that is being read or written. */
-    public record Access(String path, long offset, long length) {
-        /** Returns whether this access touches any byte of {@code file} in the range [{@code from}, {@code to}). */
-        public boolean touches(String file, long from, long to) {
-            return path.equals(file) && offset < to && from < offset + length;
-        }
-    }
+    public record Access(String path, long offset, long length) {}
 
     /**
      * The place to which a misdirected write goes. The write begins at the start of the sector that contains the

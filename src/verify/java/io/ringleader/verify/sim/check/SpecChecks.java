@@ -63,11 +63,6 @@ public final class SpecChecks implements NodeObserver {
 
     private final Map<Integer, TraceValidator> validators = new TreeMap<>();
 
-    /** Returns how many steps of replicas the specification has explained, in all groups. */
-    public long steps() {
-        return validators.values().stream().mapToLong(TraceValidator::steps).sum();
-    }
-
     /** Returns the actions that must occur in a suite of runs. */
     public static List<String> expectedCoverage() {
         return ACTIONS.stream().map(action -> ACTION + action).toList();
