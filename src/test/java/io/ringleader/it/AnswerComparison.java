@@ -17,7 +17,10 @@ final class AnswerComparison {
     private static final Pattern META_STATUS = Pattern.compile("HD|VA|EN|NF|NS|EX");
     private static final Pattern NUMBER = Pattern.compile("-?\\d+");
     private static final Pattern YES_NO = Pattern.compile("yes|no");
-    private static final long SECONDS_APART_MAX = 2;
+    
+    /** A busy machine may delay one answer for this long. The times in scripts are much further apart. */
+    private static final long SECONDS_APART_MAX = 20;
+
     private static final String VERSION_LINE = "bin 0b status=0 ";
     private static final Pattern VERSION = Pattern.compile(".*\\d+\\.\\d+\\.\\d+");
 

@@ -14,7 +14,24 @@ public final class Await {
         boolean holds() throws IOException;
     }
 
+    /** Assertions about other processes. */
+    public interface Check {
+        void run() throws IOException;
+    }
+
     private Await() {}
+
+    /** Repeats the assertions until all of them pass in one run. The error has the last failure as its cause. */
+    public static void untilPasses(String what, Duration limit, Check check) {
+        until(what, limit, () -> {
+            try {
+                check.run();
+                return true;
+            } catch (AssertionError e) {
+                throw new IOException(e);
+            }
+        });
+    }
 
     /**
      * @throws AssertionError if the condition does not become true in time. The message says what the test waited for

@@ -26,8 +26,7 @@ class BackupFaultsIT {
             "cluster.partitions", 2,
             "timeouts.heartbeat_millis", 200,
             "timeouts.election_timeout_min_millis", 2_000,
-            "timeouts.election_timeout_max_millis", 4_000,
-            "timeouts.command_timeout_millis", 18_000);
+            "timeouts.election_timeout_max_millis", 4_000);
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -58,7 +57,7 @@ class BackupFaultsIT {
                 assertThat(client.set("key" + i, "x".repeat(ITEM_BYTES))).isEqualTo("STORED");
             }
         }
-        String config = cluster.directory.resolve("cluster.toml").toString();
+        String config = cluster.config();
         Path file = cluster.directory.resolve("it.backup");
         Path unfinished = cluster.directory.resolve("it.backup.unfinished");
         ProcessNode leader = cluster.busiestLeader();

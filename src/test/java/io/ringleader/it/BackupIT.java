@@ -19,20 +19,8 @@ class BackupIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
-    private Path directory;
-    private int runs;
-
-    @BeforeEach
-    void makeRoom() {
-        directory = processes.directory();
-    }
-
     private String run(int exitCode, String... arguments) throws IOException {
-        Path log = directory.resolve("command" + runs++ + ".log");
-        Process process = processes.start(Processes.java(128, arguments), log);
-        int ended = Processes.awaitExit(process);
-        String said = Files.readString(log);
-        assertThat(ended).as(said).isEqualTo(exitCode);
+        String said = processes.ringleader(arguments).with(exitCode);
         assertThat(said).as("a progress bar is only for terminals").doesNotContain("\r");
         return said;
     }
@@ -42,10 +30,7 @@ class BackupIT {
     }
 
     private ProcessCluster alone(String name) throws IOException {
-        ProcessCluster cluster = ProcessCluster.alone(processes, Map.of("cluster.name", "\"" + name + "\""));
-        cluster.startAll();
-        cluster.awaitReady();
-        return cluster;
+        return ProcessCluster.alone(processes, Map.of("cluster.name", "\"" + name + "\"")).start();
     }
 
     private static long casOf(SocketClient client) throws IOException {
@@ -61,17 +46,17 @@ class BackupIT {
                 "restore",
                 file.toString(),
                 "--config",
-                into.directory.resolve("cluster.toml").toString());
+                into.config());
     }
 
     @Test
     void aCasIdFromBeforeARestoreFitsNoNewerValue() throws Exception {
         ProcessCluster old = alone("old");
-        Path file = directory.resolve("shop.backup");
+        Path file = processes.directory().resolve("shop.backup");
         long last;
         try (SocketClient client = new SocketClient(old.node(1).clientPort)) {
             client.command("set k 0 0 1\r\n1");
-            run(0, "backup", "--config", old.directory.resolve("cluster.toml").toString(), "--out", file.toString());
+            run(0, "backup", "--config", old.config(), "--out", file.toString());
             client.command("set k 0 0 1\r\n2");
             last = casOf(client);
         }
@@ -104,8 +89,8 @@ class BackupIT {
         }
         old.node(3).kill();
         old.awaitReady();
-        Path file = directory.resolve("shop.backup");
-        String oldConfig = old.directory.resolve("cluster.toml").toString();
+        Path file = processes.directory().resolve("shop.backup");
+        String oldConfig = old.config();
 
         assertThat(run(0, "backup", "--config", oldConfig, "--out", file.toString()))
                 .contains(" items, ");
@@ -114,7 +99,7 @@ class BackupIT {
         assertThat(run(0, "verify", file.toString())).contains("is whole: cluster old at ");
         assertThat(run(1, "restore", file.toString(), "--config", oldConfig)).contains("are both called old");
         old.killAll();
-        Path later = directory.resolve("later.backup");
+        Path later = processes.directory().resolve("later.backup");
         String[] stopped = {
             "backup",
             "--out",
@@ -127,10 +112,8 @@ class BackupIT {
         assertThat(itemsOf(later)).isEqualTo(itemsOf(file));
 
         ProcessCluster next =
-                ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\"", "cluster.partitions", 3));
-        next.startAll();
-        next.awaitReady();
-        String newConfig = next.directory.resolve("cluster.toml").toString();
+                ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\"", "cluster.partitions", 3)).start();
+        String newConfig = next.config();
         assertThat(run(0, "restore", file.toString(), "--config", newConfig)).contains(" items are restored");
         assertThat(run(1, "restore", file.toString(), "--config", newConfig)).contains("has items already");
 

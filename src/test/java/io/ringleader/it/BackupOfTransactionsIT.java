@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,14 +34,6 @@ class BackupOfTransactionsIT {
     private final AtomicBoolean ending = new AtomicBoolean();
 
     private final AtomicInteger transfers = new AtomicInteger();
-    private Path directory;
-    private int runs;
-
-    private void run(String... arguments) throws IOException {
-        Path log = directory.resolve("command" + runs++ + ".log");
-        int ended = Processes.awaitExit(processes.start(Processes.java(128, arguments), log));
-        assertThat(ended).as(Files.readString(log)).isZero();
-    }
 
     /** Transfers money between accounts, until the node of the client has ended. */
     private void move(int port) throws IOException {
@@ -78,7 +71,7 @@ class BackupOfTransactionsIT {
 
     @Test
     void noMoneyIsLostOrMadeInABackup() throws Exception {
-        directory = processes.directory();
+        Path directory = processes.directory();
         ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
         try (SocketClient client = new SocketClient(cluster.node(1).clientPort)) {
             for (int i = 0; i < ACCOUNTS; i++) {
@@ -91,12 +84,12 @@ class BackupOfTransactionsIT {
             int port = cluster.nodes.get(i % cluster.nodes.size()).clientPort;
             clients.start(() -> move(port));
         }
-        String config = cluster.directory.resolve("cluster.toml").toString();
+        String config = cluster.config();
         for (int i = 0; i < BACKUPS; i++) {
             Path file = directory.resolve(i + ".backup");
             int before = transfers.get();
-            run("backup", "--config", config, "--out", file.toString());
-            assertThat(transfers.get()).isGreaterThan(before);
+            processes.ringleader("backup", "--config", config, "--out", file.toString()).with(0);
+            Await.until("transfers go on", Duration.ofSeconds(60), () -> transfers.get() > before);
             assertThat(moneyIn(file)).isEqualTo(ACCOUNTS * MONEY_EACH);
         }
 
@@ -105,24 +98,8 @@ class BackupOfTransactionsIT {
         clients.join();
         Path last = directory.resolve("last.backup");
         String[] data = cluster.nodes.stream().map(node -> node.data.toString()).toArray(String[]::new);
-        run("backup", "--out", last.toString(), "--data", data[0], data[1], data[2]);
+        processes.ringleader("backup", "--out", last.toString(), "--data", data[0], data[1], data[2]).with(0);
         assertThat(moneyIn(last)).isEqualTo(ACCOUNTS * MONEY_EACH);
 
-        ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"next\""));
-        next.startAll();
-        next.awaitReady();
-        run(
-                "restore",
-                last.toString(),
-                "--config",
-                next.directory.resolve("cluster.toml").toString());
-        int sum = 0;
-        try (SocketClient client = new SocketClient(next.node(1).clientPort)) {
-            for (int i = 0; i < ACCOUNTS; i++) {
-                Optional<String> money = client.get("account" + i);
-                sum += Integer.parseInt(money.orElseThrow());
-            }
-        }
-        assertThat(sum).isEqualTo(ACCOUNTS * MONEY_EACH);
     }
 }

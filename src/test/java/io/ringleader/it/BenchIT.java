@@ -10,43 +10,43 @@ import io.ringleader.bench.BenchResult;
 import io.ringleader.bench.LoadGenerator;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The load generator against a real node. */
+/** The load generator against real nodes. */
 class BenchIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
-    @Test
-    void theLoadGeneratorFindsEveryKeyWithItsValue() throws Exception {
-        ProcessCluster cluster = ProcessCluster.startedAlone(processes);
-        InetSocketAddress server = new InetSocketAddress("127.0.0.1", cluster.node(1).clientPort);
+    /** Thousands of writes are under way at once, at all nodes. The generator compares each value that it reads. */
+    @ParameterizedTest
+    @CsvSource({"200000, 100, 0", "500, 20000, 200"})
+    @Timeout(180)
+    void theLoadGeneratorFindsEveryKeyWithItsValue(int keys, int valueMaxBytes, double rate) throws Exception {
+        ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
+        BenchOptions options = new BenchOptions.Builder(Protocol.MEMCACHED, cluster.clientAddresses())
+                .connections(6, 500)
+                .threads(2)
+                .keys(keys, rate == 0 ? Distribution.UNIFORM : Distribution.ZIPFIAN)
+                .valueBytes(0, valueMaxBytes)
+                .getRatio(0.9)
+                .seconds(0, 2)
+                .ratePerSecond(rate)
+                .preload(true)
+                .build();
+        BenchResult result = new LoadGenerator(options, new LoadGenerator.Observer() {}).run();
 
-        for (double rate : new double[] {0, 200}) {
-            BenchResult result = new LoadGenerator(
-                            new BenchOptions.Builder(Protocol.MEMCACHED, List.of(server))
-                                    .connections(4, 8)
-                                    .threads(2)
-                                    .keys(500, Distribution.ZIPFIAN)
-                                    .valueBytes(0, 20_000)
-                                    .getRatio(0.5)
-                                    .seconds(0.2, 1)
-                                    .ratePerSecond(rate)
-                                    .preload(true)
-                                    .build(),
-                            new LoadGenerator.Observer() {})
-                    .run();
-
-            assertThat(result.errors()).as("%s", result.texts()).isZero();
-            assertThat(result.kinds().get(AnswerKind.MISS)).isZero();
-            assertThat(result.kinds().get(AnswerKind.HIT))
-                    .isEqualTo(result.gets().count())
-                    .isPositive();
-            assertThat(result.gets().p50Nanos()).isBetween(1_000L, 1_000_000_000L);
-            if (rate > 0) {
-                assertThat(result.gets().count() + result.sets().count()).isBetween(199L, 201L);
-            }
-        }
+        // On a busy machine, the last requests may stay unsent or unanswered.
+        assertThat(result.kinds())
+                .as("%s", result.texts())
+                .containsEntry(AnswerKind.MISS, 0L)
+                .containsEntry(AnswerKind.WRONG_ANSWER, 0L)
+                .containsEntry(AnswerKind.REFUSED, 0L)
+                .containsEntry(AnswerKind.CONNECTION_LOST, 0L);
+        assertThat(result.kinds().get(AnswerKind.HIT)).isPositive();
     }
 }

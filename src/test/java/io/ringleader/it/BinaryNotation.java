@@ -38,15 +38,6 @@ final class BinaryNotation {
         return command.startsWith(BEGIN);
     }
 
-    static String without(String command, String field) {
-        return command.replaceAll(" " + field + "=[^ }]*", "");
-    }
-
-    /** The opcode of a command, or -1 if the command is not binary. */
-    static int opcode(String command) {
-        return isBinary(command) ? Integer.parseInt(fields(command).get("op"), 16) : -1;
-    }
-
     private static Map<String, String> fields(String command) {
         return Arrays.stream(
                         command.substring(BEGIN.length(), command.length() - 1).split(" "))

@@ -45,7 +45,7 @@ class CatchUpIT {
         writeUntilBeyond(cluster, before);
         // When a node takes a snapshot, it keeps as many bytes of older log entries as the snapshot has. After these
         // writes and one more snapshot, the nodes have deleted the entries that node 3 needs.
-        for (int i = 0; i < 4 * KEYS / (WRITES_AT_ONCE / 2); i++) {
+        for (int i = 0; i < 4 * KEYS / WRITES_AT_ONCE; i++) {
             write(cluster.node(1), WRITES_AT_ONCE);
         }
         writeUntilBeyond(cluster, cluster.node(1).stats("raft"));
@@ -97,47 +97,19 @@ class CatchUpIT {
         return true;
     }
 
-    /**
-     * Writes with all kinds of commands, so that the snapshots contain every kind of state. This class is not
-     * thread-safe.
-     */
+    /** Only one thread at a time may call this method. */
     private void write(ProcessNode node, int count) throws IOException {
         StringBuilder commands = new StringBuilder();
-        StringBuilder answers = new StringBuilder();
         for (int i = 0; i < count; i++) {
             String key = "key" + random.nextInt(KEYS);
-            String old = expected.get(key);
-            switch (random.nextInt(8)) {
-                case 0 -> {
-                    commands.append("delete ").append(key).append("\r\n");
-                    answers.append(expected.remove(key) == null ? "NOT_FOUND" : "DELETED");
-                }
-                case 1 -> {
-                    commands.append("append ").append(key).append(" 0 0 2\r\n+1\r\n");
-                    expected.computeIfPresent(key, (k, value) -> value + "+1");
-                    answers.append(old == null ? "NOT_STORED" : "STORED");
-                }
-                case 2 -> {
-                    commands.append("set ").append("gone").append(i).append(" 0 -1 1\r\nx\r\n");
-                    answers.append("STORED");
-                }
-                case 3 -> {
-                    commands.append("touch ").append(key).append(" 100000\r\n");
-                    answers.append(old == null ? "NOT_FOUND" : "TOUCHED");
-                }
-                default -> {
-                    String value = Integer.toString(random.nextInt(10)).repeat(VALUE_BYTES);
-                    commands.append("set ").append(key).append(" 7 0 ").append(VALUE_BYTES);
-                    commands.append("\r\n").append(value).append("\r\n");
-                    expected.put(key, value);
-                    answers.append("STORED");
-                }
-            }
-            answers.append("\r\n");
+            String value = Integer.toString(random.nextInt(10)).repeat(VALUE_BYTES);
+            commands.append("set " + key + " 7 0 " + VALUE_BYTES + "\r\n" + value + "\r\n");
+            expected.put(key, value);
         }
+        String answers = "STORED\r\n".repeat(count);
         try (SocketClient client = node.connect()) {
             client.send(commands.toString());
-            assertThat(client.block(answers.length())).isEqualTo(answers.toString());
+            assertThat(client.block(answers.length())).isEqualTo(answers);
         }
     }
 

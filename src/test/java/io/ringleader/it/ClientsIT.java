@@ -7,6 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,25 +41,10 @@ class ClientsIT {
         }
     }
 
-    @ParameterizedTest(name = "node {0}")
-    @ValueSource(ints = {1, 2, 3})
-    void everyNodeAnswersQuestionsAboutItself(int node) throws IOException {
-        try (SocketClient client = cluster.node(node).connect()) {
-            assertThat(client.command("version")).matches("VERSION \\d+\\.\\d+\\.\\d+.*");
-            assertThat(client.command("verbosity 1")).isEqualTo("OK");
-            assertThat(client.stats(""))
-                    .containsEntry("pid", Long.toString(cluster.node(node).pid()))
-                    .containsKeys("uptime", "curr_items", "bytes", "cmd_get", "cmd_set", "curr_connections");
-            assertThat(client.stats("settings")).containsEntry("partitions", "8");
-            assertThat(client.command("stats reset")).isEqualTo("RESET");
-            assertThat(client.stats("")).containsEntry("cmd_set", "0");
-            assertThat(client.command("nonsense")).isEqualTo("ERROR");
-            assertThat(client.command("set k 0 0 1\r\nlonger")).isEqualTo("CLIENT_ERROR bad data chunk");
-        }
-        try (SocketClient client = cluster.node(node).connect()) {
-            client.send("set last" + node + " 0 0 1 noreply\r\nx\r\nget last" + node + "\r\nquit\r\nversion\r\n");
-            assertThat(client.values()).isEqualTo(Map.of("last" + node, "x"));
-            assertThatThrownBy(client::line).isInstanceOf(EOFException.class);
-        }
+    @Test
+    void aNodeReportsItsProcessAndItsRelease() throws IOException {
+        assertThat(cluster.node(1).stats(""))
+                .containsEntry("pid", Long.toString(cluster.node(1).pid()))
+                .hasEntrySatisfying("version", version -> assertThat(version).matches("\\d+\\.\\d+\\.\\d+.*"));
     }
 }

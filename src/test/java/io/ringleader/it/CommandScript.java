@@ -55,10 +55,6 @@ record CommandScript(List<Packet> packets) {
         }
     }
 
-    static CommandScript of(Packet... packets) {
-        return new CommandScript(List.of(packets));
-    }
-
     static CommandScript parse(List<String> lines) {
         List<Packet> packets = new ArrayList<>();
         List<String> commands = new ArrayList<>();

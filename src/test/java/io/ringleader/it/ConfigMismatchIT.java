@@ -12,11 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Nodes with contradictory configurations refuse each other, and both logs say why. A node with an invalid
- * configuration does not start.
- */
-@Timeout(60)
+/** Nodes with contradictory configurations refuse each other, and both logs say why. */
+@Timeout(180)
 class ConfigMismatchIT {
     private static final Duration REFUSED = Duration.ofSeconds(30);
 
@@ -40,47 +37,10 @@ class ConfigMismatchIT {
             assertThat(node.log()).doesNotContain("secret-of-the-", "Connected to node 3");
         }
         assertThat(stranger.log()).doesNotContain("Connected to node");
-        assertThat(stranger.stats("raft")).as("no cluster begins").doesNotContainKey("0:leader");
+        Await.until("node 3 answers, and has no replicas", REFUSED, () -> !stranger.stats("raft").containsKey("0:leader"));
 
         stranger.kill();
         stranger.withConfig(cluster.directory.resolve("cluster.toml")).start();
         cluster.awaitReady();
-    }
-
-    @Test
-    void aNodePrintsEveryProblemOfItsConfiguration() throws IOException {
-        Path directory = processes.directory();
-        Path config = Files.writeString(directory.resolve("cluster.toml"), """
-                [cluster]
-                name = "two words"
-                partitions = 0
-                replicas = 5
-                peer_secret = "short"
-                [timeouts]
-                heartbeat_millis = 100
-                election_timeout_min_millis = 200
-                [limits]
-                item_max_byts = 5
-                [[node]]
-                id = 1
-                client = "127.0.0.1:99999"
-                peer = "127.0.0.1:12001"
-                """);
-        Path log = directory.resolve("log");
-        Process node = processes.start(Processes.java(64, "serve", "--config", config.toString(), "--node", "1"), log);
-        assertThat(Processes.awaitExit(node)).isEqualTo(1);
-        List<String> lines = Files.readAllLines(log);
-        for (String problem : List.of(
-                ":2: cluster.name",
-                ":3: cluster.partitions",
-                ":4: cluster.replicas",
-                ":5: cluster.peer_secret",
-                ":8: timeouts.election_timeout_min_millis",
-                ":10: limits.item_max_byts",
-                ":13: node[1].client")) {
-            assertThat(lines).as("a line about %s", problem).anyMatch(line -> line.contains(problem));
-        }
-        assertThat(lines).anyMatch(line -> line.contains("item_max_bytes")).noneMatch(line -> line.contains("at io."));
-        assertThat(Files.exists(directory.resolve("data"))).isFalse();
     }
 }

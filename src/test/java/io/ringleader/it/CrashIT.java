@@ -55,7 +55,6 @@ class CrashIT {
 
         /** Writes until the client loses its connection. */
         void run() {
-            acknowledgedInRound.set(0);
             try (SocketClient client = node.connect()) {
                 while (true) {
                     List<Long> sent = send(client);
@@ -134,8 +133,7 @@ class CrashIT {
         }
         for (int round = 1; round <= ROUNDS; round++) {
             writeUntilKilled(cluster, writers);
-            cluster.startAll();
-            cluster.awaitReady();
+            cluster.start();
             for (ProcessNode node : cluster.nodes) {
                 verify(node, writers);
             }
@@ -145,6 +143,7 @@ class CrashIT {
 
     private static void writeUntilKilled(ProcessCluster cluster, List<Writer> writers) throws InterruptedException {
         try (Workers workers = new Workers()) {
+            writers.forEach(writer -> writer.acknowledgedInRound.set(0));
             writers.forEach(writer -> workers.start(writer::run));
             Await.until("each writer has " + ACKNOWLEDGED_AT_LEAST + " writes", Duration.ofSeconds(60), () -> {
                 workers.requireNoFailure();

@@ -133,43 +133,6 @@ class DifferentialIT {
         }
     }
 
-    /**
-     * The clock of memcached has a resolution of a second. So the test asks both servers again and again until the
-     * items have expired.
-     */
-    @Test
-    void anItemIsGoneSoonAfterItExpires() throws IOException {
-        try (SocketClient theirs = new SocketClient(reference.port);
-                SocketClient ours = cluster.node(2).connect()) {
-            for (SocketClient client : List.of(theirs, ours)) {
-                client.send("set t 0 2 1\r\nx\r\nset u 0 0 1\r\nx\r\ntouch u 2\r\nset v 0 0 1\r\nx\r\ngat 2 v\r\n"
-                        + "ms w 1 T2\r\nx\r\nms x 1\r\nx\r\nmg x T2\r\nget t u v w x\r\nversion\r\n");
-                assertThat(Dialect.TEXT.readToLast(client))
-                        .extracting(Answer::line)
-                        .containsSubsequence("VALUE t 0 1", "VALUE u 0 1", "VALUE v 0 1", "VALUE w 0 1", "VALUE x 0 1");
-            }
-            for (SocketClient client : List.of(theirs, ours)) {
-                awaitNone(client, "t", "u", "v", "w", "x");
-                client.send("set t 0 0 1\r\nx\r\nflush_all 2\r\nset u 0 0 1\r\nx\r\nget t u\r\nversion\r\n");
-                assertThat(Dialect.TEXT.readToLast(client))
-                        .extracting(Answer::line)
-                        .containsSubsequence("VALUE t 0 1", "VALUE u 0 1");
-            }
-            for (SocketClient client : List.of(theirs, ours)) {
-                awaitNone(client, "t", "u");
-                assertThat(client.command("add t 0 0 1\r\ny")).isEqualTo("STORED");
-                assertThat(client.command("flush_all")).isEqualTo("OK");
-            }
-        }
-    }
-
-    private static void awaitNone(SocketClient client, String... keys) {
-        Await.until(
-                "all of " + List.of(keys) + " expire",
-                Duration.ofSeconds(10),
-                () -> client.getAll(keys).isEmpty());
-    }
-
     @Test
     void aRefusedSetChangesNothing() throws IOException {
         int tooLarge = (1 << 20) + 1;

@@ -26,7 +26,6 @@ class DocumentedCommandsIT {
     final Processes processes = Processes.untilEndOfTest();
 
     private Path directory;
-    private int runs;
 
     @BeforeEach
     void makeRoom() {
@@ -51,28 +50,22 @@ class DocumentedCommandsIT {
                 .toList();
     }
 
-    private Process start(String line, Path log) throws IOException {
-        return processes.start(List.of("bash", "-c", "cd '" + directory + "' && " + line), log);
+    private List<String> inShell(String line) {
+        return List.of("bash", "-c", "cd '" + directory + "' && " + line);
     }
 
     /** Types the line into a shell, and returns the output. */
     private String type(String line) throws IOException {
-        Path log = directory.resolve("typed" + runs++ + ".log");
-        int ended = Processes.awaitExit(start(line, log));
-        String said = Files.readString(log);
-        assertThat(ended).as("%s\n%s", line, said).isZero();
-        return said;
+        return processes.run(inShell(line)).with(0);
     }
 
     // ---- README.md
 
     /** Runs the line of the README with other ports and another directory, and without a new build. */
-    private Process make(String line, int port, Path log) throws IOException {
+    private void make(String line, int port, Path log) throws IOException {
         String settings = "--data '" + directory + "/data' --partitions 4 --base-port " + port;
-        return start(
-                "exec " + line.replaceAll(" +#.*", "") + " -s -C '" + ROOT + "' -o target/ringleader.jar ARGS=\""
-                        + settings + "\"",
-                log);
+        String options = " -s -C '" + ROOT + "' -o target/ringleader.jar ARGS=\"" + settings + "\"";
+        processes.start(inShell("exec " + line.replaceAll(" +#.*", "") + options), log);
     }
 
     @Test
@@ -120,8 +113,7 @@ class DocumentedCommandsIT {
         for (ProcessNode node : shop.nodes) {
             type(moveAway.replace(" data", " " + node.data));
         }
-        shop.startAll();
-        shop.awaitReady();
+        shop.start();
         assertThat(type(commands.get(1))).contains("600 items are restored");
         try (SocketClient client = shop.node(2).connect()) {
             EarlierItems.read(kept.resolve("items.json")).compare(client);
@@ -147,9 +139,7 @@ class DocumentedCommandsIT {
         shop.killAll();
         assertThat(type(commands.get(2))).contains("rest.backup has 1 items");
 
-        ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\""));
-        next.startAll();
-        next.awaitReady();
+        ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\"")).start();
         Files.copy(next.directory.resolve("cluster.toml"), directory.resolve("new.toml"));
         assertThat(type(commands.get(3))).contains("1 items are restored");
         try (SocketClient client = next.node(1).connect()) {

@@ -22,13 +22,7 @@ class ImportIT {
     final Processes processes = Processes.untilEndOfTest();
 
     private String run(int exitCode, String from, ProcessCluster into) throws IOException {
-        Path log = processes.directory().resolve("import.log");
-        String config = into.directory.resolve("cluster.toml").toString();
-        Process process = processes.start(Processes.java(128, "import", from, "--config", config), log);
-        int ended = Processes.awaitExit(process);
-        String said = Files.readString(log);
-        assertThat(ended).as(said).isEqualTo(exitCode);
-        return said;
+        return processes.ringleader("import", from, "--config", into.config()).with(exitCode);
     }
 
     private static void fill(SocketClient memcached) throws IOException {
@@ -47,9 +41,7 @@ class ImportIT {
         Optional<Path> program = ReferenceMemcached.find();
         Assumptions.assumeTrue(program.isPresent(), ReferenceMemcached.MISSING);
         ReferenceMemcached memcached = ReferenceMemcached.start(processes, program.get(), "-I", "4m");
-        ProcessCluster cluster = ProcessCluster.alone(processes, Map.of());
-        cluster.startAll();
-        cluster.awaitReady();
+        ProcessCluster cluster = ProcessCluster.startedAlone(processes);
         String from = "127.0.0.1:" + memcached.port;
         try (SocketClient old = new SocketClient(memcached.port);
                 SocketClient client = new SocketClient(cluster.node(1).clientPort)) {

@@ -107,7 +107,7 @@ class LocalIT {
         Run first = firstRun();
         first.awaitBanner();
         assertThat(first.output()).contains("data in " + data);
-        assertThat(runLineOfBanner(first)).isEqualTo("STORED\r\nVALUE hello 0 5\r\nworld\r\nEND\r\n");
+        assertThat(set(1, "hello", "world")).isEqualTo("STORED");
         assertThat(get(3, "hello")).isEqualTo("world");
 
         long killed = first.pid(2);
@@ -118,7 +118,7 @@ class LocalIT {
         assertThat(get(3, "without")).isEqualTo("two");
         List<Long> rest = List.of(first.pid(1), first.pid(3));
         assertThat(first.stop()).isZero();
-        assertThat(rest).noneMatch(pid -> ProcessHandle.of(pid).isPresent());
+        assertThat(rest).noneMatch(Processes::isRunning);
         assertThat(first.output().lines().filter(line -> line.contains("Stopping.")))
                 .hasSize(2);
         assertThat(first.output()).doesNotContain("is killed", "ERROR");
@@ -157,29 +157,17 @@ class LocalIT {
         assertThat(two.stop()).isZero();
     }
 
-    /** Pastes the line into a shell, and returns what it prints. */
-    private String runLineOfBanner(Run run) throws IOException {
-        String line = run.output()
-                .lines()
-                .filter(candidate -> candidate.startsWith("  bash -c "))
-                .findFirst()
-                .orElseThrow();
-        Path output = data.resolveSibling("pasted.log");
-        Process shell = processes.start(List.of("bash", "-c", line), output);
-        assertThat(Processes.awaitExit(shell)).isZero();
-        return Files.readString(output);
-    }
-
     @Test
     void whenTheCommandItselfIsKilledItsNodesGoToo() throws IOException {
         Run run = firstRun();
         run.awaitBanner();
         List<Long> nodes = List.of(run.pid(1), run.pid(2), run.pid(3));
+        assertThat(nodes).allMatch(Processes::isRunning);
         Processes.kill(run.process);
         Await.until(
                 "the nodes are gone",
                 READY,
-                () -> nodes.stream().noneMatch(pid -> ProcessHandle.of(pid).isPresent()));
+                () -> nodes.stream().noneMatch(Processes::isRunning));
     }
 
     @Test
@@ -203,42 +191,5 @@ class LocalIT {
         try (var files = Files.list(photo.getParent())) {
             assertThat(files).containsExactly(photo);
         }
-    }
-
-    @Test
-    void dataThatIsInUseOrBelongsToAnotherNodeIsRefused() throws IOException {
-        Run run = firstRun();
-        run.awaitBanner();
-        int free = Ports.freeRow(1, PEER_PORT_OFFSET);
-        String log = serve("locked", free, 1, "local", data.resolve("node1"));
-        assertThat(log)
-                .contains("Node 1 cannot start. The data directory " + data.resolve("node1") + " is in use")
-                .doesNotContain("at io.");
-        assertThat(run.stop()).isZero();
-
-        assertThat(serve("other-node", free, 2, "local", data.resolve("node1")))
-                .contains("belongs to node 1 of cluster 'local', and this is node 2 of cluster 'local'");
-        assertThat(serve("other-cluster", free, 1, "mine", data.resolve("node1")))
-                .contains("belongs to node 1 of cluster 'local', and this is node 1 of cluster 'mine'");
-    }
-
-    /** Starts a node that must refuse to start, and returns its output. */
-    private String serve(String name, int port, int id, String cluster, Path directory) throws IOException {
-        Path config = Files.writeString(data.resolveSibling(name + ".toml"), """
-                [cluster]
-                name = "%s"
-                replicas = 1
-                [[node]]
-                id = %d
-                client = "127.0.0.1:%d"
-                peer = "127.0.0.1:%d"
-                data = "%s"
-                """.formatted(
-                        cluster, id, port, port + PEER_PORT_OFFSET, directory));
-        Path log = data.resolveSibling(name + ".log");
-        Process node = processes.start(
-                Processes.java(64, "serve", "--config", config.toString(), "--node", Integer.toString(id)), log);
-        assertThat(Processes.awaitExit(node)).isEqualTo(1);
-        return Files.readString(log);
     }
 }

@@ -80,16 +80,11 @@ class LoginDifferentialIT {
     static void start() throws IOException {
         Optional<Path> program = ReferenceMemcached.find();
         Assumptions.assumeTrue(program.isPresent(), ReferenceMemcached.MISSING);
-        cluster = new ProcessCluster(PROCESSES, Map.of());
+        cluster = ProcessCluster.startedWithUsers(PROCESSES, "bob:pear\nann:apple\ncarl:green  apple \n");
         Path users = cluster.directory.resolve("users.txt");
-        Files.writeString(users, "bob:pear\nann:apple\ncarl:green  apple \n");
-        cluster.writeConfig(cluster.directory.resolve("cluster.toml"), Map.of("cluster.auth_file", "\"users.txt\""));
-        cluster.nodes.forEach(node -> node.withUser("bob", "pear"));
-        cluster.startAll();
         // memcached reads the file as this user, who must be allowed to read it
         String user = System.getProperty("user.name");
         reference = ReferenceMemcached.start(PROCESSES, program.get(), "-Y", users.toString(), "-u", user);
-        cluster.awaitReady();
     }
 
     @Test

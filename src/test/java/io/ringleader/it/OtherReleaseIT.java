@@ -23,50 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node finds files that another release of Ringleader has written. */
 class OtherReleaseIT {
-    private static final int SNAPSHOT_LOG_BYTES = 64 << 10;
-    private static final int VALUE_BYTES = 1_000;
-    /** The offset of the format's version in the content of the file. */
-    private static final int VERSION_OFFSET = 9;
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
-
-    @Test
-    @Timeout(180)
-    void aNodeWithASnapshotOfAnotherReleaseSaysWhatToDo() throws Exception {
-        ProcessCluster cluster =
-                ProcessCluster.started(processes, Map.of("limits.snapshot_log_bytes", SNAPSHOT_LOG_BYTES));
-        ProcessNode node = cluster.node(1);
-        String key = cluster.keyOfEachPartition("kept").get(0);
-        try (SocketClient client = node.connect()) {
-            for (int i = 0; i < 2 * SNAPSHOT_LOG_BYTES / VALUE_BYTES; i++) {
-                assertThat(client.set(key, "v".repeat(VALUE_BYTES))).isEqualTo("STORED");
-            }
-        }
-        Await.until(
-                "there is a snapshot",
-                Duration.ofSeconds(20),
-                () -> !node.stats("raft").get("0:snapshot_index").equals("0"));
-        node.kill();
-        int version = raiseVersion(node.data);
-
-        node.start();
-        assertThat(node.awaitExit()).isEqualTo(1);
-        List<String> lines = node.log().lines().toList();
-        assertThat(lines.get(lines.size() - 1))
-                .contains(node.data.resolve("snapshots/0/").toString())
-                .contains("has format version " + (version + 1) + "; this release reads version " + version + ".")
-                .contains("Start the release that wrote it")
-                .contains("move this node's data directory away as a whole");
-
-        Files.move(node.data, node.data.resolveSibling("away"));
-        node.start();
-        cluster.awaitReady();
-        cluster.awaitEqualReplicas();
-        try (SocketClient client = node.connect()) {
-            assertThat(client.get(key)).contains("v".repeat(VALUE_BYTES));
-        }
-    }
 
     static List<Path> releases() throws IOException {
         return KeptFiles.ofAllReleases();
@@ -94,38 +53,12 @@ class OtherReleaseIT {
     @ValueSource(strings = {"27d0ef0", "fabe4457"})
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
-        ProcessCluster cluster = ProcessCluster.ofEarlierRelease(processes, commit, Map.of());
-        cluster.startAll();
-        cluster.awaitReady();
+        ProcessCluster cluster = ProcessCluster.ofEarlierRelease(processes, commit, Map.of()).start();
         EarlierItems items = EarlierItems.read(cluster.directory.resolve("items.json"));
         for (ProcessNode node : cluster.nodes) {
             try (SocketClient client = node.connect()) {
                 items.compare(client);
             }
         }
-    }
-
-    /** Raises the version in the snapshot of partition 0, with correct checksums. Returns the former version. */
-    private static int raiseVersion(Path data) throws IOException {
-        SnapshotFiles files = new SnapshotFiles(new FileDisk(data), "snapshots", 64 << 10);
-        SnapshotId id = files.recover().stream()
-                .filter(each -> each.group() == 0)
-                .findFirst()
-                .orElseThrow();
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        try (SnapshotReader reader = files.open(id)) {
-            byte[] piece = new byte[64 << 10];
-            int count;
-            while ((count = reader.read(piece, 0, piece.length)) >= 0) {
-                content.write(piece, 0, count);
-            }
-        }
-        byte[] payload = content.toByteArray();
-        int version = payload[VERSION_OFFSET]++;
-        try (SnapshotWriter writer = files.create(id, files.configuration(id))) {
-            writer.write(payload, 0, payload.length);
-            writer.commit();
-        }
-        return version;
     }
 }

@@ -27,16 +27,8 @@ class PackageIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
-    private int runs;
-
-    private String run(Path directory, String... command) throws IOException, InterruptedException {
-        Path log = directory.resolve("command" + runs++ + ".log");
-        Process process = processes.start(List.of(command), log);
-        assertThat(process.waitFor(2, TimeUnit.MINUTES))
-                .as("%s ended", command[0])
-                .isTrue();
-        assertThat(process.exitValue()).as(Files.readString(log)).isZero();
-        return Files.readString(log);
+    private String run(String... command) throws IOException {
+        return processes.run(List.of(command)).with(0);
     }
 
     private static boolean isThere(String tool) {
@@ -44,15 +36,15 @@ class PackageIT {
     }
 
     /** Runs dpkg without a terminal. It changes only this directory. */
-    private void dpkg(Path root, String action, String target) throws IOException, InterruptedException {
+    private void dpkg(Path root, String action, String target) throws IOException {
         Files.createDirectories(root.resolve("var/lib/dpkg"));
         String line = "PATH=$PATH:/usr/sbin:/sbin exec dpkg --root=\"$0\" --log=/dev/null --force-script-chrootless"
                 + " --force-not-root --force-depends --force-unsafe-io \"$@\" </dev/null";
-        run(root, "sh", "-c", line, root.toString(), action, target);
+        run( "sh", "-c", line, root.toString(), action, target);
     }
 
     /** The packages of 0.1.0 and 0.2.0 have the configuration as conffiles, each release with other comments. */
-    private void requireUpgradeWithoutQuestions(Path root, String deb) throws IOException, InterruptedException {
+    private void requireUpgradeWithoutQuestions(Path root, String deb) throws IOException {
         List<String> files = List.of("etc/ringleader/cluster.toml", "etc/default/ringleader");
         Path old = root.resolve("old");
         for (String file : files) {
@@ -64,7 +56,7 @@ class PackageIT {
         Files.writeString(
                 old.resolve("DEBIAN/control"),
                 "Package: ringleader\nVersion: 0.0\nArchitecture: all\nMaintainer: none\nDescription: old\n");
-        run(root, "dpkg-deb", "--nocheck", "--build", old.toString(), old + ".deb");
+        run( "dpkg-deb", "--nocheck", "--build", old.toString(), old + ".deb");
         dpkg(root, "--install", old + ".deb");
         for (String file : files) {
             Files.writeString(root.resolve(file), "edited");
@@ -82,7 +74,6 @@ class PackageIT {
                 TOOLS.stream().allMatch(PackageIT::isThere), "There is no " + TOOLS + ": no package can be made.");
         Path directory = processes.directory();
         String[] made = run(
-                        directory,
                         "env",
                         "DPKG_DEB_COMPRESSOR_TYPE=gzip", // much faster
                         "JAR=" + System.getProperty("ringleader.jar", "target/ringleader.jar"),
@@ -91,7 +82,7 @@ class PackageIT {
         dpkg(directory, "--install", made[made.length - 1]);
         requireUpgradeWithoutQuestions(directory.resolve("upgraded"), made[made.length - 1]);
         if (isThere("lintian")) {
-            run(directory, "lintian", "--allow-root", "--fail-on", "error", made[made.length - 1]);
+            run( "lintian", "--allow-root", "--fail-on", "error", made[made.length - 1]);
         }
 
         Path config = directory.resolve("etc/ringleader/cluster.toml");
@@ -130,7 +121,7 @@ class PackageIT {
             URI ready = URI.create("http://127.0.0.1:" + http + "/readyz");
             return ((HttpURLConnection) ready.toURL().openConnection()).getResponseCode() == 200;
         });
-        assertThat(run(directory, "man", "-l", directory + "/usr/share/man/man1/ringleader-serve.1.gz"))
-                .contains("SYNOPSIS");
+        String manual = directory + "/usr/share/man/man1/ringleader-serve.1.gz";
+        assertThat(isThere("man") ? run("man", "-l", manual) : run("gzip", "-dc", manual)).contains("SYNOPSIS");
     }
 }

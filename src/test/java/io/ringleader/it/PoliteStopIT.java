@@ -26,10 +26,7 @@ class PoliteStopIT {
         // election must not hide that a leadership transfer has failed.
         settings.put("timeouts.election_timeout_min_millis", 2_000);
         settings.put("timeouts.election_timeout_max_millis", 4_000);
-        settings.put("timeouts.command_timeout_millis", 18_000);
-        ProcessCluster cluster = new ProcessCluster(processes, settings);
-        cluster.startAll();
-        cluster.awaitReady();
+        ProcessCluster cluster = ProcessCluster.started(processes, settings);
         try (SocketClient client = cluster.node(1).connect()) {
             for (int i = 0; i < PARTITIONS; i++) {
                 assertThat(client.set("counter" + i, "0")).isEqualTo("STORED");
@@ -47,9 +44,7 @@ class PoliteStopIT {
             String many = "incr counter0 1\r\n".repeat(500);
             client.send(many);
             assertThat(client.line()).isEqualTo("1");
-            Processes.signal(node.handle(), "TERM");
-            Processes.signal(node.handle(), "TERM");
-            Processes.signal(node.handle(), "INT");
+            Processes.signal(node.handle(), "TERM", "TERM", "INT");
             long last = client.rest().lines().mapToLong(Long::parseLong).max().orElse(1);
             // The JVM starts a thread for each signal, and the fastest thread decides the exit code.
             assertThat(node.awaitExit()).isIn(ENDED_BY_TERM, ENDED_BY_INT);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Finds free ports. They are below the range that the kernel uses for outgoing connections. Otherwise such a connection
  * could take the port of a node that is down for a while.
  */
-final class Ports {
+public final class Ports {
     private static final int FIRST = 10_000;
     private static final int LAST = 31_000;
     private static final int TRIES = 1_000;
@@ -37,7 +37,7 @@ final class Ports {
 
     private Ports() {}
 
-    static int free() {
+    public static int free() {
         return freeRow(1, 0);
     }
 
@@ -45,7 +45,7 @@ final class Ports {
      * Returns the first of {@code count} free ports in a row. The ports that are higher by {@code offset}, and by twice
      * {@code offset}, are free as well.
      */
-    static synchronized int freeRow(int count, int offset) {
+    public static synchronized int freeRow(int count, int offset) {
         for (int attempt = 0; attempt < TRIES; attempt++) {
             int first = FIRST + RANDOM.nextInt(LAST - FIRST - count - 2 * offset);
             boolean free = true;

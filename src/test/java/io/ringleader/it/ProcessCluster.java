@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Three nodes, or one, in processes of their own, on free ports of this machine. This class is not thread-safe. */
 final class ProcessCluster {
@@ -37,7 +38,12 @@ final class ProcessCluster {
             ProcessNode.HEAP_MIB / 3 << 20,
             // a short log has small files
             "limits.wal_max_bytes",
-            256 << 20);
+            256 << 20,
+            // a busy machine must not look like a failed cluster. SocketClient waits longer than a command may take
+            "timeouts.command_timeout_millis",
+            18_000,
+            "timeouts.stop_millis",
+            15_000);
 
     final Path directory;
     final List<ProcessNode> nodes = new ArrayList<>();
@@ -99,12 +105,12 @@ final class ProcessCluster {
 
     /** A cluster of three nodes that serves clients. */
     static ProcessCluster started(Processes processes, Map<String, Object> settings) throws IOException {
-        return started(new ProcessCluster(processes, settings));
+        return new ProcessCluster(processes, settings).start();
     }
 
     /** A single node that serves clients. */
     static ProcessCluster startedAlone(Processes processes) throws IOException {
-        return started(alone(processes, Map.of()));
+        return alone(processes, Map.of()).start();
     }
 
     /** A single node that is not started. */
@@ -114,10 +120,26 @@ final class ProcessCluster {
         return new ProcessCluster(processes, all, 1);
     }
 
-    private static ProcessCluster started(ProcessCluster cluster) throws IOException {
-        cluster.startAll();
-        cluster.awaitReady();
-        return cluster;
+    /** Starts all nodes, and waits until they serve clients. */
+    ProcessCluster start() throws IOException {
+        startAll();
+        awaitReady();
+        return this;
+    }
+
+    /** Three nodes that serve only the users in this text. Connections of the tests log in as the first user. */
+    static ProcessCluster startedWithUsers(Processes processes, String users) throws IOException {
+        ProcessCluster cluster = new ProcessCluster(processes, Map.of());
+        Files.writeString(cluster.directory.resolve("users.txt"), users);
+        cluster.writeConfig(cluster.config, Map.of("cluster.auth_file", "\"users.txt\""));
+        String[] first = users.split("[:\n]");
+        cluster.nodes.forEach(node -> node.withUser(first[0], first[1]));
+        return cluster.start();
+    }
+
+    /** The path of the configuration file, for a command line. */
+    String config() {
+        return config.toString();
     }
 
     /** Writes a configuration with the nodes of this cluster. */
@@ -177,10 +199,6 @@ final class ProcessCluster {
         nodes.forEach(ProcessNode::awaitExit);
     }
 
-    int partitions() {
-        return ring.partitions();
-    }
-
     int partitionOf(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
         return ring.partitionOf(bytes, 0, bytes.length);
@@ -213,6 +231,14 @@ final class ProcessCluster {
                 }
             }
             return leaders().size() == ring.partitions();
+        });
+    }
+
+    void awaitVoter(ProcessNode node) {
+        Await.until(node + " votes in all partitions", READY, () -> {
+            Map<String, String> raft = node.stats("raft");
+            return IntStream.range(0, ring.partitions())
+                    .allMatch(partition -> "voter".equals(raft.get(partition + ":standing")));
         });
     }
 

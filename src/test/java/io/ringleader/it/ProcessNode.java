@@ -1,5 +1,7 @@
 package io.ringleader.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +15,6 @@ import java.util.Map;
  */
 final class ProcessNode {
     static final int HEAP_MIB = 256;
-    /** The limit for an answer to {@code stats}. A node gives this answer without waiting for other nodes. */
-    private static final Duration STATS_PATIENCE = Duration.ofSeconds(5);
 
     final int id;
     final int clientPort;
@@ -142,15 +142,17 @@ final class ProcessNode {
         return process.pid();
     }
 
+    /** A thread of its own prints the log of a node, so a line may appear later than the effect that it reports. */
+    void awaitLog(String... texts) {
+        Await.untilPasses(this + " logs", Duration.ofSeconds(60), () -> assertThat(log()).contains(texts));
+    }
+
     String log() throws IOException {
         return Files.readString(log);
     }
 
     SocketClient connect() throws IOException {
-        return loggedIn(new SocketClient(clientPort));
-    }
-
-    private SocketClient loggedIn(SocketClient client) throws IOException {
+        SocketClient client = new SocketClient(clientPort);
         if (!login.isEmpty() && !client.command(login).equals("STORED")) {
             client.close();
             throw new IOException("The login at " + this + " was refused.");
@@ -159,7 +161,7 @@ final class ProcessNode {
     }
 
     Map<String, String> stats(String argument) throws IOException {
-        try (SocketClient client = loggedIn(new SocketClient(clientPort, STATS_PATIENCE))) {
+        try (SocketClient client = connect()) {
             return client.stats(argument);
         }
     }

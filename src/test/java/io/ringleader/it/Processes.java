@@ -1,5 +1,7 @@
 package io.ringleader.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 final class Processes implements AfterEachCallback, AfterAllCallback {
     private static final int LOG_TAIL_LINES = 60;
-    private static final long EXIT_SECONDS = 20;
+    private static final long EXIT_SECONDS = 120;
     /** The capacity of a pipe in Linux. */
     private static final int PIPE_BYTES = 64 << 10;
     /** The jar of this build. */
@@ -105,6 +107,26 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
         return started(new ProcessBuilder(all).redirectErrorStream(true).start());
     }
 
+    /** The exit code and the output of a process. */
+    record Ended(int exitCode, String output) {
+        /** Returns the output, and fails if the process had another exit code. */
+        String with(int expectedCode) {
+            assertThat(exitCode).as(output).isEqualTo(expectedCode);
+            return output;
+        }
+    }
+
+    /** Runs a command to its end. */
+    Ended run(List<String> command) throws IOException {
+        Path log = directory().resolve("command.log");
+        return new Ended(awaitExit(start(command, log)), Files.readString(log));
+    }
+
+    /** Runs a command of Ringleader to its end. */
+    Ended ringleader(String... arguments) throws IOException {
+        return run(java(128, arguments));
+    }
+
     private Process started(Process process) {
         ALIVE.add(process);
         started.add(process);
@@ -130,12 +152,20 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
         return process.exitValue();
     }
 
-    /** Sends a signal by its name, such as {@code STOP}. */
-    static void signal(ProcessHandle process, String name) throws IOException {
-        Process kill = new ProcessBuilder("bash", "-c", "kill -" + name + " " + process.pid()).start();
-        if (awaitExit(kill) != 0) {
-            throw new IOException("SIG" + name + " could not be sent to process " + process.pid() + ".");
+    /** Sends signals by their names, such as {@code STOP}. The process may end before the later signals are sent. */
+    static void signal(ProcessHandle process, String first, String... later) throws IOException {
+        StringBuilder script = new StringBuilder("kill -" + first + " $0 || exit 1;");
+        for (String name : later) {
+            script.append(" kill -").append(name).append(" $0 || exit 0;");
         }
+        if (awaitExit(new ProcessBuilder("bash", "-c", script.toString(), Long.toString(process.pid())).start()) != 0) {
+            throw new IOException("SIG" + first + " could not be sent to process " + process.pid() + ".");
+        }
+    }
+
+    /** Whether the process runs. A dead process stays in the table of processes until its parent asks for it. */
+    static boolean isRunning(long pid) {
+        return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isPresent();
     }
 
     /** Whether SIGSTOP has stopped all threads of the process. */

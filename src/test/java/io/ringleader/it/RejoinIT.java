@@ -32,13 +32,13 @@ class RejoinIT {
         ProcessCluster.writeConfig(
                 file, Map.of("ring.version", 2), List.of(cluster.node(1), cluster.node(2), replacement));
         replacement.start();
-        awaitVoter(replacement, keys.keySet());
+        cluster.awaitVoter(replacement);
         old.resume();
         Await.until(
                 "the old process knows",
                 Duration.ofSeconds(60),
                 () -> old.stats("").get("replaced").equals("1"));
-        assertThat(old.log()).contains("This process stays out of the cluster: another process is node 3 now");
+        old.awaitLog("This process stays out of the cluster: another process is node 3 now");
         // While node 1 is down, each partition needs the new process.
         cluster.node(1).kill();
         Await.until("the new process serves all partitions", Duration.ofSeconds(60), () -> {
@@ -69,13 +69,11 @@ class RejoinIT {
         flipABit(damaged.data.resolve("identity"));
         flipABit(damaged.data.resolve("wal.newest"));
         damaged.start();
-        awaitVoter(damaged, keys.keySet());
-        assertThat(damaged.log())
-                .contains("identity is damaged, and written again")
-                .contains("FILES OF THIS NODE ARE DAMAGED");
+        cluster.awaitVoter(damaged);
+        damaged.awaitLog("identity is damaged, and written again", "FILES OF THIS NODE ARE DAMAGED");
         Await.until(
                 "stats tell of it",
-                Duration.ofSeconds(10),
+                Duration.ofSeconds(60),
                 () -> !damaged.stats("").get("damage_set_aside_millis").equals("0"));
         try (SocketClient client = damaged.connect()) {
             for (String key : keys.values()) {
@@ -89,12 +87,5 @@ class RejoinIT {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 4;
         Files.write(file, bytes);
-    }
-
-    private static void awaitVoter(ProcessNode node, Set<Integer> partitions) {
-        Await.until("node " + node.id + " votes in all partitions", Duration.ofSeconds(60), () -> {
-            Map<String, String> raft = node.stats("raft");
-            return partitions.stream().allMatch(partition -> "voter".equals(raft.get(partition + ":standing")));
-        });
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,25 +13,20 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients need more file descriptors or heap than the process of a node has. */
+/** A node lacks file descriptors, heap or the lock of its data directory. */
 class ResourcesIT {
     private static final int OPEN_FILES = 150;
     private static final int HEAP_MIB = 96;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
-
-    private ProcessNode started(ProcessCluster cluster) throws IOException {
-        cluster.startAll();
-        cluster.awaitReady();
-        return cluster.node(1);
-    }
 
     @Test
     void leakedConnectionsDoNotStopTheLog() throws IOException {
         ProcessCluster cluster = ProcessCluster.alone(processes, Map.of("limits.snapshot_log_bytes", 1 << 20));
         cluster.node(1).withOpenFiles(OPEN_FILES);
-        ProcessNode node = started(cluster);
+        ProcessNode node = cluster.start().node(1);
         List<SocketClient> leaked = new ArrayList<>();
         try (SocketClient writer = node.connect()) {
             // to refuse connections, the node must load classes that it has not used before
@@ -41,11 +37,13 @@ class ResourcesIT {
             for (int i = 0; i < 50; i++) {
                 assertThat(writer.set("key" + i % 10, value)).isEqualTo("STORED");
             }
-            assertThat(Long.parseLong(statsOf(node).get("rejected_connections")))
-                    .isPositive();
-            try (SocketClient late = new SocketClient(node.clientPort)) {
-                assertThat(late.command("get key1")).isEqualTo("SERVER_ERROR too many open connections");
-            }
+            // While a node still closes many refused connections, it closes new connections without an answer.
+            Await.until("stats count the refusals", PATIENCE, () -> !node.stats("").get("rejected_connections").equals("0"));
+            Await.until("a late client learns why it is refused", PATIENCE, () -> {
+                try (SocketClient late = node.connect()) {
+                    return late.command("get key1").equals("SERVER_ERROR too many open connections");
+                }
+            });
         } finally {
             for (SocketClient client : leaked) {
                 client.close();
@@ -55,29 +53,20 @@ class ResourcesIT {
         assertThat(node.log()).contains("clients instead of 10000").doesNotContain("Too many open files");
     }
 
-    /**
-     * Asks again and again: while a node still closes many refused connections, it closes new connections without an
-     * answer.
-     */
-    private static Map<String, String> statsOf(ProcessNode node) throws IOException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (true) {
-            try {
-                return node.stats("");
-            } catch (EOFException | SocketException refused) {
-                if (System.nanoTime() > deadlineNanos) {
-                    throw refused;
-                }
-            }
-        }
-    }
-
     @Test
     void aNodeWithTooFewDescriptorsSaysWhatItNeeds() throws IOException {
         ProcessNode node = ProcessCluster.alone(processes, Map.of()).node(1).withOpenFiles(40);
         node.start();
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.log()).contains("may open 40 files and sockets", "ulimit -n");
+    }
+
+    @Test
+    void aDataDirectoryThatIsInUseIsRefused() throws IOException {
+        ProcessCluster cluster = ProcessCluster.startedAlone(processes);
+        assertThat(processes.ringleader("serve", "--config", cluster.config(), "--node", "1").with(1))
+                .contains("Node 1 cannot start. The data directory " + cluster.node(1).data + " is in use")
+                .doesNotContain("at io.");
     }
 
     @Test
@@ -99,7 +88,7 @@ class ResourcesIT {
     void writesAreRefusedBeforeTheHeapIsFull() throws IOException {
         ProcessCluster cluster = ProcessCluster.alone(processes, Map.of("limits.memory_bytes", 512 << 20));
         cluster.node(1).withHeapMiB(HEAP_MIB);
-        ProcessNode node = started(cluster);
+        ProcessNode node = cluster.start().node(1);
         String value = "v".repeat(20_000);
         int refused = 0;
         try (SocketClient client = node.connect()) {
@@ -109,6 +98,6 @@ class ResourcesIT {
         }
         assertThat(refused).isEqualTo(100);
         assertThat(Long.parseLong(node.stats("").get("limit_maxbytes"))).isLessThan(HEAP_MIB * 3 / 4 << 20);
-        assertThat(node.log()).contains("instead of 512 (limits.memory_bytes)", "A node is full.");
+        node.awaitLog("instead of 512 (limits.memory_bytes)", "A node is full.");
     }
 }

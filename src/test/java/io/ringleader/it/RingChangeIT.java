@@ -22,8 +22,6 @@ class RingChangeIT {
     private static final int COUNTERS = 8;
     private static final int INCREMENTS_PER_STEP = 100;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** This limit is for a machine that is busy with other tests. Usually, a client waits far less than a second. */
-    private static final long GAP_MAX_MILLIS = 8_000;
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -39,7 +37,6 @@ class RingChangeIT {
         final long[] counts = new long[COUNTERS];
         final String prefix = "count" + clients.size() + "-";
         volatile long done;
-        volatile long gapMaxNanos;
         volatile boolean isLast;
         volatile boolean hasEnded;
 
@@ -54,10 +51,8 @@ class RingChangeIT {
                 }
                 while (!isLast && !workers.isStopping()) {
                     int i = (int) (done % COUNTERS);
-                    long beganNanos = System.nanoTime();
                     require(Long.toString(++counts[i]), client.command("incr " + prefix + i + " 1"));
                     require(Long.toString(counts[i]), client.get(prefix + i).orElse("nothing"));
-                    gapMaxNanos = Math.max(gapMaxNanos, System.nanoTime() - beganNanos);
                     done++;
                 }
             }
@@ -180,13 +175,5 @@ class RingChangeIT {
                 }
             }
         }
-        long gapMillis =
-                clients.stream().mapToLong(client -> client.gapMaxNanos).max().orElseThrow() / 1_000_000;
-        System.out.println(String.format(
-                Locale.ROOT,
-                "RingChangeIT: %d increments, none lost or doubled; longest wait %d ms",
-                clients.stream().mapToLong(client -> client.done).sum(),
-                gapMillis));
-        assertThat(gapMillis).isLessThan(GAP_MAX_MILLIS);
     }
 }

@@ -21,9 +21,6 @@ import java.util.Set;
  * are several ports, the packets go to them in turn. This class is not thread-safe.
  */
 final class Side implements Closeable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /** How long the server may take to close a connection. */
-    private static final Duration CLOSING = Duration.ofSeconds(5);
 
     /** A CAS id that no item has. It is used for a key without a known CAS id. */
     private static final String NO_CAS = "18446744073709551000";
@@ -57,7 +54,7 @@ final class Side implements Closeable {
     private SocketClient open(Map<Line, SocketClient> connections, Line line) throws IOException {
         SocketClient client = connections.get(line);
         if (client == null) {
-            client = new SocketClient(line.port, PATIENCE);
+            client = new SocketClient(line.port);
             connections.put(line, client);
         }
         return client;
@@ -107,7 +104,6 @@ final class Side implements Closeable {
     private List<Answer> readToEnd(Line line) throws IOException {
         List<Answer> answers = new ArrayList<>();
         try (SocketClient client = clients.remove(line)) {
-            client.waitAtMost(CLOSING);
             while (true) {
                 answers.add(line.dialect.read(client));
             }

@@ -14,14 +14,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 class SignalsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
     private static void hangUp(ProcessNode node, String logged) throws IOException {
         Processes.signal(node.handle(), "HUP");
-        Await.until("the log says " + logged, PATIENCE, () -> node.log().contains(logged));
+        node.awaitLog(logged);
     }
 
     /** Whether processes that this process starts would ignore the signal, as after {@code nohup}. */

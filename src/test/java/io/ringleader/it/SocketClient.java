@@ -29,12 +29,7 @@ public final class SocketClient implements Closeable {
     private final OutputStream out;
 
     SocketClient(int port) throws IOException {
-        this(port, USUAL_PATIENCE);
-    }
-
-    /** @param patience the limit for each read, and to connect */
-    SocketClient(int port, Duration patience) throws IOException {
-        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), patience);
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), USUAL_PATIENCE);
     }
 
     /** @param patience the limit for each read, and to connect */
@@ -106,11 +101,6 @@ public final class SocketClient implements Closeable {
             return text(all);
         }
         return text(all);
-    }
-
-    /** Closes the output, and keeps the input open. */
-    public void endOutput() throws IOException {
-        socket.shutdownOutput();
     }
 
     // ---- one command, one answer

@@ -16,7 +16,7 @@ final class SpyClients {
     /** The limit for one operation. Nodes answer long before this. */
     static final long TIMEOUT_MILLIS = 30_000;
 
-    private static final Duration CONNECTED = Duration.ofSeconds(10);
+    private static final Duration CONNECTED = Duration.ofSeconds(60);
 
     /** Keeps the logger alive. Otherwise the garbage collector would discard it together with its level. */
     private static final Logger LOGGER = Logger.getLogger("net.spy");
@@ -28,11 +28,6 @@ final class SpyClients {
     }
 
     private SpyClients() {}
-
-    /** Returns a client that speaks the text protocol, see {@link #connect(ProcessNode, Protocol)}. */
-    static MemcachedClient connect(ProcessNode node) throws IOException {
-        return connect(node, Protocol.TEXT);
-    }
 
     /**
      * Returns a connected client. When its node dies, the operations under way fail, and the client does not repeat

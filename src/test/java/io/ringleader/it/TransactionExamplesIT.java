@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
 import net.spy.memcached.MemcachedClient;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class TransactionExamplesIT {
         int result = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-cp", classPath, source.toString());
         assertThat(result).isZero();
-        MemcachedClient client = SpyClients.connect(cluster.node(1));
+        MemcachedClient client = SpyClients.connect(cluster.node(1), Protocol.TEXT);
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
             loader.loadClass("Example").getMethod("run", MemcachedClient.class).invoke(null, client);

@@ -54,8 +54,7 @@ class UpgradeIT {
         Path before = EarlierRelease.jar(LAST_RELEASE);
         cluster = new ProcessCluster(processes, SETTINGS);
         cluster.nodes.forEach(node -> node.withJar(before));
-        cluster.startAll();
-        cluster.awaitReady();
+        cluster.start();
         long setNanos = System.nanoTime();
         try (SocketClient client = cluster.node(2).connect()) {
             assertThat(client.command("set long 0 " + LONG_SECONDS + " 1\r\nx")).isEqualTo("STORED");
@@ -89,7 +88,7 @@ class UpgradeIT {
         });
 
         requireRightAnswers();
-        requireTimeToLive((System.nanoTime() - setNanos) / 1_000_000_000);
+        requireTimeToLive(setNanos);
     }
 
     @Test
@@ -100,8 +99,7 @@ class UpgradeIT {
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
         cluster.others(upgraded).forEach(node -> node.withJar(before));
-        cluster.startAll();
-        cluster.awaitReady();
+        cluster.start();
         awaitLeader(upgraded);
         lock("new");
         assertThat(upgraded.stop()).isIn(0, 143);
@@ -166,28 +164,23 @@ class UpgradeIT {
         Map<String, Object> settings = new HashMap<>(SETTINGS);
         settings.putAll(Map.of("ring.version", 2, "ring.placement", "\"copysets\""));
         cluster.writeConfig(file, settings);
-        Path log = cluster.directory.resolve("apply.log");
-        assertThat(Processes.awaitExit(processes.start(Processes.java(64, "apply", file.toString()), log)))
-                .isNotZero();
-        assertThat(log).content().contains(reason);
+        Processes.Ended apply = processes.ringleader("apply", file.toString());
+        assertThat(apply.exitCode()).isNotZero();
+        assertThat(apply.output()).contains(reason);
     }
 
     private void upgrade(ProcessNode node) throws IOException {
         step("upgrade of " + node, node, () -> {
             assertThat(node.stop()).isIn(0, 143);
             node.withJar(Processes.JAR).start();
-            awaitAllReplicas(node);
+            awaitAllReplicas();
         });
     }
 
     /** Waits as docs/operations.md tells operators to: until the status command says that the next node may be upgraded. */
-    private void awaitAllReplicas(ProcessNode upgraded) throws IOException {
-        String config = cluster.directory.resolve("cluster.toml").toString();
-        Path log = cluster.directory.resolve("status" + upgraded.id + ".log");
-        Await.until("all partitions have all replicas", SOON, () -> {
-            Process status = processes.start(Processes.java(64, "status", "--upgrade", "--config", config), log);
-            return Processes.awaitExit(status) == 0;
-        });
+    private void awaitAllReplicas() {
+        String[] status = {"status", "--upgrade", "--config", cluster.config()};
+        Await.until("all partitions have all replicas", SOON, () -> processes.ringleader(status).exitCode() == 0);
     }
 
     /** Does something to a node. Only clients of this node may notice it. */
@@ -195,7 +188,7 @@ class UpgradeIT {
         long fromNanos = System.nanoTime();
         step.run();
         cluster.awaitReady();
-        awaitVoter(node);
+        cluster.awaitVoter(node);
         // leaders of earlier releases lose the time of an election
         loads.forEach(load -> load.faultEnded(what, Duration.ofNanos(System.nanoTime() - fromNanos)));
         awaitAnswers(node.id);
@@ -204,18 +197,6 @@ class UpgradeIT {
 
     private interface Step {
         void run() throws IOException;
-    }
-
-    private void awaitVoter(ProcessNode node) {
-        Await.until(node + " votes in all partitions", SOON, () -> {
-            Map<String, String> raft = node.stats("raft");
-            for (int partition = 0; partition < cluster.partitions(); partition++) {
-                if (!"voter".equals(raft.get(partition + ":standing"))) {
-                    return false;
-                }
-            }
-            return true;
-        });
     }
 
     private void awaitLeader(ProcessNode node) {
@@ -234,10 +215,11 @@ class UpgradeIT {
         }
     }
 
-    private void requireTimeToLive(long age) throws IOException {
+    private void requireTimeToLive(long setNanos) throws IOException {
         for (ProcessNode node : cluster.nodes) {
             try (SocketClient client = node.connect()) {
                 String answer = client.command("mg long t");
+                long age = (System.nanoTime() - setNanos) / 1_000_000_000;
                 assertThat(answer).startsWith("HD t");
                 assertThat(Long.parseLong(answer.substring(4)))
                         .isBetween(LONG_SECONDS - age - 1, LONG_SECONDS - age + GAIN_SECONDS);
