@@ -68,28 +68,6 @@ class BinaryProtocolFuzzTest {
         assertOneOutcome(input, random);
     }
 
-    @Property(tries = 300)
-    void everySplitInTwoHasTheSameOutcome(@ForAll("sessions") byte[] session) {
-        everySplitInTwoHasTheSameOutcome(session, NOBODY);
-    }
-
-    @Property(tries = 300)
-    void everySplitOfALoginInTwoHasTheSameOutcome(@ForAll("logins") byte[] session) {
-        everySplitInTwoHasTheSameOutcome(session, SOMEBODY);
-    }
-
-    private static void everySplitInTwoHasTheSameOutcome(byte[] session, Optional<Credentials> credentials) {
-        Outcome expected = outcome(session, session.length, true, new Random(1), credentials);
-        for (int cut = 0; cut <= session.length; cut++) {
-            ExecutingHandler handler = handler(new Random(1), true);
-            Wire wire = new Wire(LIMITS, new BinaryProtocol(LIMITS, credentials), handler, cut % 2 == 0);
-            wire.feed(session, 0, cut);
-            wire.feed(session, cut, session.length);
-            assertThat(new Outcome(handler.calls, BinaryPackets.hex(handler.takeOutput())))
-                    .isEqualTo(expected);
-        }
-    }
-
     private static void assertOneOutcome(byte[] input, Random random) {
         assertOneOutcome(input, random, NOBODY);
         assertOneOutcome(input, random, SOMEBODY);
@@ -104,22 +82,10 @@ class BinaryProtocolFuzzTest {
 
     private static Outcome outcome(
             byte[] input, int pieceBytesMax, boolean willing, Random random, Optional<Credentials> credentials) {
-        ExecutingHandler handler = handler(random, willing);
+        ExecutingHandler handler = new ExecutingHandler(() -> willing || random.nextInt(4) > 0, 1 << 20, LIMITS.itemMaxBytes());
         Wire wire = new Wire(LIMITS, new BinaryProtocol(LIMITS, credentials), handler, random.nextBoolean());
-        int from = 0;
-        while (from < input.length) {
-            int to = Math.min(input.length, from + (willing ? pieceBytesMax : 1 + random.nextInt(pieceBytesMax)));
-            wire.feed(input, from, to);
-            from = to;
-        }
-        wire.settle();
-        assertThat(wire.pendingBytes()).isLessThan(Math.max(1, wire.needed()));
-        assertThat(wire.needed()).isLessThanOrEqualTo(LIMITS.requestMaxBytes());
+        wire.feedInPieces(input, () -> willing ? pieceBytesMax : 1 + random.nextInt(pieceBytesMax));
         return new Outcome(handler.calls, BinaryPackets.hex(handler.takeOutput()));
-    }
-
-    private static ExecutingHandler handler(Random random, boolean willing) {
-        return new ExecutingHandler(() -> willing || random.nextInt(4) > 0, 1 << 20, LIMITS.itemMaxBytes());
     }
 
     private static byte[] cutOut(byte[] input, int at, int length) {

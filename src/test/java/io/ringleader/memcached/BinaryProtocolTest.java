@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests every opcode with a hit, a miss and an error, in its normal and its quiet form. Each byte of the answers is the
- * same as in memcached.
+ * Tests the answers that depend on CAS ids, time or limits, and rare commands. Each byte of the answers is the same as
+ * in memcached. {@code DifferentialIT} compares the usual hits and misses of every opcode with a real memcached.
  */
 class BinaryProtocolTest {
     private static final int NOT_FOUND = 1;
@@ -59,24 +59,6 @@ class BinaryProtocolTest {
     }
 
     @Test
-    void getAnswersTheWholeItem() {
-        given("k", -7, "value", 1);
-        talk.exchange(request(0x00, "k"), hit(0x00, "", -7, "value", 1));
-        talk.exchange(request(0x00, "z"), error(0x00, NOT_FOUND, "Not found"));
-        talk.exchange(request(0x09, "k"), hit(0x09, "", -7, "value", 1));
-        talk.exchange(request(0x09, "z"), NOTHING);
-    }
-
-    @Test
-    void getkAnswersTheKeyEvenIfItMisses() {
-        given("k", 7, "value", 1);
-        talk.exchange(request(0x0c, "k"), hit(0x0c, "k", 7, "value", 1));
-        talk.exchange(request(0x0c, "zz"), response(0x0c, NOT_FOUND, "zz", NONE, "", 0));
-        talk.exchange(request(0x0d, "k"), hit(0x0d, "k", 7, "value", 1));
-        talk.exchange(request(0x0d, "zz"), NOTHING);
-    }
-
-    @Test
     void aKeyMayHaveAnyBytes() {
         String key = "\0 \r\n\u00ff";
         given(key, 0, "", 1);
@@ -84,28 +66,6 @@ class BinaryProtocolTest {
         String longest = "k".repeat(250);
         given(longest, 0, "v".repeat(1000), 2);
         talk.exchange(request(0x0c, longest), hit(0x0c, longest, 0, "v".repeat(1000), 2));
-    }
-
-    @Test
-    void storesAnswerTheNewCas() {
-        given("k", 0, "1", 1);
-        given("k", 0, "2", 2);
-        talk.exchange(store(0x02, "k", 0, 0, "x", 0), error(0x02, EXISTS, EXISTS_TEXT));
-        talk.exchange(store(0x02, "new", 5, 0, "x", 0), response(0x02, 3));
-        talk.exchange(store(0x03, "k", 6, 0, "3", 0), response(0x03, 4));
-        talk.exchange(store(0x03, "z", 0, 0, "x", 0), error(0x03, NOT_FOUND, "Not found"));
-        talk.exchange(request(0x00, "k"), hit(0x00, "", 6, "3", 4));
-    }
-
-    @Test
-    void quietStoresAnswerOnlyErrors() {
-        talk.exchange(store(0x11, "k", 0, 0, "1", 0), NOTHING);
-        talk.exchange(store(0x12, "k", 0, 0, "x", 0), error(0x12, EXISTS, EXISTS_TEXT));
-        talk.exchange(store(0x12, "new", 0, 0, "x", 0), NOTHING);
-        talk.exchange(store(0x13, "k", 0, 0, "2", 0), NOTHING);
-        talk.exchange(store(0x13, "z", 0, 0, "x", 0), error(0x13, NOT_FOUND, "Not found"));
-        talk.exchange(store(0x11, "k", 0, 0, "x", WRONG_CAS), error(0x11, EXISTS, EXISTS_TEXT));
-        talk.exchange(request(0x00, "k"), hit(0x00, "", 0, "2", 3));
     }
 
     /** If a CAS id is given, add and replace behave like set, because only the CAS id decides. */
@@ -180,29 +140,10 @@ class BinaryProtocolTest {
     }
 
     @Test
-    void appendingKeepsTheFlags() {
-        given("k", 9, "m", 1);
-        talk.exchange(request(0x0e, "k", NONE, "r", 0), response(0x0e, 2));
-        talk.exchange(request(0x0f, "k", NONE, "l", 2), response(0x0f, 3));
-        talk.exchange(request(0x19, "k", NONE, "R", 0), NOTHING);
-        talk.exchange(request(0x1a, "k", NONE, "L", 0), NOTHING);
-        talk.exchange(request(0x0e, "k"), response(0x0e, 6));
-        talk.exchange(request(0x00, "k"), hit(0x00, "", 9, "LlmrR", 6));
-    }
-
-    @Test
     void appendingObeysTheCas() {
         given("k", 9, "m", 1);
         talk.exchange(request(0x0e, "k", NONE, "x", WRONG_CAS), error(0x0e, EXISTS, EXISTS_TEXT));
         talk.exchange(request(0x1a, "k", NONE, "x", WRONG_CAS), error(0x1a, EXISTS, EXISTS_TEXT));
-    }
-
-    @Test
-    void appendingNeedsAnItem() {
-        for (int opcode : new int[] {0x0e, 0x0f, 0x19, 0x1a}) {
-            talk.exchange(request(opcode, "z", NONE, "x", 0), error(opcode, NOT_STORED, "Not stored."));
-            talk.exchange(request(opcode, "z", NONE, "x", WRONG_CAS), error(opcode, NOT_STORED, "Not stored."));
-        }
     }
 
     @Test
@@ -295,22 +236,6 @@ class BinaryProtocolTest {
     void quitqIsNotAnswered() {
         talk.exchange(join(request(0x17), request(0x0a)), NOTHING);
         assertThat(talk.calls()).containsExactly("quit");
-    }
-
-    @Test
-    void aPipelineIsAnsweredInItsOrder() {
-        talk.exchange(
-                join(
-                        store(0x11, "a", 1, 0, "A", 0),
-                        request(0x0d, "a"),
-                        request(0x0d, "b"),
-                        request(0x04, "b"),
-                        request(0x0a),
-                        request(0x00, "a")),
-                hit(0x0d, "a", 1, "A", 1),
-                error(0x04, NOT_FOUND, "Not found"),
-                response(0x0a, 0),
-                hit(0x00, "", 1, "A", 1));
     }
 
     @Test

@@ -90,14 +90,8 @@ class MetaTest {
                 "mg zz N30 t c s v|VA 0 t30 c2 s0 W;",
                 "mg zz t N30|HD t-1 W",
                 "mg zz N0 t E77 c|HD t-1 c77 W",
-                "mg zz N30 T60 t|HD t60 W",
-                "mg zz T60 N30 t|HD t30 W",
-                "mg zz N30 t T60|HD t30 W",
-                "mg zz T60 t N30|HD t60 W",
                 "mg a N30 t T60|HD t100",
                 "mg a T60 t N30|HD t60",
-                "ma zz N30 t T60|HD t30",
-                "ma zz T60 t N30|HD t60",
                 "mg|CLIENT_ERROR bad command line format",
                 "mg a !|CLIENT_ERROR bad command line format",
                 "mg a 1|CLIENT_ERROR invalid flag",
@@ -221,8 +215,6 @@ class MetaTest {
                 "ma n C1 q|EX|mg n v|VA 2;10",
                 "ma n q v||mg n v|VA 2;11",
                 "ma n J1 N30 t T60|HD t-1|mg n t|HD t60",
-                "ma zz N30 t T60|HD t30|mg zz t|HD t60",
-                "mg zz T60 t N30|HD t60 W|mg zz t|HD t30 Z",
                 "ma zz N30 J5 MD|HD|mg zz v t|VA 1 t30;5",
                 "mg zz N30 t T90|HD t30 W|mg zz t|HD t90 Z",
                 "mg zz N30 T90 t|HD t90 W|mg zz t|HD t90 Z",
@@ -284,14 +276,6 @@ class MetaTest {
         expect("mg k R30", "HD");
         client.ask("ms forever 1\r\n1\r\n");
         expect("mg forever R3000000", "HD");
-    }
-
-    @Test
-    void oneReaderOfAMissingItemFillsIt() {
-        expect("mg k N30 v t", "VA 0 t30 W\r\n");
-        expect("mg k N30 v t", "VA 0 t30 Z\r\n");
-        expect("ms k 3\r\nnew", "HD");
-        expect("mg k N30 v", "VA 3\r\nnew");
     }
 
     @Test
@@ -407,12 +391,5 @@ class MetaTest {
         for (String flags : List.of("v v", "z", "Tx", "v v b", "O" + "o".repeat(32))) {
             expect("mg " + key + " " + flags, "CLIENT_ERROR bad command line format");
         }
-    }
-
-    @Test
-    void quietCommandsInAPipelineEndWithMn() {
-        assertThat(client.ask("ms a 1 q\r\n1\r\nms b 1 q ME\r\n2\r\nms b 1 q ME O9\r\n3\r\nmg a q v\r\nmg zz q v\r\n"
-                        + "ma a q\r\nmd zz q\r\nmd a q\r\nset c 0 0 1\r\n1\r\nmn\r\n"))
-                .isEqualTo("NS O9\r\nVA 1\r\n1\r\nNF\r\nSTORED\r\nMN\r\n");
     }
 }

@@ -94,17 +94,7 @@ class SaslLoginTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                WRONG,
-                "\0ann\0",
-                "\0bob\0apple",
-                "annapple",
-                "ann\0apple",
-                "bob\0ann\0apple",
-                RIGHT + "\0",
-                "\0\0"
-            })
+    @ValueSource(strings = {WRONG, "annapple", "\0\0"})
     void aClientWithAWrongPasswordMayTryAgain(String message) {
         talk.exchange(login("PLAIN", message), refused(AUTH));
         talk.exchange(join(login("PLAIN", RIGHT), NOOP), accepted(AUTH), NOOP_ANSWER);

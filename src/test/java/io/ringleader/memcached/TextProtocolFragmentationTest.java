@@ -18,31 +18,6 @@ import net.jqwik.api.Tuple;
 class TextProtocolFragmentationTest {
     private static final Limits LIMITS = TextProtocolTest.LIMITS;
 
-    private static RecordingHandler feedWhole(byte[] input) {
-        RecordingHandler handler = new RecordingHandler();
-        new Wire(LIMITS, handler, false).feed(input, 0, input.length);
-        return handler;
-    }
-
-    private static void assertSame(RecordingHandler handler, RecordingHandler expected) {
-        assertThat(handler.calls).isEqualTo(expected.calls);
-        assertThat(handler.begins).isEqualTo(expected.begins);
-    }
-
-    @Property(tries = 300)
-    void everySplitInTwoGivesTheSameCalls(@ForAll("sessions") String session, @ForAll boolean patient) {
-        byte[] input = Wire.bytes(session);
-        RecordingHandler expected = feedWhole(input);
-        int step = Math.max(1, input.length / 500);
-        for (int cut = 0; cut <= input.length; cut += step) {
-            RecordingHandler handler = new RecordingHandler();
-            Wire wire = new Wire(LIMITS, handler, patient);
-            wire.feed(input, 0, cut);
-            wire.feed(input, cut, input.length);
-            assertSame(handler, expected);
-        }
-    }
-
     @Property(tries = 2000)
     void randomPiecesGiveTheSameCalls(@ForAll("sessions") String session, @ForAll long seed, @ForAll boolean patient) {
         byte[] input = Wire.bytes(session);
@@ -50,15 +25,12 @@ class TextProtocolFragmentationTest {
         int pieceBytesMax = 1 + random.nextInt(40);
         int refusalPercent = random.nextInt(90);
         RecordingHandler handler = new RecordingHandler(() -> random.nextInt(100) >= refusalPercent);
-        Wire wire = new Wire(LIMITS, handler, patient);
-        int from = 0;
-        while (from < input.length) {
-            int to = Math.min(input.length, from + random.nextInt(pieceBytesMax + 1));
-            wire.feed(input, from, to);
-            from = to;
-        }
-        wire.settle();
-        assertSame(handler, feedWhole(input));
+        new Wire(LIMITS, handler, patient).feedInPieces(input, () -> random.nextInt(pieceBytesMax + 1));
+
+        RecordingHandler whole = new RecordingHandler();
+        new Wire(LIMITS, whole, false).feed(input, 0, input.length);
+        assertThat(handler.calls).isEqualTo(whole.calls);
+        assertThat(handler.begins).isEqualTo(whole.begins);
     }
 
     @Provide

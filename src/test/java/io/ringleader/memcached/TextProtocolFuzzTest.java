@@ -62,15 +62,7 @@ class TextProtocolFuzzTest {
         Random random = new Random(seed);
         RecordingHandler handler = new RecordingHandler(() -> random.nextInt(4) > 0);
         Wire wire = new Wire(LIMITS, handler, random.nextBoolean());
-        int from = 0;
-        while (from < input.length) {
-            int to = Math.min(input.length, from + 1 + random.nextInt(30));
-            wire.feed(input, from, to);
-            from = to;
-        }
-        wire.settle();
-        assertThat(wire.pendingBytes()).isLessThan(Math.max(1, wire.needed()));
-        assertThat(wire.needed()).isLessThanOrEqualTo(LIMITS.requestMaxBytes());
+        wire.feedInPieces(input, () -> 1 + random.nextInt(30));
     }
 
     private static byte[] mutated(byte[] session, Random random) {

@@ -281,24 +281,12 @@ class TextProtocolTest {
 
     @ParameterizedTest
     @MethodSource("table")
-    void everyLineHasExactlyTheseCalls(String input, List<String> calls) {
-        assertThat(callsOf(LIMITS, input)).isEqualTo(calls);
-    }
-
-    @ParameterizedTest
-    @MethodSource("table")
-    void everyLineHasTheSameCallsWhereverItIsCutInTwo(String input, List<String> calls) {
+    void everyLineHasTheseCallsWhereverItIsCutInTwo(String input, List<String> calls) {
         for (int cut = 0; cut <= input.length(); cut++) {
             assertThat(callsOf(LIMITS, input.substring(0, cut), input.substring(cut)))
                     .as("cut at %d", cut)
                     .isEqualTo(calls);
         }
-    }
-
-    @Test
-    void commandsInOnePieceAreCalledInTheirOrder() {
-        assertThat(callsOf(LIMITS, "set a 0 0 1 noreply\r\nx\r\nget a " + K251 + "\r\nget a\r\ndelete a\r\n"))
-                .containsExactly("set a flags=0 exptime=0 value=x noreply", FORMAT, "get a", "end", "delete a");
     }
 
     @Test

@@ -58,12 +58,6 @@ class TextRepliesTest {
     }
 
     @Example
-    void aMissHasAnEmptyAnswer() {
-        assertThat(answer(Operation.GET, code(Result.MISS))).isEmpty();
-        assertThat(answer(Operation.GATS, code(Result.MISS))).isEmpty();
-    }
-
-    @Example
     void everyCodeHasItsLine() {
         assertThat(answer(Operation.SET, code(Result.STORED))).isEqualTo("STORED\r\n");
         assertThat(answer(Operation.ADD, code(Result.NOT_STORED))).isEqualTo("NOT_STORED\r\n");

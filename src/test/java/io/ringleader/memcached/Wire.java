@@ -2,6 +2,7 @@ package io.ringleader.memcached;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.IntSupplier;
 
 /**
  * Gives bytes to a reader as a connection does. The bytes arrive in pieces. The reader gets bytes that it did not
@@ -57,8 +58,12 @@ final class Wire {
         look();
     }
 
-    /** Presents the pending bytes again until the handler accepts no more. */
-    void settle() {
+    /** Feeds all bytes, and then presents the pending bytes again until the handler accepts no more. */
+    void feedInPieces(byte[] input, IntSupplier pieceBytes) {
+        for (int from = 0, to; from < input.length; from = to) {
+            to = Math.min(input.length, from + pieceBytes.getAsInt());
+            feed(input, from, to);
+        }
         int refusals;
         do {
             refusals = handler.refusals;

@@ -29,11 +29,10 @@ class AdmissionOfPeersTest {
     private Process one;
     private Process real;
 
-    private final class Process implements Peers.Handler {
+    private final class Process extends PeerEvents {
         final AddressBook book = new AddressBook();
         final VirtualProcess process;
         final Peers peers;
-        int losses;
 
         Process(int id, String host, long incarnation, long cluster) throws IOException {
             process = world.process(host);
@@ -53,22 +52,6 @@ class AdmissionOfPeersTest {
             peers.start(this);
         }
 
-        @Override
-        public void onFrame(int from, byte[] buffer, int offset, int length) {}
-
-        @Override
-        public void onPeerUp(int node) {}
-
-        @Override
-        public void onPeerDown(int node, String reason) {
-            losses++;
-        }
-
-        @Override
-        public void onReach(int node, boolean reached) {}
-
-        @Override
-        public void onNewestProcess(int node) {}
     }
 
     private static InetSocketAddress address(String host) {
@@ -178,36 +161,10 @@ class AdmissionOfPeersTest {
                 1,
                 7,
                 world.random());
-        List<String> reasons = new ArrayList<>();
-        world.network().connect(address("node1"), new ConnectionHandler() {
-            private Connection connection;
-
-            @Override
-            public void onOpen(Connection opened) {
-                connection = opened;
-                byte[] hello = handshake.opening();
-                connection.write(hello, 0, hello.length);
-            }
-
-            @Override
-            public int onBytes(ByteBuffer in) {
-                Handshake.Outcome outcome = handshake.receive(in);
-                if (outcome instanceof Handshake.Reply reply) {
-                    connection.write(reply.bytes(), 0, reply.bytes().length);
-                } else if (outcome instanceof Handshake.Refused refused) {
-                    reasons.add(refused.reason());
-                }
-                return outcome instanceof Handshake.NeedBytes need ? need.bytes() : 0;
-            }
-
-            @Override
-            public void onOutputDrained() {}
-
-            @Override
-            public void onClosed(String reason) {}
-        });
+        Stranger.Dialler dialler = new Stranger.Dialler(handshake);
+        world.network().connect(address("node1"), dialler);
         world.runMillis(1_000);
-        assertThat(reasons).singleElement().asString().contains("node2:7000", "spare:7000");
+        assertThat(dialler.refusal).contains("node2:7000", "spare:7000");
         assertThat(one.losses).isZero();
     }
 }

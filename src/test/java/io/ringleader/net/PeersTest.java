@@ -36,6 +36,7 @@ class PeersTest {
     private final CapturedLog log = new CapturedLog(Peers.class);
     private final Map<Integer, Node> nodes = new HashMap<>();
     private Network network = world.network();
+    private Loop loop = world.loop();
     private long starts;
 
     @AfterEach
@@ -43,44 +44,28 @@ class PeersTest {
         log.close();
     }
 
-    private static final class Node implements Peers.Handler {
-        final List<String> events = new ArrayList<>();
-        final List<byte[]> frames = new ArrayList<>();
-        final List<String> reaches = new ArrayList<>();
-        final List<Integer> linkChanges = new ArrayList<>();
-        Runnable whenLinkChanges = () -> {};
+    private static final class Node extends PeerEvents {
         final AddressBook book = new AddressBook();
-        final List<Integer> newest = new ArrayList<>();
         Peers peers;
-
-        @Override
-        public void onNewestProcess(int node) {
-            newest.add(node);
-        }
-
-        @Override
-        public void onFrame(int from, byte[] buffer, int offset, int length) {
-            frames.add(Arrays.copyOfRange(buffer, offset, offset + length));
-        }
-
-        @Override
-        public void onPeerUp(int node) {
-            events.add("up " + node);
-        }
-
-        @Override
-        public void onReach(int node, boolean reached) {
-            reaches.add((reached ? "reaches " : "misses ") + node);
-        }
-
-        @Override
-        public void onPeerDown(int node, String reason) {
-            events.add("down " + node + ": " + reason);
-        }
     }
 
     private static InetSocketAddress address(int node) {
         return InetSocketAddress.createUnresolved("node" + node, 7000);
+    }
+
+    private static Peers.Identity identity(int node, InetSocketAddress address) {
+        return new Peers.Identity(node, "orchard", address, new TreeMap<>(AGREEMENT), Optional.empty());
+    }
+
+    private <T extends Stranger> T dialsNode1(T stranger) {
+        world.network().connect(address(1), stranger);
+        return stranger;
+    }
+
+    /** A process at this address says that it is node 2, and does not send its incarnation. */
+    private Stranger.Dialler asNode2(InetSocketAddress address, int version) {
+        return dialsNode1(new Stranger.Dialler(Handshake.dial(
+                identity(2, address), node -> new Handshake.Newest(0, false), 1, version, world.random())));
     }
 
     private Node start(int id, Map<String, String> agreement, String secret, int... others) throws IOException {
@@ -99,9 +84,7 @@ class PeersTest {
         node.book.learn(id, new AddressBook.Entry(incarnation, address));
         IntStream.of(others).forEach(other -> node.book.write(other, address(other)));
         node.peers = new Peers(
-                network,
-                world.loop(),
-                world,
+                network, loop, world,
                 world.random(),
                 new Peers.Identity(id, "orchard", address, new TreeMap<>(agreement), Optional.ofNullable(secret)),
                 address,
@@ -117,48 +100,20 @@ class PeersTest {
     @Test
     void aHandshakeThatBeginsAfterALongPauseHasTheUsualTime() throws IOException {
         AtomicInteger dialled = new AtomicInteger();
-        world.network().listen(address(2), () -> new SilentServer(dialled));
+        world.network().listen(address(2), () -> {
+            dialled.incrementAndGet();
+            return new Stranger(new byte[0]);
+        });
         VirtualProcess process = world.process("one");
-        Loop loop = process.loop("raft", 0);
-        AddressBook book = new AddressBook();
-        book.write(2, address(2));
-        Peers peers = new Peers(
-                process.network(loop, 1 << 20),
-                loop,
-                world,
-                world.random(),
-                new Peers.Identity(1, "orchard", address(1), new TreeMap<>(AGREEMENT), Optional.empty()),
-                address(1),
-                book,
-                new PeerLimits(FRAME_MAX_BYTES, 10 * FRAME_MAX_BYTES, HEARTBEAT_NANOS, SILENCE_NANOS, 4_000_000_000L));
-        peers.setMembers(Set.of(2));
-        peers.start(new Node());
+        loop = process.loop("raft", 0);
+        network = process.network(loop, 1 << 20);
+        start(1, AGREEMENT, null, 2);
         world.runMillis(20_000);
         process.standStill(86_400_000_000_000L);
         world.runMillis(86_400_000);
         int before = dialled.get();
         world.runMillis(30_000);
         assertThat(dialled.get() - before).isGreaterThan(2);
-    }
-
-    /** Accepts connections and says nothing. */
-    private record SilentServer(AtomicInteger dialled) implements ConnectionHandler {
-        @Override
-        public void onOpen(Connection opened) {
-            dialled.incrementAndGet();
-        }
-
-        @Override
-        public int onBytes(ByteBuffer in) {
-            in.position(in.limit());
-            return 0;
-        }
-
-        @Override
-        public void onOutputDrained() {}
-
-        @Override
-        public void onClosed(String reason) {}
     }
 
     @Test
@@ -180,6 +135,20 @@ class PeersTest {
         world.runMillis(2_000);
         assertThat(two.frames).usingElementComparator(Arrays::compare).containsExactlyElementsOf(sent);
         assertThat(nodes.get(3).frames).isEmpty();
+    }
+
+    /** The backlog has room for ten of the largest frames, but only for nine with their headers. */
+    @Test
+    void aFullBacklogKeepsTheConnection() throws IOException {
+        Node one = start(1, AGREEMENT, null, 2);
+        Node two = start(2, AGREEMENT, null, 1);
+        world.runMillis(2_000);
+        for (int i = 0; i < 10; i++) {
+            assertThat(one.peers.send(2, new byte[FRAME_MAX_BYTES], 0, FRAME_MAX_BYTES)).isEqualTo(i < 9);
+        }
+        world.runMillis(2_000);
+        assertThat(two.frames).hasSize(9);
+        assertThat(one.events).containsExactly("up 2");
     }
 
     @Test
@@ -217,11 +186,8 @@ class PeersTest {
     @Test
     void aNodeIsDialledWhereItSaysThatItIs() throws IOException {
         Node one = start(1, AGREEMENT, null, 2);
-        one.whenLinkChanges = () -> {
-            one.book.write(2, address(9));
-            one.peers.setMembers(Set.of(2));
-        };
-        one.whenLinkChanges.run();
+        one.book.write(2, address(9));
+        one.peers.setMembers(Set.of(2));
         start(2, AGREEMENT, null, 1);
         world.runMillis(10_000);
         assertThat(one.peers.isConnected(2)).isTrue();
@@ -290,17 +256,12 @@ class PeersTest {
     }
 
     /** A node of the last release. It refuses any other version, and names its own version in the header. */
-    private final class OlderNode implements ConnectionHandler {
+    private final class OlderNode extends Stranger {
         private final Handshake handshake;
-        private Connection connection;
 
         OlderNode(Peers.Identity self) {
+            super(new byte[0]);
             handshake = Handshake.accept(self, node -> new Handshake.Newest(0, false), world.random());
-        }
-
-        @Override
-        public void onOpen(Connection opened) {
-            connection = opened;
         }
 
         @Override
@@ -309,31 +270,22 @@ class PeersTest {
                 return Handshake.HEADER_BYTES;
             }
             if (in.get(in.position() + 4) > 6) {
-                byte[] refusal = {'R', 'N', 'G', 'L', 6, Handshake.TYPE_REFUSAL, 0, 1, '6'};
-                connection.write(refusal, 0, refusal.length);
-                in.position(in.limit());
-                return 0;
+                send(new byte[] {'R', 'N', 'G', 'L', 6, Handshake.TYPE_REFUSAL, 0, 1, '6'});
+                return super.onBytes(in);
             }
             Handshake.Outcome outcome = handshake.receive(in);
             if (outcome instanceof Handshake.Reply reply) {
-                connection.write(reply.bytes(), 0, reply.bytes().length);
+                send(reply.bytes());
             } else if (outcome instanceof Handshake.Done) {
-                connection.write(handshake.welcome(), 0, handshake.welcome().length);
+                send(handshake.welcome());
             }
             return 0;
         }
-
-        @Override
-        public void onOutputDrained() {}
-
-        @Override
-        public void onClosed(String reason) {}
     }
 
     @Test
     void aNodeThatSpeaksOnlyVersion6IsDialledAgainAtOnce() throws IOException {
-        Peers.Identity two = new Peers.Identity(2, "orchard", address(2), new TreeMap<>(AGREEMENT), Optional.empty());
-        world.network().listen(address(2), () -> new OlderNode(two));
+        world.network().listen(address(2), () -> new OlderNode(identity(2, address(2))));
         start(3, AGREEMENT, null);
         Node one = start(1, AGREEMENT, null, 2, 3);
         assertThat(one.peers.version(2)).isZero();
@@ -395,25 +347,9 @@ class PeersTest {
         start(1, AGREEMENT, null, 2);
         Node two = start(2, AGREEMENT, null, 1);
         world.runMillis(2_000);
-        Peers.Identity old = new Peers.Identity(2, "orchard", address(9), new TreeMap<>(AGREEMENT), Optional.empty());
-        List<Handshake.Outcome> outcomes = new ArrayList<>();
-        Handshake handshake = Handshake.dial(old, node -> new Handshake.Newest(0, false), 1, 6, world.random());
-        new Stranger(handshake.opening()) {
-            @Override
-            public int onBytes(ByteBuffer in) {
-                Handshake.Outcome outcome = handshake.receive(in);
-                outcomes.add(outcome);
-                if (outcome instanceof Handshake.Reply reply) {
-                    connection.write(reply.bytes(), 0, reply.bytes().length);
-                }
-                return 0;
-            }
-        };
+        Stranger.Dialler old = asNode2(address(9), 6);
         world.runMillis(100);
-        assertThat(outcomes.get(outcomes.size() - 1))
-                .isInstanceOfSatisfying(
-                        Handshake.Refused.class,
-                        refused -> assertThat(refused.reason()).contains("another process is node 2 now"));
+        assertThat(old.refusal).contains("another process is node 2 now");
         assertThat(two.events).containsExactly("up 1");
     }
 
@@ -422,18 +358,9 @@ class PeersTest {
         Node one = start(1, Map.of("partitions", "16"), "s", 2);
         start(2, Map.of("partitions", "32"), "s", 1);
         world.runMillis(50_000);
-        assertThat(log.warnings())
-                .filteredOn(line -> line.contains("from node 1 "))
-                .hasSize(1);
-        assertThat(log.warnings())
-                .filteredOn(line -> line.contains("from node 2 "))
-                .hasSize(1);
-        assertThat(log.warnings())
-                .filteredOn(line -> line.contains("to node 1 "))
-                .hasSize(1);
-        assertThat(log.warnings())
-                .filteredOn(line -> line.contains("to node 2 "))
-                .hasSize(1);
+        for (String link : List.of("from node 1 ", "from node 2 ", "to node 1 ", "to node 2 ")) {
+            assertThat(log.warnings()).filteredOn(line -> line.contains(link)).hasSize(1);
+        }
         assertThat(log.warnings())
                 .filteredOn(line -> line.startsWith("No peer connection"))
                 .hasSize(4)
@@ -447,44 +374,12 @@ class PeersTest {
                 .hasSize(4);
     }
 
-    /** A client that sends what the test wants, and keeps what it receives. */
-    private class Stranger implements ConnectionHandler {
-        final byte[] greeting;
-        Connection connection;
-        String closed;
-
-        Stranger(byte[] greeting) {
-            this.greeting = greeting;
-            world.network().connect(address(1), this);
-        }
-
-        @Override
-        public void onOpen(Connection opened) {
-            connection = opened;
-            connection.write(greeting, 0, greeting.length);
-        }
-
-        @Override
-        public int onBytes(ByteBuffer in) {
-            in.position(in.limit());
-            return 0;
-        }
-
-        @Override
-        public void onOutputDrained() {}
-
-        @Override
-        public void onClosed(String reason) {
-            closed = reason;
-        }
-    }
-
     @Test
     void silentConnectionsCannotKeepPeersOut() throws IOException {
         Node one = start(1, AGREEMENT, null, 2);
         List<Stranger> strangers = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            strangers.add(new Stranger(new byte[0]));
+            strangers.add(dialsNode1(new Stranger(new byte[0])));
         }
         world.runMillis(100);
         assertThat(world.openConnections()).isLessThanOrEqualTo(2 * 130);
@@ -513,7 +408,7 @@ class PeersTest {
             int magicBytes = world.random().nextInt(7);
             byte[] start = {'R', 'N', 'G', 'L', 1, 1};
             System.arraycopy(start, 0, garbage, 0, Math.min(garbage.length, magicBytes));
-            strangers.add(new Stranger(garbage));
+            strangers.add(dialsNode1(new Stranger(garbage)));
             world.runMillis(50);
         }
         world.runMillis(7_000);
@@ -526,26 +421,13 @@ class PeersTest {
     @Test
     void invalidFramesCloseTheConnection() throws IOException {
         Node one = start(1, AGREEMENT, null, 2);
-        Peers.Identity two = new Peers.Identity(2, "orchard", address(2), new TreeMap<>(AGREEMENT), Optional.empty());
         byte[] damaged = ByteBuffer.allocate(12).putInt(4).putInt(77).putInt(1).array();
         byte[] oversized =
                 ByteBuffer.allocate(8).putInt(FRAME_MAX_BYTES + 1).putInt(0).array();
         byte[] absurd = ByteBuffer.allocate(8).putInt(-1).putInt(0).array();
         for (byte[] bad : List.of(damaged, oversized, absurd)) {
-            Handshake handshake =
-                    Handshake.dial(two, node -> new Handshake.Newest(0, false), 1, Handshake.VERSION, world.random());
-            Stranger stranger = new Stranger(handshake.opening()) {
-                @Override
-                public int onBytes(ByteBuffer in) {
-                    Handshake.Outcome outcome = handshake.receive(in);
-                    if (outcome instanceof Handshake.Reply reply) {
-                        connection.write(reply.bytes(), 0, reply.bytes().length);
-                    } else if (outcome instanceof Handshake.Done) {
-                        connection.write(bad, 0, bad.length);
-                    }
-                    return 0;
-                }
-            };
+            Stranger.Dialler stranger = asNode2(address(2), Handshake.VERSION);
+            stranger.afterwards = bad;
             world.runMillis(100);
             assertThat(stranger.closed).isEqualTo("closed by the other end");
         }

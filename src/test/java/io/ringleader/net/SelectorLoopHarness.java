@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 
@@ -81,6 +82,18 @@ abstract class SelectorLoopHarness {
             }
             return in.hasRemaining() ? 4 : 0;
         }
+    }
+
+    /** Returns a handler that drops its input, and then does something with its connection. */
+    static TestHandler onInput(Consumer<Connection> action) {
+        return new TestHandler() {
+            @Override
+            public int onBytes(ByteBuffer in) {
+                in.position(in.limit());
+                action.accept(connection);
+                return 0;
+            }
+        };
     }
 
     SelectorLoop loop(NetLimits limits) throws IOException {

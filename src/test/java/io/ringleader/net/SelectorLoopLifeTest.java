@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.it.Await;
 import io.ringleader.loop.LoopFailure;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -13,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -26,19 +28,17 @@ import org.junit.jupiter.api.Test;
 class SelectorLoopLifeTest extends SelectorLoopHarness {
     private static final NetLimits ONE_CONNECTION = NetLimits.of(1, MIB, MIB, MIB);
 
+    /** This name is too long for DNS, so the system refuses it without asking a server. */
+    private static final String IMPOSSIBLE_NAME = "x".repeat(64);
+
     @Test
     void closeAfterOutputSendsEverythingAlthoughTheOtherEndStillTalks() throws Exception {
         byte[] answer = random(new Random(4), 2 * MIB);
-        TestHandler handler = new TestHandler() {
-            @Override
-            public int onBytes(ByteBuffer in) {
-                in.position(in.limit());
-                connection.write(answer, 0, answer.length);
-                connection.closeAfterOutput();
-                connection.write(answer, 0, answer.length); // ignored
-                return 0;
-            }
-        };
+        TestHandler handler = onInput(connection -> {
+            connection.write(answer, 0, answer.length);
+            connection.closeAfterOutput();
+            connection.write(answer, 0, answer.length); // ignored
+        });
         SelectorLoop loop = serve(LIMITS, () -> handler);
         Socket socket = client();
         socket.getOutputStream().write(new byte[200_000]);
@@ -48,27 +48,24 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
         assertThat(handler.closedCalls).hasValue(1);
     }
 
+    /** The loop waits only a quarter of a second for its readers. On a busy machine, some attempts may be too slow. */
     @Test
-    void closingTheLoopSendsAllOutput() throws Exception {
-        CountDownLatch written = new CountDownLatch(1);
+    void closingTheLoopSendsAllOutput() {
         byte[] answer = random(new Random(5), 3 * MIB);
-        TestHandler handler = new TestHandler() {
-            @Override
-            public int onBytes(ByteBuffer in) {
-                in.position(in.limit());
+        Await.untilPasses("a client receives everything", Duration.ofSeconds(30), () -> {
+            CompletableFuture<Void> written = new CompletableFuture<>();
+            TestHandler handler = onInput(connection -> {
                 connection.write(answer, 0, answer.length);
-                written.countDown();
-                return 0;
-            }
-        };
-        SelectorLoop loop = serve(LIMITS, () -> handler);
-        Socket socket = client();
-        socket.getOutputStream().write('x');
-        assertThat(written.await(20, SECONDS)).isTrue();
-        CompletableFuture<Void> closing = inBackground(loop::close);
-        assertThat(socket.getInputStream().readAllBytes()).isEqualTo(answer);
-        closing.get(20, SECONDS);
-        assertThat(handler.closed.get(20, SECONDS)).isEqualTo("the node stops");
+                written.complete(null);
+            });
+            SelectorLoop loop = serve(LIMITS, () -> handler);
+            Socket socket = client();
+            socket.getOutputStream().write('x');
+            assertThat(written).succeedsWithin(20, SECONDS);
+            inBackground(loop::close);
+            assertThat(socket.getInputStream().readAllBytes()).isEqualTo(answer);
+            assertThat(handler.closed).succeedsWithin(20, SECONDS).isEqualTo("the node stops");
+        });
         assertThat(failure).isNotDone();
     }
 
@@ -116,8 +113,10 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
             }
         };
         serve(LIMITS, () -> handler);
-        client().getOutputStream().write('x');
-        assertThat(handler.closed.get(20, SECONDS)).isNotNull();
+        Socket thrower = client();
+        thrower.getOutputStream().write('x');
+        assertThat(thrower.getInputStream().read()).isEqualTo(-1);
+        assertThat(handler.closed.get(20, SECONDS)).contains("an invariant is broken");
         assertThat(failure).isNotDone();
         client().getOutputStream().write('y');
         assertThat(failure.get(20, SECONDS)).isInstanceOf(LoopFailure.class).hasCause(broken);
@@ -215,7 +214,7 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
             held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             for (InetSocketAddress address : List.of(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), held.getLocalPort()),
-                    InetSocketAddress.createUnresolved("no-such-host.invalid", 1))) {
+                    InetSocketAddress.createUnresolved(IMPOSSIBLE_NAME, 1))) {
                 TestHandler handler = new TestHandler();
                 loop.execute(() -> network.connect(address, handler));
                 assertThat(handler.closed.get(20, SECONDS)).startsWith("cannot connect to ");

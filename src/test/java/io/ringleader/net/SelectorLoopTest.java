@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -93,16 +94,22 @@ class SelectorLoopTest extends SelectorLoopHarness {
         AtomicLong received = new AtomicLong();
         AtomicLong inTurn = new AtomicLong();
         AtomicLong mostInTurn = new AtomicLong();
+        AtomicLong readsInTurn = new AtomicLong();
+        AtomicLong mostReads = new AtomicLong();
         SelectorLoop loop = serve(LIMITS, () -> new TestHandler() {
             @Override
             public int onBytes(ByteBuffer in) {
                 received.addAndGet(in.remaining());
                 inTurn.addAndGet(in.remaining());
+                readsInTurn.incrementAndGet();
                 in.position(in.limit());
                 return 0;
             }
         });
-        loop.atEndOfBurst(() -> mostInTurn.accumulateAndGet(inTurn.getAndSet(0), Math::max));
+        loop.atEndOfBurst(() -> {
+            mostInTurn.accumulateAndGet(inTurn.getAndSet(0), Math::max);
+            mostReads.accumulateAndGet(readsInTurn.getAndSet(0), Math::max);
+        });
         List<Socket> clients = new ArrayList<>();
         for (int i = 0; i < connections; i++) {
             clients.add(client());
@@ -118,44 +125,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
         assertThat(mostInTurn.get())
                 .isGreaterThan(8L * LIMITS.readChunkBytes())
                 .isLessThanOrEqualTo(17L * LIMITS.readChunkBytes() + connections * 512L);
-    }
-
-    @Test
-    void aQuietClientIsServedBesideAFlood() throws Exception {
-        AtomicBoolean over = new AtomicBoolean();
-        SelectorLoop loop = serve(LIMITS, () -> new TestHandler() {
-            @Override
-            public int onBytes(ByteBuffer in) {
-                if (in.get(in.position()) == 'x') {
-                    super.onBytes(in);
-                }
-                in.position(in.limit());
-                return 0;
-            }
-        });
-        List<CompletableFuture<Void>> floods = new ArrayList<>();
-        for (int i = 0; i < 24; i++) {
-            Socket socket = client();
-            floods.add(inBackground(() -> {
-                try {
-                    while (!over.get()) {
-                        socket.getOutputStream().write(new byte[64 << 10]);
-                    }
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }));
-        }
-        eventually(loop, () -> network.stats().bytesIn() > 24L * MIB);
-        Socket modest = client();
-        for (int i = 0; i < 20; i++) {
-            modest.getOutputStream().write('x');
-            assertThat(modest.getInputStream().read()).isEqualTo('x');
-        }
-        over.set(true);
-        for (CompletableFuture<Void> flood : floods) {
-            flood.get(20, SECONDS);
-        }
+        assertThat(mostReads).as("no connection is left out of a turn").hasValue(connections);
     }
 
     private static void awaitUninterrupted(CountDownLatch latch) {
@@ -202,16 +172,11 @@ class SelectorLoopTest extends SelectorLoopHarness {
 
     @Test
     void moreOutputThanTheHardLimitClosesTheConnection() throws Exception {
-        TestHandler handler = new TestHandler() {
-            @Override
-            public int onBytes(ByteBuffer in) {
-                in.position(in.limit());
-                for (int i = 0; i < 20; i++) {
-                    connection.write(new byte[MIB], 0, MIB);
-                }
-                return 0;
+        TestHandler handler = onInput(connection -> {
+            for (int i = 0; i < 20; i++) {
+                connection.write(new byte[MIB], 0, MIB);
             }
-        };
+        });
         SelectorLoop loop = serve(LIMITS, () -> handler);
         client().getOutputStream().write('x');
         assertThat(handler.closed.get(20, SECONDS)).contains("more than " + 8 * MIB + " bytes were pending");
@@ -241,16 +206,12 @@ class SelectorLoopTest extends SelectorLoopHarness {
 
     @Test
     void manyUntakenAnswersTogetherCostNoMoreThanTheLimit() throws Exception {
-        SelectorLoop loop = serve(LIMITS, () -> new TestHandler() {
-            @Override
-            public int onBytes(ByteBuffer in) {
-                in.position(in.limit());
-                for (int i = 0; i < 7; i++) { // more than the kernel takes
-                    connection.write(new byte[MIB], 0, MIB);
-                }
-                return 0;
+        Consumer<Connection> answer = connection -> {
+            for (int i = 0; i < 7; i++) { // more than the kernel takes
+                connection.write(new byte[MIB], 0, MIB);
             }
-        });
+        };
+        SelectorLoop loop = serve(LIMITS, () -> onInput(answer));
         for (int i = 0; i < 40; i++) {
             client().getOutputStream().write('x');
         }
@@ -325,14 +286,10 @@ class SelectorLoopTest extends SelectorLoopHarness {
 
     @Test
     void aRequestBeyondTheInputLimitClosesTheConnection() throws Exception {
-        BlockingQueue<TestHandler> handlers = new LinkedBlockingQueue<>();
-        SelectorLoop loop = serve(LIMITS, () -> {
-            RequestEcho handler = new RequestEcho();
-            handlers.add(handler);
-            return handler;
-        });
+        RequestEcho handler = new RequestEcho();
+        serve(LIMITS, () -> handler);
         client().getOutputStream().write(new byte[] {0x7f, 0, 0, 0});
-        assertThat(handlers.take().closed.get(20, SECONDS)).contains("the limit is " + 4 * MIB);
+        assertThat(handler.closed.get(20, SECONDS)).contains("the limit is " + 4 * MIB);
     }
 
     @Test
@@ -367,33 +324,6 @@ class SelectorLoopTest extends SelectorLoopHarness {
         Socket fourth = client();
         fourth.getOutputStream().write('d');
         assertThat(fourth.getInputStream().read()).isEqualTo('d');
-    }
-
-    @Test
-    void aHandlerThatThrowsLosesOnlyItsOwnConnection() throws Exception {
-        BlockingQueue<TestHandler> handlers = new LinkedBlockingQueue<>();
-        SelectorLoop loop = serve(LIMITS, () -> {
-            TestHandler handler = new TestHandler() {
-                @Override
-                public int onBytes(ByteBuffer in) {
-                    if (in.get(in.position()) == '!') {
-                        throw new IllegalStateException("cannot stand this");
-                    }
-                    return super.onBytes(in);
-                }
-            };
-            handlers.add(handler);
-            return handler;
-        });
-        Socket good = client();
-        handlers.take();
-        Socket bad = client();
-        bad.getOutputStream().write('!');
-        assertThat(bad.getInputStream().read()).isEqualTo(-1);
-        assertThat(handlers.take().closed.get(20, SECONDS)).contains("cannot stand this");
-        good.getOutputStream().write('g');
-        assertThat(good.getInputStream().read()).isEqualTo('g');
-        assertThat(failure).isNotDone();
     }
 
     @Test
