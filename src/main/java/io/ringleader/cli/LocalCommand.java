@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "If you give another number of nodes, replicas or zones, the cluster moves its replicas while it serves clients."
         },
         mixinStandardHelpOptions = true)
-class LocalCommand implements Callable<Integer> {
+final class LocalCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (3).")
     private Integer nodes;
 
@@ -59,11 +59,6 @@ class LocalCommand implements Callable<Integer> {
             description = "Start a node again when it dies, but not after code 3: a broken disk or a bug.")
     private boolean restart;
 
-    /** Returns the command line that runs a node. Tests override this method. */
-    List<String> command(LocalCluster cluster, NodeConfig node) {
-        return NodeCommand.of(cluster.fileOf(node), cluster.share(), node.id());
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         LocalCluster.Flags flags = new LocalCluster.Flags(nodes, basePort, partitions, replicas, zones);
@@ -74,7 +69,7 @@ class LocalCommand implements Callable<Integer> {
         MergedLog log = new MergedLog(System.out, terminal);
         Supervisor supervisor = new Supervisor(
                 cluster.nodes(),
-                node -> command(cluster, node),
+                node -> NodeCommand.of(cluster.fileOf(node), cluster.share(), node.id()),
                 node -> NodeCommand.byHand(cluster.fileOf(node), cluster.share(), node.id()),
                 log,
                 restart,

@@ -2,6 +2,7 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.it.Ports;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,6 @@ class BenchCommandTest {
             delimiter = '|',
             value = {
                 "--servers nonsense     | --servers: \"nonsense\" is not an address.",
-                "--servers a.invalid:1  | the host of --servers a.invalid is not known.",
                 "--connections 0        | --connections is 0 but must be 1 to 20000.",
                 "--pipeline 5000        | --pipeline is 5000 but must be 1 to 4096.",
                 "--threads 51           | --threads is 51 but must be 1 to the number of connections, 50.",
@@ -37,9 +37,18 @@ class BenchCommandTest {
         assertThat(err.toString()).startsWith(message);
     }
 
+    /** The name is too long for DNS, so the system refuses it without asking a server. */
+    @Test
+    void anUnknownHostIsNamed() {
+        String host = "x".repeat(64);
+        assertThat(run("--servers", host + ":1")).isEqualTo(2);
+        assertThat(err.toString()).startsWith("the host of --servers " + host + " is not known.");
+    }
+
     @Test
     void aProcessThatDoesNotRunIsNamed() {
-        assertThat(run("--pids", "2147483647")).isEqualTo(1);
+        assertThat(run("--pids", "2147483647", "--servers", "127.0.0.1:" + Ports.free()))
+                .isEqualTo(1);
         assertThat(err.toString()).startsWith("ringleader: the processor time of process 2147483647 cannot be read.");
     }
 

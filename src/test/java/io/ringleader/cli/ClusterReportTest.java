@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the report about a cluster of three nodes with one partition. Often, only some of the nodes have answered. */
 class ClusterReportTest {
+    private final NodeReport second = node(2, "follower", 1, 7);
+    private final NodeReport third = node(3, "follower", 1, 7);
+
     private static NodeReport node(int id, String role, int leader, int term) {
         Map<String, String> raft = new TreeMap<>();
         raft.put("0:role", role);
@@ -58,11 +61,7 @@ class ClusterReportTest {
 
     @Test
     void withoutAnswersPartitionsAreNotReported() {
-        StringWriter text = new StringWriter();
-        new ClusterReport(
-                        List.of(NodeReport.silent(0, "127.0.0.1:12211", "it closed the connection")), Optional.empty())
-                .print(new PrintWriter(text), Optional.empty());
-        assertThat(text.toString())
+        assertThat(print(NodeReport.silent(0, "127.0.0.1:12211", "it closed the connection")))
                 .startsWith("None of these nodes answers. Check that these are the addresses for clients.\n")
                 .contains("it closed the connection")
                 .doesNotContain("partition");
@@ -70,8 +69,7 @@ class ClusterReportTest {
 
     @Test
     void aNodeWithDamagedFilesIsNamedUntilTheyAreDeleted() {
-        NodeReport damaged = with(node(2, "follower", 1, 7), Map.of("damage_set_aside_millis", "1000"));
-        NodeReport third = node(3, "follower", 1, 7);
+        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
         String found = "Node 2 found DAMAGED files and set them aside at 1970-01-01T00:00:01Z. Check its disk. ";
 
         assertThat(print(leaderOfThree(), damaged, third))
@@ -79,12 +77,12 @@ class ClusterReportTest {
         NodeReport filling = leaderOfThree();
         filling.raft().put("0:sync_2", "snapshot");
         assertThat(print(filling, damaged, third)).contains(found + "The other nodes copy the data back. Keep the");
-        assertThat(print(leaderOfThree(), node(2, "follower", 1, 7), third)).doesNotContain("DAMAGED");
+        assertThat(print(leaderOfThree(), second, third)).doesNotContain("DAMAGED");
     }
 
     @Test
     void damagedFilesAreKeptWhileALeaderHasNotReportedItsReplicas() {
-        NodeReport damaged = with(node(2, "follower", 1, 7), Map.of("damage_set_aside_millis", "1000"));
+        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
 
         assertThat(print(damaged)).contains("Keep the directory damaged-... in its data directory until all");
     }
@@ -100,13 +98,11 @@ class ClusterReportTest {
     /** The leader already sends new entries to the follower, but the follower still lacks older ones. */
     @Test
     void aFollowerThatIsNotCaughtUpIsNotInStep() {
-        NodeReport follower = node(2, "follower", 1, 7);
-        NodeReport third = node(3, "follower", 1, 7);
-        follower.raft().put("0:caught_up", "true");
-        assertThat(print(leaderOfThree(), follower, third)).contains("1 of 1 partitions have all replicas in step\n");
+        second.raft().put("0:caught_up", "true");
+        assertThat(print(leaderOfThree(), second, third)).contains("1 of 1 partitions have all replicas in step\n");
 
-        follower.raft().put("0:caught_up", "false");
-        assertThat(print(leaderOfThree(), follower, third)).contains("0 of 1 partitions have all replicas in step;");
+        second.raft().put("0:caught_up", "false");
+        assertThat(print(leaderOfThree(), second, third)).contains("0 of 1 partitions have all replicas in step;");
     }
 
     @Test
@@ -115,8 +111,7 @@ class ClusterReportTest {
 
         NodeReport leader = with(leaderOfThree(), Map.of("version", "1.6.45-ringleader-0.2.0", "commit", "1a2b3c4"));
 
-        ClusterFacts facts = new ClusterReport(List.of(leader, node(2, "follower", 1, 7), dead), Optional.empty())
-                .facts(Optional.empty());
+        ClusterFacts facts = new ClusterReport(List.of(leader, second, dead), Optional.empty()).facts(Optional.empty());
 
         assertThat(facts.well()).isFalse();
         assertThat(facts.nodes())
@@ -168,8 +163,7 @@ class ClusterReportTest {
      */
     @Test
     void aRingOfTheFileThatIsNotInForceIsReported() {
-        List<NodeReport> nodes =
-                List.of(inRing(leaderOfThree(), 1, 2, 3), node(2, "follower", 1, 7), node(3, "follower", 1, 7));
+        List<NodeReport> nodes = List.of(inRing(leaderOfThree(), 1, 2, 3), second, third);
 
         for (RingRecord good : List.of(ring(8, 1, 2, 3), ring(7, 1, 2, 4))) {
             assertThat(new ClusterReport(nodes, Optional.of(good)).isWell()).isTrue();
@@ -189,8 +183,6 @@ class ClusterReportTest {
 
     @Test
     void aPartitionIsOnItsWayUntilItsVotersAreThoseOfTheRing() {
-        NodeReport second = node(2, "follower", 1, 7);
-        NodeReport third = node(3, "follower", 1, 7);
         NodeReport fourth = node(4, "follower", 1, 7);
         fourth.raft().put("0:standing", "learner");
 
@@ -212,8 +204,6 @@ class ClusterReportTest {
     @Test
     void aNodeThatHasLeftIsNotMissed() {
         NodeReport first = inRing(leaderOfThree(), 1, 2, 3);
-        NodeReport second = node(2, "follower", 1, 7);
-        NodeReport third = node(3, "follower", 1, 7);
         NodeReport left = new NodeReport(
                 4, "node-4", Optional.empty(), Map.of(), Map.of(), Map.of("may_be_stopped", "1"), Optional.empty());
 
@@ -247,8 +237,6 @@ class ClusterReportTest {
     void aFullOrHangingDiskIsReported() {
         Map<String, String> full = Map.of("disk_full", "1", "disk_usable_bytes", "5000000");
         Map<String, String> hangs = Map.of("disk_hangs_millis", "1700");
-        NodeReport second = node(2, "follower", 1, 7);
-        NodeReport third = node(3, "follower", 1, 7);
 
         assertThat(isWell(leaderOfThree(), second, third)).isTrue();
         assertThat(isWell(leaderOfThree(), with(second, full), third)).isFalse();
@@ -265,7 +253,7 @@ class ClusterReportTest {
     void aDiskWithRoomIsNotCalledFull() {
         Map<String, String> stuck =
                 Map.of("disk_full", "1", "disk_usable_bytes", "50000000000", "disk_wanted_bytes", "268435456");
-        NodeReport follower = with(node(2, "follower", 1, 7), stuck);
+        NodeReport follower = with(second, stuck);
 
         assertThat(isWell(leaderOfThree(), follower)).isFalse();
         assertThat(print(leaderOfThree(), follower))
@@ -276,7 +264,7 @@ class ClusterReportTest {
     @Test
     void aNearlyFullDiskIsReported() {
         Map<String, String> little = Map.of("disk_usable_bytes", "50000000", "disk_wanted_bytes", "268435456");
-        NodeReport follower = with(node(2, "follower", 1, 7), little);
+        NodeReport follower = with(second, little);
 
         assertThat(isWell(leaderOfThree(), follower)).isFalse();
         assertThat(print(leaderOfThree(), follower)).contains("its disk is nearly full: 47 MiB are left");

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,22 +27,33 @@ class LauncherScriptTest {
     @TempDir
     Path directory;
 
+    private Path script;
+    private String home;
+
     private record Result(int code, String output) {}
+
+    @BeforeEach
+    void install() throws IOException {
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        script = Files.copy(SCRIPT, bin.resolve("ringleader"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createFile(bin.resolve("ringleader.jar"));
+        home = fakeJavaHome().toString();
+    }
 
     @Test
     void withoutABuildTheScriptSaysWhatToDo() throws Exception {
-        Result result = run(install(), Map.of());
+        Files.delete(script.resolveSibling("ringleader.jar"));
+        Result result = run(script, Map.of());
         assertThat(result.code).isEqualTo(1);
         assertThat(result.output).contains("there is no ringleader.jar in ", "Run 'make build' first.");
     }
 
     @Test
     void theJavaOfJavaHomeIsUsedWithTheFlagsOfTheUserLast() throws Exception {
-        Path script = install();
-        Path jar = Files.createFile(
+        Path jar = Files.move(
+                script.resolveSibling("ringleader.jar"),
                 Files.createDirectory(directory.resolve("target")).resolve("ringleader.jar"));
-        Map<String, String> environment =
-                Map.of("JAVA_HOME", fakeJavaHome().toString(), "RINGLEADER_JAVA_OPTS", "-Xmx1g -Dx=y");
+        Map<String, String> environment = Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", "-Xmx1g -Dx=y");
         Result result = run(script, environment, "check", "a file");
         assertThat(result.code).isEqualTo(42);
         assertThat(result.output)
@@ -52,9 +65,6 @@ class LauncherScriptTest {
     /** Java refuses a heap whose initial size is larger than its maximum. */
     @Test
     void theSmallestHeapOfANodeFitsIntoTheLargest() throws Exception {
-        Path script = install();
-        Files.createFile(script.resolveSibling("ringleader.jar"));
-        String home = fakeJavaHome().toString();
         for (String plenty : List.of("-Xmx256g", "-Xmx1024m -Dx=y", "-Xmx300m", "-XX:MaxRAM=1g")) {
             for (String variable : List.of("RINGLEADER_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
                 assertThat(run(script, Map.of("JAVA_HOME", home, variable, plenty), "serve").output)
@@ -75,19 +85,14 @@ class LauncherScriptTest {
 
     @Test
     void aLinkToTheScriptFindsTheJarBesideIt() throws Exception {
-        Path script = install();
-        Files.createFile(script.resolveSibling("ringleader.jar"));
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("bin", "ringleader"));
-        Result result = run(link, Map.of("JAVA_HOME", fakeJavaHome().toString()));
+        Result result = run(link, Map.of("JAVA_HOME", home));
         assertThat(result.output).endsWith("<-jar><" + directory.toRealPath() + "/bin/ringleader.jar>\n");
     }
 
     /** In the locale C, Java cannot open a file whose name has an umlaut. */
     @Test
     void aServiceWithoutALocaleCanOpenEveryFile() throws Exception {
-        Path script = install();
-        Files.createFile(script.resolveSibling("ringleader.jar"));
-        String home = fakeJavaHome().toString();
         assertThat(run(script, Map.of("JAVA_HOME", home, "LC_ALL", "C")).output).startsWith("<locale=C.UTF-8>");
         assertThat(run(script, Map.of("JAVA_HOME", home, "LC_ALL", "xx_XX.UTF-8")).output)
                 .as("a locale that the machine does not have")
@@ -97,9 +102,6 @@ class LauncherScriptTest {
     /** A node recognizes a used-up quota only by the English message of the system. */
     @Test
     void theMessagesOfTheSystemAreInEnglishInEveryLocale() throws Exception {
-        Path script = install();
-        Files.createFile(script.resolveSibling("ringleader.jar"));
-        String home = fakeJavaHome().toString();
         // The machine may not have the German locale, so this program says which characters the locale has.
         Path locale = Files.writeString(directory.resolve("locale"), "#!/bin/sh\necho UTF-8\n");
         assertThat(locale.toFile().setExecutable(true)).isTrue();
@@ -114,16 +116,9 @@ class LauncherScriptTest {
 
     @Test
     void aJavaHomeWithoutJavaIsRefused() throws Exception {
-        Path script = install();
-        Files.createFile(script.resolveSibling("ringleader.jar"));
         Result result = run(script, Map.of("JAVA_HOME", "/nonexistent"));
         assertThat(result.code).isEqualTo(1);
         assertThat(result.output).contains("JAVA_HOME is /nonexistent, but there is no /nonexistent/bin/java.");
-    }
-
-    private Path install() throws IOException {
-        Path bin = Files.createDirectory(directory.resolve("bin"));
-        return Files.copy(SCRIPT, bin.resolve("ringleader"), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
     }
 
     private Path fakeJavaHome() throws IOException {

@@ -1,20 +1,18 @@
 package io.ringleader.cli;
 
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Scanner;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Collects the lines that another thread or process writes, and waits for expected lines. */
+/** Collects the lines that another thread writes, and waits for expected lines. */
 final class Lines {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -39,21 +37,6 @@ final class Lines {
                 },
                 true,
                 StandardCharsets.UTF_8);
-    }
-
-    /** Returns the lines of the stream. A thread of its own reads them. */
-    static Lines of(InputStream in) {
-        Lines lines = new Lines();
-        Thread reader = new Thread(() -> {
-            try (Scanner scanner = new Scanner(in, StandardCharsets.UTF_8)) {
-                while (scanner.hasNextLine()) {
-                    lines.queue.add(scanner.nextLine());
-                }
-            }
-        });
-        reader.setDaemon(true);
-        reader.start();
-        return lines;
     }
 
     /** Waits for a line that contains the pattern, and skips earlier lines. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.cli.LocalCluster.Flags;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.it.Ports;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.FileDisk;
 import java.io.IOException;
@@ -196,7 +197,7 @@ class LocalClusterTest {
 
     @Test
     void aPortThatIsTakenIsNamed() throws IOException {
-        int base = FreePorts.base(2);
+        int base = Ports.freeRow(2, LocalCluster.PEER_PORT_OFFSET);
         LocalCluster cluster = LocalCluster.of(directory, new Flags(2, base, null, null, null));
         cluster.requireFreePorts();
         int taken = base + 1 + LocalCluster.PEER_PORT_OFFSET;

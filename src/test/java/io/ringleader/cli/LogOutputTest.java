@@ -3,6 +3,7 @@ package io.ringleader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.ringleader.it.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -55,9 +56,8 @@ class LogOutputTest {
         pipe.reader.countDown();
         assertThat(dropped.take()).isEqualTo(7);
         log(1);
+        Await.until("all kept lines are written", Duration.ofSeconds(20), () -> pipe.read.size() == (kept + 1) * 1024);
         output.awaitWritten();
-
-        assertThat(pipe.read.size()).isEqualTo((kept + 1) * 1024);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.it.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,25 +52,25 @@ class MainTest {
         assertThat(err.toString()).startsWith("--trace and --html show one run");
     }
 
-    private Path fiveNodes() throws IOException {
+    private Path fiveNodes(int firstPort) throws IOException {
         StringBuilder text = new StringBuilder(FIVE_NODES);
         for (int id = 1; id <= 5; id++) {
             text.append("[[node]]\nid = %1$d\nclient = \"127.0.0.%1$d:%2$d\"\npeer = \"127.0.0.%1$d:%3$d\"\n"
-                    .formatted(id, 11210 + id, 12210 + id));
+                    .formatted(id, firstPort + id - 1, firstPort + id + 999));
         }
         return Files.writeString(directory.resolve("demo.toml"), text);
     }
 
     @Test
     void planWarnsAsCheckDoes() throws IOException {
-        Path file = fiveNodes();
+        Path file = fiveNodes(Ports.freeRow(5, 1_000)); // the command asks the nodes
         run("plan", file.toString());
         assertThat(err.toString()).startsWith("warning: " + file + ":4: cluster.replicas: ");
     }
 
     @Test
     void checkShowsWhatLiesWhere() throws IOException {
-        Path file = fiveNodes();
+        Path file = fiveNodes(11211);
         assertThat(run("check", file.toString())).isZero();
         assertThat(out.toString()).isEqualTo("""
                 %s is good: cluster demo, 5 nodes, 12 partitions with 2 replicas each
@@ -99,9 +100,22 @@ class MainTest {
     }
 
     @Test
+    void serveReportsAWrongFileAsCheckDoes() throws IOException {
+        Path file = Files.writeString(directory.resolve("demo.toml"), FIVE_NODES);
+
+        assertThat(run("serve", "--config", file.toString(), "--node", "1")).isEqualTo(1);
+
+        assertThat(err.toString())
+                .startsWith(file + ":1: node: There are no nodes.")
+                .hasLineCount(1);
+    }
+
+    @Test
     void wrongUsageEndsWithCodeTwo() {
         assertThat(run("check")).isEqualTo(2);
         assertThat(run("chek", "file")).isEqualTo(2);
+        assertThat(run("status")).isEqualTo(2);
+        assertThat(run("status", "--node", "nonsense")).isEqualTo(2);
         assertThat(run("local", "--nodes", "three")).isEqualTo(2);
         assertThat(err.toString())
                 .contains("Missing required parameter: 'FILE'", "Did you mean", "Usage: ringleader check");
@@ -148,7 +162,7 @@ class MainTest {
 
     @Test
     void aNodeThatLeavesIsToldToKeepItsOldFile() throws IOException {
-        assertThat(run("serve", "--config", fiveNodes().toString(), "--node", "6"))
+        assertThat(run("serve", "--config", fiveNodes(11211).toString(), "--node", "6"))
                 .isEqualTo(1);
         assertThat(err.toString())
                 .contains("has no node 6; its nodes are [1, 2, 3, 4, 5].", "start it with its old file");

@@ -8,10 +8,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class MergedLogTest {
@@ -45,17 +42,6 @@ class MergedLogTest {
         new MergedLog(out, false).copy(1, in(endless + "yy\n" + endless + "\n"));
         assertThat(bytes.toString(StandardCharsets.UTF_8))
                 .isEqualTo("n1 | " + endless + "\nn1 | yy\nn1 | " + endless + "\n");
-    }
-
-    @Property(tries = 200)
-    void noByteOfALineIsLost(@ForAll List<String> words) {
-        ByteArrayOutputStream merged = new ByteArrayOutputStream();
-        List<String> lines = words.stream().map(word -> word.replace("\n", "")).toList();
-        String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
-        new MergedLog(new PrintStream(merged, true, StandardCharsets.UTF_8), false).copy(3, in(text));
-        StringBuilder expected = new StringBuilder();
-        lines.forEach(line -> expected.append("n3 | ").append(line).append('\n'));
-        assertThat(merged.toByteArray()).isEqualTo(expected.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     @Test

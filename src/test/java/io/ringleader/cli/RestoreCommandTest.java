@@ -34,17 +34,7 @@ class RestoreCommandTest {
             case "stats" -> "STAT curr_items 7\r\nEND";
             default -> "END";
         })) {
-            Path file = Files.writeString(
-                    directory.resolve("new.toml"), """
-                    [cluster]
-                    name = "new"
-                    partitions = 1
-                    replicas = 1
-                    [[node]]
-                    id = 1
-                    client = "%s"
-                    peer = "127.0.0.1:12211"
-                    """.formatted(node.target().name()));
+            Path file = Files.writeString(directory.resolve("new.toml"), ScriptedServer.configOf("new", node));
             CommandLine commandLine = Main.commandLine();
             commandLine.setErr(new PrintWriter(err, true));
             assertThat(commandLine.execute("restore", backup.toString(), "--config", file.toString()))

@@ -16,23 +16,8 @@ class RingClientTest {
     private static void apply(String answerOfNode2) throws Exception {
         try (ScriptedServer one = new ScriptedServer(request -> REFUSAL);
                 ScriptedServer two = new ScriptedServer(request -> answerOfNode2)) {
-            ClusterConfig config = ConfigFile.parse(
-                    """
-                    [cluster]
-                    name = "shop"
-                    partitions = 1
-                    replicas = 1
-                    [ring]
-                    version = 3
-                    [[node]]
-                    id = 1
-                    client = "%s"
-                    peer = "127.0.0.1:12211"
-                    [[node]]
-                    id = 2
-                    client = "%s"
-                    peer = "127.0.0.1:12212"
-                    """.formatted(one.target().name(), two.target().name()), Path.of("shop.toml"));
+            String text = ScriptedServer.configOf("shop", one, two) + "[ring]\nversion = 3\n";
+            ClusterConfig config = ConfigFile.parse(text, Path.of("shop.toml"));
             new RingClient(config).apply(config.ringRecord());
             assertThat(two.requests).isNotEmpty();
         }

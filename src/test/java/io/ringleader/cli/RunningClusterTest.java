@@ -44,16 +44,7 @@ class RunningClusterTest {
         try (ScriptedServer node = new ScriptedServer(request -> answer(request, role, leader));
                 FileOutputStream out =
                         new FileOutputStream(directory.resolve("backup").toFile())) {
-            config = ConfigFile.parse("""
-                    [cluster]
-                    name = "shop"
-                    partitions = 1
-                    replicas = 1
-                    [[node]]
-                    id = 1
-                    client = "%s"
-                    peer = "127.0.0.1:12211"
-                    """.formatted(node.target().name()), directory.resolve("shop.toml"));
+            config = ConfigFile.parse(ScriptedServer.configOf("shop", node), directory.resolve("shop.toml"));
             new RunningCluster(config).backUp(out, new PrintWriter(new StringWriter()));
             return List.copyOf(node.requests);
         }

@@ -45,6 +45,16 @@ final class ScriptedServer implements Closeable {
         return new NodeTarget(0, name, new InetSocketAddress("127.0.0.1", server.getLocalPort()));
     }
 
+    /** The configuration file of a cluster with one partition, whose nodes are these servers. */
+    static String configOf(String cluster, ScriptedServer... nodes) {
+        StringBuilder text = new StringBuilder("[cluster]\nname = \"" + cluster + "\"\npartitions = 1\nreplicas = 1\n");
+        for (int id = 1; id <= nodes.length; id++) {
+            text.append("[[node]]\nid = %d\nclient = \"%s\"\npeer = \"127.0.0.1:%d\"\n"
+                    .formatted(id, nodes[id - 1].target().name(), 12210 + id));
+        }
+        return text.toString();
+    }
+
     private void serve() {
         while (!server.isClosed()) {
             try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.it.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ class SupervisorTest {
         supervisor.stop();
         assertThat(running.get(60, TimeUnit.SECONDS)).isTrue();
         assertThat(output.all())
-                .contains("n1 | listening", "n2 | listening", "n1 | stopping", "n2 | stopping")
+                .contains("n1 | starting", "n2 | starting", "n1 | stopping", "n2 | stopping")
                 .containsOnlyOnce("ready: 1 2")
                 .noneMatch(line -> line.contains("died"));
     }
@@ -173,11 +174,10 @@ class SupervisorTest {
     }
 
     private static NodeConfig node(int id) {
-        int port = FreePorts.base(1);
         return new NodeConfig(
                 id,
-                new HostPort("127.0.0.1", port),
-                new HostPort("127.0.0.1", port + LocalCluster.PEER_PORT_OFFSET),
+                new HostPort("127.0.0.1", Ports.free()),
+                new HostPort("127.0.0.1", Ports.free()),
                 Path.of("unused"));
     }
 }

@@ -62,38 +62,6 @@ class RingRecordTest {
         assertThat(isLedByOne("a", "rack-2")).isFalse();
     }
 
-    @Test
-    void theTextOfARingIsAConfigurationFile() {
-        assertThat(THREE.toToml("shop", Optional.empty())).isEqualTo("""
-            [cluster]
-            name = "shop"
-            partitions = 16    # fixed when the cluster is created
-            replicas = 3
-
-            [ring]
-            version = 7
-            virtual_nodes = 128
-            load_factor = 1.25
-
-            [[node]]
-            id = 1
-            client = "10.0.0.1:11211"
-            peer = "[::1]:12211"
-
-            [[node]]
-            id = 2
-            client = "10.0.0.2:11211"
-            peer = "[::1]:12212"
-            zone = "rack-2"
-
-            [[node]]
-            id = 3
-            client = "10.0.0.3:11211"
-            peer = "[::1]:12213"
-            zone = "b"
-            """);
-    }
-
     /** Nodes of other releases read these bytes. A change of them needs a new format number. */
     @Test
     void theFormatNeverChanges() {

@@ -54,10 +54,6 @@ final class HttpCluster extends SimCluster {
                 Optional.empty());
     }
 
-    Site site(int id) {
-        return sites.get(id);
-    }
-
     /** Returns the body of the answer, which must have this status. */
     String get(int id, String path, int status) {
         return text(get(id, path, status, ""));

@@ -4,20 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.it.Await;
+import io.ringleader.it.Ports;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.SystemClock;
 import io.ringleader.node.status.NodeFacts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -36,8 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests real HTTP ports of simulated nodes. */
 @Timeout(60)
 class HttpPortTest {
-    private static int lastPort = new Random().nextInt(1_000);
     private static final HttpCluster CLUSTER = cluster();
+
+    /** Shorter than the time after which the port closes stuck connections by itself. */
+    private static final Duration SOON = Duration.ofSeconds(20);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicLong skippedNanos = new AtomicLong();
@@ -68,7 +71,7 @@ class HttpPortTest {
                     node.peer(),
                     node.data(),
                     node.listening(),
-                    Optional.of(freePort()),
+                    Optional.of(new HostPort("127.0.0.1", Ports.free())),
                     Optional.empty()));
         }
         for (NodeConfig node : nodes) {
@@ -114,21 +117,6 @@ class HttpPortTest {
         @Override
         public long wallMillis() {
             return SystemClock.INSTANCE.wallMillis();
-        }
-    }
-
-    /**
-     * Returns a free port. It is below the ports that the kernel uses for outgoing connections, so that no such
-     * connection takes it meanwhile.
-     */
-    private static HostPort freePort() {
-        while (true) {
-            int port = 31_000 + Math.floorMod(lastPort++, 1_000); // two nodes of a test never get the same port
-            try (ServerSocket socket = new ServerSocket(port)) {
-                return new HostPort("127.0.0.1", socket.getLocalPort());
-            } catch (IOException e) {
-                // another program uses the port
-            }
         }
     }
 
@@ -226,15 +214,17 @@ class HttpPortTest {
     void clientsMayLeaveAtAnyTime(String head) throws IOException {
         NodeFacts.Queue large = new NodeFacts.Queue("x".repeat(6 << 20), 1, 1);
         inspections.put(1, answer -> answer.accept(CLUSTER.facts(1).withQueues(List.of(large))));
+        // On a busy machine, the port may refuse clients for a moment, until it has noticed that others have left.
         for (int i = 0; i < 70; i++) {
-            try (Socket client = say(1, head)) {
-                if (head.endsWith("|")) {
-                    assertThat(client.getInputStream().read()).isEqualTo('H');
+            boolean resets = i % 2 == 0;
+            Await.until("a client is let in", SOON, () -> {
+                try (Socket client = say(1, head)) {
+                    client.setSoLinger(resets, 0);
+                    return !head.endsWith("|") || client.getInputStream().read() == 'H';
                 }
-                client.setSoLinger(i % 2 == 0, 0); // half of them reset the connection
-            }
+            });
         }
-        assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
+        Await.until("a probe is answered", SOON, () -> livez(1).startsWith("HTTP/1.1 200 "));
     }
 
     // ---- events

@@ -17,7 +17,7 @@ final class AnswerComparison {
     private static final Pattern META_STATUS = Pattern.compile("HD|VA|EN|NF|NS|EX");
     private static final Pattern NUMBER = Pattern.compile("-?\\d+");
     private static final Pattern YES_NO = Pattern.compile("yes|no");
-    
+
     /** A busy machine may delay one answer for this long. The times in scripts are much further apart. */
     private static final long SECONDS_APART_MAX = 20;
 

@@ -3,10 +3,8 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,7 +28,8 @@ class BackupIT {
     }
 
     private ProcessCluster alone(String name) throws IOException {
-        return ProcessCluster.alone(processes, Map.of("cluster.name", "\"" + name + "\"")).start();
+        return ProcessCluster.alone(processes, Map.of("cluster.name", "\"" + name + "\""))
+                .start();
     }
 
     private static long casOf(SocketClient client) throws IOException {
@@ -41,12 +40,7 @@ class BackupIT {
     }
 
     private String restore(Path file, ProcessCluster into) throws IOException {
-        return run(
-                0,
-                "restore",
-                file.toString(),
-                "--config",
-                into.config());
+        return run(0, "restore", file.toString(), "--config", into.config());
     }
 
     @Test
@@ -111,8 +105,9 @@ class BackupIT {
         assertThat(run(0, stopped)).contains(" items, ");
         assertThat(itemsOf(later)).isEqualTo(itemsOf(file));
 
-        ProcessCluster next =
-                ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\"", "cluster.partitions", 3)).start();
+        ProcessCluster next = ProcessCluster.alone(
+                        processes, Map.of("cluster.name", "\"new\"", "cluster.partitions", 3))
+                .start();
         String newConfig = next.config();
         assertThat(run(0, "restore", file.toString(), "--config", newConfig)).contains(" items are restored");
         assertThat(run(1, "restore", file.toString(), "--config", newConfig)).contains("has items already");

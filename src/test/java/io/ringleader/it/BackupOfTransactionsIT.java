@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,7 +87,9 @@ class BackupOfTransactionsIT {
         for (int i = 0; i < BACKUPS; i++) {
             Path file = directory.resolve(i + ".backup");
             int before = transfers.get();
-            processes.ringleader("backup", "--config", config, "--out", file.toString()).with(0);
+            processes
+                    .ringleader("backup", "--config", config, "--out", file.toString())
+                    .with(0);
             Await.until("transfers go on", Duration.ofSeconds(60), () -> transfers.get() > before);
             assertThat(moneyIn(file)).isEqualTo(ACCOUNTS * MONEY_EACH);
         }
@@ -98,8 +99,9 @@ class BackupOfTransactionsIT {
         clients.join();
         Path last = directory.resolve("last.backup");
         String[] data = cluster.nodes.stream().map(node -> node.data.toString()).toArray(String[]::new);
-        processes.ringleader("backup", "--out", last.toString(), "--data", data[0], data[1], data[2]).with(0);
+        processes
+                .ringleader("backup", "--out", last.toString(), "--data", data[0], data[1], data[2])
+                .with(0);
         assertThat(moneyIn(last)).isEqualTo(ACCOUNTS * MONEY_EACH);
-
     }
 }

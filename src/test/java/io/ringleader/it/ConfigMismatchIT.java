@@ -3,10 +3,8 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +35,10 @@ class ConfigMismatchIT {
             assertThat(node.log()).doesNotContain("secret-of-the-", "Connected to node 3");
         }
         assertThat(stranger.log()).doesNotContain("Connected to node");
-        Await.until("node 3 answers, and has no replicas", REFUSED, () -> !stranger.stats("raft").containsKey("0:leader"));
+        Await.until(
+                "node 3 answers, and has no replicas",
+                REFUSED,
+                () -> !stranger.stats("raft").containsKey("0:leader"));
 
         stranger.kill();
         stranger.withConfig(cluster.directory.resolve("cluster.toml")).start();

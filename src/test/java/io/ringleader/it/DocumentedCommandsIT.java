@@ -139,7 +139,8 @@ class DocumentedCommandsIT {
         shop.killAll();
         assertThat(type(commands.get(2))).contains("rest.backup has 1 items");
 
-        ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\"")).start();
+        ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\""))
+                .start();
         Files.copy(next.directory.resolve("cluster.toml"), directory.resolve("new.toml"));
         assertThat(type(commands.get(3))).contains("1 items are restored");
         try (SocketClient client = next.node(1).connect()) {

@@ -164,10 +164,7 @@ class LocalIT {
         List<Long> nodes = List.of(run.pid(1), run.pid(2), run.pid(3));
         assertThat(nodes).allMatch(Processes::isRunning);
         Processes.kill(run.process);
-        Await.until(
-                "the nodes are gone",
-                READY,
-                () -> nodes.stream().noneMatch(Processes::isRunning));
+        Await.until("the nodes are gone", READY, () -> nodes.stream().noneMatch(Processes::isRunning));
     }
 
     @Test

@@ -2,19 +2,11 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.storage.FileDisk;
-import io.ringleader.storage.SnapshotFiles;
-import io.ringleader.storage.SnapshotFiles.SnapshotId;
-import io.ringleader.storage.SnapshotReader;
-import io.ringleader.storage.SnapshotWriter;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +45,8 @@ class OtherReleaseIT {
     @ValueSource(strings = {"27d0ef0", "fabe4457"})
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
-        ProcessCluster cluster = ProcessCluster.ofEarlierRelease(processes, commit, Map.of()).start();
+        ProcessCluster cluster =
+                ProcessCluster.ofEarlierRelease(processes, commit, Map.of()).start();
         EarlierItems items = EarlierItems.read(cluster.directory.resolve("items.json"));
         for (ProcessNode node : cluster.nodes) {
             try (SocketClient client = node.connect()) {

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -40,7 +39,7 @@ class PackageIT {
         Files.createDirectories(root.resolve("var/lib/dpkg"));
         String line = "PATH=$PATH:/usr/sbin:/sbin exec dpkg --root=\"$0\" --log=/dev/null --force-script-chrootless"
                 + " --force-not-root --force-depends --force-unsafe-io \"$@\" </dev/null";
-        run( "sh", "-c", line, root.toString(), action, target);
+        run("sh", "-c", line, root.toString(), action, target);
     }
 
     /** The packages of 0.1.0 and 0.2.0 have the configuration as conffiles, each release with other comments. */
@@ -56,7 +55,7 @@ class PackageIT {
         Files.writeString(
                 old.resolve("DEBIAN/control"),
                 "Package: ringleader\nVersion: 0.0\nArchitecture: all\nMaintainer: none\nDescription: old\n");
-        run( "dpkg-deb", "--nocheck", "--build", old.toString(), old + ".deb");
+        run("dpkg-deb", "--nocheck", "--build", old.toString(), old + ".deb");
         dpkg(root, "--install", old + ".deb");
         for (String file : files) {
             Files.writeString(root.resolve(file), "edited");
@@ -82,7 +81,7 @@ class PackageIT {
         dpkg(directory, "--install", made[made.length - 1]);
         requireUpgradeWithoutQuestions(directory.resolve("upgraded"), made[made.length - 1]);
         if (isThere("lintian")) {
-            run( "lintian", "--allow-root", "--fail-on", "error", made[made.length - 1]);
+            run("lintian", "--allow-root", "--fail-on", "error", made[made.length - 1]);
         }
 
         Path config = directory.resolve("etc/ringleader/cluster.toml");
@@ -122,6 +121,7 @@ class PackageIT {
             return ((HttpURLConnection) ready.toURL().openConnection()).getResponseCode() == 200;
         });
         String manual = directory + "/usr/share/man/man1/ringleader-serve.1.gz";
-        assertThat(isThere("man") ? run("man", "-l", manual) : run("gzip", "-dc", manual)).contains("SYNOPSIS");
+        assertThat(isThere("man") ? run("man", "-l", manual) : run("gzip", "-dc", manual))
+                .contains("SYNOPSIS");
     }
 }

@@ -144,7 +144,8 @@ final class ProcessNode {
 
     /** A thread of its own prints the log of a node, so a line may appear later than the effect that it reports. */
     void awaitLog(String... texts) {
-        Await.untilPasses(this + " logs", Duration.ofSeconds(60), () -> assertThat(log()).contains(texts));
+        Await.untilPasses(
+                this + " logs", Duration.ofSeconds(60), () -> assertThat(log()).contains(texts));
     }
 
     String log() throws IOException {

@@ -165,7 +165,9 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
 
     /** Whether the process runs. A dead process stays in the table of processes until its parent asks for it. */
     static boolean isRunning(long pid) {
-        return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isPresent();
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().command())
+                .isPresent();
     }
 
     /** Whether SIGSTOP has stopped all threads of the process. */

@@ -2,14 +2,11 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,7 +35,10 @@ class ResourcesIT {
                 assertThat(writer.set("key" + i % 10, value)).isEqualTo("STORED");
             }
             // While a node still closes many refused connections, it closes new connections without an answer.
-            Await.until("stats count the refusals", PATIENCE, () -> !node.stats("").get("rejected_connections").equals("0"));
+            Await.until(
+                    "stats count the refusals",
+                    PATIENCE,
+                    () -> !node.stats("").get("rejected_connections").equals("0"));
             Await.until("a late client learns why it is refused", PATIENCE, () -> {
                 try (SocketClient late = node.connect()) {
                     return late.command("get key1").equals("SERVER_ERROR too many open connections");
@@ -64,7 +64,9 @@ class ResourcesIT {
     @Test
     void aDataDirectoryThatIsInUseIsRefused() throws IOException {
         ProcessCluster cluster = ProcessCluster.startedAlone(processes);
-        assertThat(processes.ringleader("serve", "--config", cluster.config(), "--node", "1").with(1))
+        assertThat(processes
+                        .ringleader("serve", "--config", cluster.config(), "--node", "1")
+                        .with(1))
                 .contains("Node 1 cannot start. The data directory " + cluster.node(1).data + " is in use")
                 .doesNotContain("at io.");
     }

@@ -32,22 +32,30 @@ class StatusIT {
     @Test
     void theStatusCommandReportsADeadNode() throws Exception {
         ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
-        String nodeThree = "(?m)^ +3  127\\.0\\.0\\.1:" + cluster.node(3).clientPort + " +up +8 +[0-8]  0\\.\\S+ \\(\\S+\\)$";
-        String partitionSeven = "(?m)^ +7 +[123] +[1-9]\\d* +\\d+ +\\d+ +\\d+  \\d:\\d+ \\d:\\d+  \\d{4}-\\d\\d-\\d\\dT\\S+Z  \\S.*$";
-        Await.untilPasses("all is well", SOON, () -> assertThat(status(0, "--config", cluster.config()))
-                .startsWith("Cluster it:\n3 of 3 nodes are up\n8 of 8 partitions have a leader\n")
-                .contains("8 of 8 partitions have all replicas in step\n")
-                .containsPattern(nodeThree)
-                .containsPattern(partitionSeven));
+        String nodeThree =
+                "(?m)^ +3  127\\.0\\.0\\.1:" + cluster.node(3).clientPort + " +up +8 +[0-8]  0\\.\\S+ \\(\\S+\\)$";
+        String partitionSeven =
+                "(?m)^ +7 +[123] +[1-9]\\d* +\\d+ +\\d+ +\\d+  \\d:\\d+ \\d:\\d+  \\d{4}-\\d\\d-\\d\\dT\\S+Z  \\S.*$";
+        Await.untilPasses(
+                "all is well",
+                SOON,
+                () -> assertThat(status(0, "--config", cluster.config()))
+                        .startsWith("Cluster it:\n3 of 3 nodes are up\n8 of 8 partitions have a leader\n")
+                        .contains("8 of 8 partitions have all replicas in step\n")
+                        .containsPattern(nodeThree)
+                        .containsPattern(partitionSeven));
 
         ProcessNode victim = cluster.busiestLeader();
         victim.kill();
-        Await.untilPasses("the others lead", SOON, () -> assertThat(status(1, "--config", cluster.config(), "--partition", "5"))
-                .contains("2 of 3 nodes are up\n", "8 of 8 partitions have a leader\n")
-                .contains("0 of 8 partitions have all replicas in step; not 0, 1, 2")
-                .containsPattern("(?m)^ +" + victim.id + "  127.0.0.1:" + victim.clientPort + " +down: ")
-                .containsPattern("(?m)^ +5 .* " + victim.id + ":\\d+\\(down\\) ")
-                .doesNotContainPattern("(?m)^ +4 +[123] +[1-9]"));
+        Await.untilPasses(
+                "the others lead",
+                SOON,
+                () -> assertThat(status(1, "--config", cluster.config(), "--partition", "5"))
+                        .contains("2 of 3 nodes are up\n", "8 of 8 partitions have a leader\n")
+                        .contains("0 of 8 partitions have all replicas in step; not 0, 1, 2")
+                        .containsPattern("(?m)^ +" + victim.id + "  127.0.0.1:" + victim.clientPort + " +down: ")
+                        .containsPattern("(?m)^ +5 .* " + victim.id + ":\\d+\\(down\\) ")
+                        .doesNotContainPattern("(?m)^ +4 +[123] +[1-9]"));
 
         ProcessNode running = cluster.others(victim).get(0);
         ProcessNode paused = cluster.others(victim).get(1);
@@ -63,10 +71,13 @@ class StatusIT {
         ProcessCluster cluster = ProcessCluster.startedAlone(processes);
         Path log = cluster.directory.resolve("watched.log");
         processes.start(Processes.java(64, "status", "--config", cluster.config(), "--watch", "--json"), log);
-        Await.untilPasses("three lines say that all is well", SOON, () -> assertThat(Files.readAllLines(log))
-                .allMatch(line -> line.startsWith("{\"well\":"))
-                .filteredOn(line -> line.startsWith("{\"well\":true,\"nodes\":[{\"id\":1,"))
-                .hasSizeGreaterThanOrEqualTo(3));
+        Await.untilPasses(
+                "three lines say that all is well",
+                SOON,
+                () -> assertThat(Files.readAllLines(log))
+                        .allMatch(line -> line.startsWith("{\"well\":"))
+                        .filteredOn(line -> line.startsWith("{\"well\":true,\"nodes\":[{\"id\":1,"))
+                        .hasSizeGreaterThanOrEqualTo(3));
     }
 
     @Test

@@ -180,7 +180,10 @@ class UpgradeIT {
     /** Waits as docs/operations.md tells operators to: until the status command says that the next node may be upgraded. */
     private void awaitAllReplicas() {
         String[] status = {"status", "--upgrade", "--config", cluster.config()};
-        Await.until("all partitions have all replicas", SOON, () -> processes.ringleader(status).exitCode() == 0);
+        Await.until(
+                "all partitions have all replicas",
+                SOON,
+                () -> processes.ringleader(status).exitCode() == 0);
     }
 
     /** Does something to a node. Only clients of this node may notice it. */

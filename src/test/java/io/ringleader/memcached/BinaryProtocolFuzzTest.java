@@ -82,7 +82,8 @@ class BinaryProtocolFuzzTest {
 
     private static Outcome outcome(
             byte[] input, int pieceBytesMax, boolean willing, Random random, Optional<Credentials> credentials) {
-        ExecutingHandler handler = new ExecutingHandler(() -> willing || random.nextInt(4) > 0, 1 << 20, LIMITS.itemMaxBytes());
+        ExecutingHandler handler =
+                new ExecutingHandler(() -> willing || random.nextInt(4) > 0, 1 << 20, LIMITS.itemMaxBytes());
         Wire wire = new Wire(LIMITS, new BinaryProtocol(LIMITS, credentials), handler, random.nextBoolean());
         wire.feedInPieces(input, () -> willing ? pieceBytesMax : 1 + random.nextInt(pieceBytesMax));
         return new Outcome(handler.calls, BinaryPackets.hex(handler.takeOutput()));

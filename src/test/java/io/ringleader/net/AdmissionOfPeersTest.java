@@ -7,9 +7,6 @@ import io.ringleader.verify.sim.VirtualProcess;
 import io.ringleader.verify.sim.VirtualWorld;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,7 +48,6 @@ class AdmissionOfPeersTest {
             peers.setMembers(Set.of(3 - id));
             peers.start(this);
         }
-
     }
 
     private static InetSocketAddress address(String host) {

@@ -84,7 +84,9 @@ class PeersTest {
         node.book.learn(id, new AddressBook.Entry(incarnation, address));
         IntStream.of(others).forEach(other -> node.book.write(other, address(other)));
         node.peers = new Peers(
-                network, loop, world,
+                network,
+                loop,
+                world,
                 world.random(),
                 new Peers.Identity(id, "orchard", address, new TreeMap<>(agreement), Optional.ofNullable(secret)),
                 address,
@@ -144,7 +146,8 @@ class PeersTest {
         Node two = start(2, AGREEMENT, null, 1);
         world.runMillis(2_000);
         for (int i = 0; i < 10; i++) {
-            assertThat(one.peers.send(2, new byte[FRAME_MAX_BYTES], 0, FRAME_MAX_BYTES)).isEqualTo(i < 9);
+            assertThat(one.peers.send(2, new byte[FRAME_MAX_BYTES], 0, FRAME_MAX_BYTES))
+                    .isEqualTo(i < 9);
         }
         world.runMillis(2_000);
         assertThat(two.frames).hasSize(9);
