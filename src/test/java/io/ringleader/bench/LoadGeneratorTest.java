@@ -1,5 +1,6 @@
 package io.ringleader.bench;
 
+import static io.ringleader.Failures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -138,10 +139,7 @@ class LoadGeneratorTest {
             held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             var nobody = new InetSocketAddress(InetAddress.getLoopbackAddress(), held.getLocalPort());
 
-            assertThatThrownBy(() -> run(gets(nobody, 1, 0)))
-                    .isInstanceOf(BenchException.class)
-                    .hasMessageContaining(":" + nobody.getPort())
-                    .hasMessageContaining("--servers");
+            assertFails(() -> run(gets(nobody, 1, 0)), BenchException.class, ":" + nobody.getPort(), "--servers");
         }
     }
 

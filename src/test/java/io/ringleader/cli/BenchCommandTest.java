@@ -3,16 +3,11 @@ package io.ringleader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.Ports;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
-class BenchCommandTest {
-    private final StringWriter err = new StringWriter();
-
+class BenchCommandTest extends CommandHarness {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -33,7 +28,7 @@ class BenchCommandTest {
                 "--protocol http        | Invalid value for option '--protocol': expected one of"
             })
     void aWrongOptionIsAnsweredWithAValidOne(String options, String message) {
-        assertThat(run(options.split(" "))).isEqualTo(2);
+        assertThat(run(("bench " + options).split(" "))).isEqualTo(2);
         assertThat(err.toString()).startsWith(message);
     }
 
@@ -41,23 +36,14 @@ class BenchCommandTest {
     @Test
     void anUnknownHostIsNamed() {
         String host = "x".repeat(64);
-        assertThat(run("--servers", host + ":1")).isEqualTo(2);
+        assertThat(run("bench", "--servers", host + ":1")).isEqualTo(2);
         assertThat(err.toString()).startsWith("the host of --servers " + host + " is not known.");
     }
 
     @Test
     void aProcessThatDoesNotRunIsNamed() {
-        assertThat(run("--pids", "2147483647", "--servers", "127.0.0.1:" + Ports.free()))
+        assertThat(run("bench", "--pids", "2147483647", "--servers", "127.0.0.1:" + Ports.free()))
                 .isEqualTo(1);
         assertThat(err.toString()).startsWith("ringleader: the processor time of process 2147483647 cannot be read.");
-    }
-
-    private int run(String... options) {
-        String[] args = new String[options.length + 1];
-        args[0] = "bench";
-        System.arraycopy(options, 0, args, 1, options.length);
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setErr(new PrintWriter(err, true));
-        return commandLine.execute(args);
     }
 }

@@ -6,11 +6,11 @@ import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the report about a cluster of three nodes with one partition. Often, only some of the nodes have answered. */
@@ -136,13 +136,15 @@ class ClusterReportTest {
                                 new ClusterFacts.Follower(3, false, 0, "replicate"))));
     }
 
-    /** A ring of these nodes. It has one partition, with replicas on the first three nodes. */
-    private static RingRecord ring(int version, int... ids) {
-        List<RingRecord.Member> members = Arrays.stream(ids)
-                .mapToObj(id -> new RingRecord.Member(
+    static List<RingRecord.Member> members(IntStream ids) {
+        return ids.mapToObj(id -> new RingRecord.Member(
                         id, new HostPort("10.0.0." + id, 1), new HostPort("10.0.0." + id, 2), Optional.empty()))
                 .toList();
-        return new RingRecord(version, 1, 3, 16, 1.25, members);
+    }
+
+    /** A ring of these nodes. It has one partition, with replicas on the first three nodes. */
+    private static RingRecord ring(int version, int... ids) {
+        return new RingRecord(version, 1, 3, 16, 1.25, members(IntStream.of(ids)));
     }
 
     /** The report of a node in a ring of these nodes. */

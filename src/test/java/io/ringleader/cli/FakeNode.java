@@ -1,10 +1,10 @@
 package io.ringleader.cli;
 
+import io.ringleader.JavaCommand;
 import io.ringleader.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -25,14 +25,9 @@ final class FakeNode {
     }
 
     static List<String> command(NodeConfig node) {
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                FakeNode.class.getName(),
-                Integer.toString(node.client().port()));
+        List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+        return JavaCommand.of(
+                flags, FakeNode.class, Integer.toString(node.client().port()));
     }
 
     static List<String> shell(String script) {

@@ -2,6 +2,7 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -124,15 +125,13 @@ class LauncherScriptTest {
     private Path fakeJavaHome() throws IOException {
         Path home = directory.resolve("java home");
         Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
-        String realJava =
-                Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Files.writeString(java, """
                 #!/bin/sh
                 case "$*" in *PrintFlagsFinal*) exec '%s' "$@" ;; esac
                 printf '<%%s>' "locale=${LC_ALL:-$LANG}" "messages=${LC_ALL:-$LC_MESSAGES}" "$@"
                 echo
                 exit 42
-                """.formatted(realJava));
+                """.formatted(JavaCommand.JAVA));
         assertThat(java.toFile().setExecutable(true)).isTrue();
         return home;
     }

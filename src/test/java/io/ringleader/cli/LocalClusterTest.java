@@ -1,5 +1,6 @@
 package io.ringleader.cli;
 
+import static io.ringleader.Failures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -226,8 +227,6 @@ class LocalClusterTest {
     }
 
     private void assertRefused(Flags flags, String message) {
-        assertThatThrownBy(() -> open(directory, flags))
-                .isInstanceOf(CommandFailedException.class)
-                .hasMessageContaining(message);
+        assertFails(() -> open(directory, flags), CommandFailedException.class, message);
     }
 }

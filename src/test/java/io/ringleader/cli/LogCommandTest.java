@@ -1,5 +1,6 @@
 package io.ringleader.cli;
 
+import static io.ringleader.storage.Storage.openLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Configuration;
@@ -13,16 +14,12 @@ import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.WriteAheadLog;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
-class LogCommandTest {
+class LogCommandTest extends CommandHarness {
     /** The random bits of a server id. Its lowest 16 bits are the id of the node. */
     private static final long RANDOM = 0x7123_4567_89ab_0000L;
 
@@ -34,13 +31,8 @@ class LogCommandTest {
 
     @Test
     void everyKindOfRecordIsPrinted() throws IOException {
-        try (WriteAheadLog log = WriteAheadLog.open(
-                        new FileDisk(directory),
-                        "wal",
-                        new WriteAheadLog.Options(64 << 10, 1 << 10),
-                        new Random(1),
-                        group -> 0)
-                .log()) {
+        WriteAheadLog.Options options = new WriteAheadLog.Options(64 << 10, 1 << 10);
+        try (WriteAheadLog log = openLog(new FileDisk(directory), options, 1).log()) {
             for (Durable record : List.of(
                     new Created(RANDOM + 2, new Configuration(1, OLD)),
                     new HardState(3, RANDOM + 1),
@@ -55,10 +47,7 @@ class LogCommandTest {
             log.sync();
         }
 
-        StringWriter out = new StringWriter();
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setOut(new PrintWriter(out));
-        assertThat(commandLine.execute("log", directory.toString())).isZero();
+        assertThat(run("log", directory.toString())).isZero();
 
         assertThat(out.toString().lines().skip(1).map(line -> line.substring("      4096  ".length())))
                 .containsExactly(

@@ -2,11 +2,10 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.JavaCommand;
 import io.ringleader.it.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -16,9 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
-class MainTest {
+class MainTest extends CommandHarness {
     private static final String FIVE_NODES = """
             [cluster]
             name = "demo"
@@ -28,9 +26,6 @@ class MainTest {
 
     @TempDir
     Path directory;
-
-    private final StringWriter out = new StringWriter();
-    private final StringWriter err = new StringWriter();
 
     @Test
     void simulateWritesWhatHappened() throws Exception {
@@ -220,17 +215,9 @@ class MainTest {
     void aNodeIsFoundAsSoonAsItsNameHasAnotherAddress() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 moving.test\n");
         try (ServerSocket node = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-            Process status = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java") + "",
-                            "-Djdk.net.hosts.file=" + hosts,
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Main.class.getName(),
-                            "status",
-                            "--watch",
-                            "--node",
-                            "moving.test:" + node.getLocalPort())
-                    .start();
+            List<String> command = JavaCommand.of(List.of("-Djdk.net.hosts.file=" + hosts), Main.class);
+            command.addAll(List.of("status", "--watch", "--node", "moving.test:" + node.getLocalPort()));
+            Process status = new ProcessBuilder(command).start();
             try (BufferedReader shown = status.inputReader()) {
                 while (!shown.readLine().contains("Connection refused")) {
                     continue;
@@ -242,12 +229,5 @@ class MainTest {
                 status.destroyForcibly();
             }
         }
-    }
-
-    private int run(String... args) {
-        CommandLine commandLine = Main.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
-        return commandLine.execute(args);
     }
 }

@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.backup.BackupWriter;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Tests which clusters {@code restore} refuses. The configuration file describes the cluster {@code new}. */
-class RestoreCommandTest {
+class RestoreCommandTest extends CommandHarness {
     @TempDir
     Path directory;
-
-    private final StringWriter err = new StringWriter();
 
     /** Restores an empty backup. The only node has items already. Returns what the command has sent to the node. */
     private List<String> restore(String clusterOfNode) throws IOException {
@@ -35,9 +30,7 @@ class RestoreCommandTest {
             default -> "END";
         })) {
             Path file = Files.writeString(directory.resolve("new.toml"), ScriptedServer.configOf("new", node));
-            CommandLine commandLine = Main.commandLine();
-            commandLine.setErr(new PrintWriter(err, true));
-            assertThat(commandLine.execute("restore", backup.toString(), "--config", file.toString()))
+            assertThat(run("restore", backup.toString(), "--config", file.toString()))
                     .isEqualTo(1);
             return List.copyOf(node.requests);
         }

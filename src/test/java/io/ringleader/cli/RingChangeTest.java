@@ -2,7 +2,6 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,10 +18,7 @@ class RingChangeTest {
     private static final RingRecord BEFORE = ring(1, 4, 3);
 
     private static RingRecord ring(int version, int partitions, int nodes) {
-        List<RingRecord.Member> members = IntStream.rangeClosed(1, nodes)
-                .mapToObj(id -> new RingRecord.Member(
-                        id, new HostPort("10.0.0." + id, 1), new HostPort("10.0.0." + id, 2), Optional.empty()))
-                .toList();
+        List<RingRecord.Member> members = ClusterReportTest.members(IntStream.rangeClosed(1, nodes));
         return new RingRecord(version, partitions, Math.min(3, nodes), 16, 1.25, members);
     }
 

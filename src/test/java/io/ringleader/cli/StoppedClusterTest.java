@@ -1,5 +1,8 @@
 package io.ringleader.cli;
 
+import static io.ringleader.node.OneThreadCluster.setKeys;
+import static io.ringleader.storage.Storage.newestSegment;
+import static io.ringleader.storage.Storage.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,26 +32,19 @@ class StoppedClusterTest {
     @TempDir
     Path directory;
 
-    private static SimCluster filled() {
-        return filled(1);
-    }
-
     private static SimCluster filled(long seed) {
         ClusterOptions options = new ClusterOptions();
         options.partitions = 2;
         options.snapshotLogBytes = 10 << 20;
         SimCluster cluster = new SimCluster(seed, options).start().awaitLeaders();
         TextClient client = cluster.client(1);
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v".repeat(3_000))))
-                    .isEqualTo("STORED");
-        }
+        setKeys(client, KEYS, i -> "v".repeat(3_000));
         return cluster;
     }
 
     @Test
     void aBackupTakesEachPartitionFromACopyThatIsNotDamaged() throws IOException {
-        SimCluster cluster = filled();
+        SimCluster cluster = filled(1);
         for (int node = 1; node <= 2; node++) {
             cluster.node(node).takeSnapshot(node - 1);
         }
@@ -68,7 +64,7 @@ class StoppedClusterTest {
 
     @Test
     void aBackupHasAllPartitionsOfWhichAnUndamagedCopyIsLeft() throws IOException {
-        SimCluster cluster = filled();
+        SimCluster cluster = filled(1);
         cluster.node(1).takeSnapshot(0);
         cluster.runMillis(1_000);
         cluster.kill(1);
@@ -100,7 +96,7 @@ class StoppedClusterTest {
 
     @Test
     void aReplicaThatWasReplacedDoesNotCountAsAVoter() throws IOException {
-        SimCluster cluster = filled();
+        SimCluster cluster = filled(1);
         cluster.kill(3);
         MemoryDisk old = cluster.wipe(3);
         cluster.start(3);
@@ -124,15 +120,12 @@ class StoppedClusterTest {
     /** Follows "Damaged files" in docs/operations.md. */
     @Test
     void dataThatAllNodesHaveSetAsideCanBeRead() throws IOException {
-        SimCluster cluster = filled();
+        SimCluster cluster = filled(1);
         cluster.nodes().forEach(cluster::kill);
         List<Path> rests = new ArrayList<>();
         for (int node : cluster.nodes()) {
             MemoryDisk disk = cluster.disk(node);
-            String newest = disk.paths().stream()
-                    .filter(path -> path.endsWith(".log"))
-                    .reduce((one, other) -> other)
-                    .orElseThrow();
+            String newest = newestSegment(disk);
             disk.resize(newest, disk.content(newest).length - 1);
             cluster.mayFail(node);
             cluster.start(node);
@@ -159,10 +152,7 @@ class StoppedClusterTest {
     }
 
     private static void flipABitInTheSnapshot(MemoryDisk disk, int partition) {
-        String path = disk.paths().stream()
-                .filter(each -> each.startsWith("snapshots/" + partition + "/"))
-                .findFirst()
-                .orElseThrow();
+        String path = paths(disk, "snapshots/" + partition + "/.*").get(0);
         disk.flipBit(path, 3_000, 3);
     }
 

@@ -1,5 +1,6 @@
 package io.ringleader.config;
 
+import static io.ringleader.Failures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,9 +56,7 @@ class AuthFileTest {
     void aSpaceBehindAPasswordIsAWarning() throws Exception {
         ClusterConfig config = load("ann:apple\nbob:pear \n");
         assertThat(config.clientAccess().passwords()).containsEntry("bob", "pear ");
-        assertThat(config.warnings())
-                .singleElement()
-                .asString()
+        assertThat(ConfigFileTest.warningOf(config))
                 .contains(
                         "cluster.auth_file: Line 2 of users.txt: It has a typographic or invisible character, or a space")
                 .doesNotContain("pear");
@@ -82,8 +81,6 @@ class AuthFileTest {
 
     @Test
     void aMissingFileIsAProblem() {
-        assertThatThrownBy(() -> load(null))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("users.txt: There is no such file.");
+        assertFails(() -> load(null), ConfigException.class, "users.txt: There is no such file.");
     }
 }

@@ -84,9 +84,7 @@ class TextFileTest {
     void aSpaceThatBelongsToAPathIsAWarning() throws Exception {
         ClusterConfig config = load(CONFIG + "data = \"/srv/data \"");
         assertThat(config.nodes().get(0).data()).hasToString("/srv/data ");
-        assertThat(config.warnings())
-                .singleElement()
-                .asString()
+        assertThat(ConfigFileTest.warningOf(config))
                 .contains("shop.toml:8: node[1].data: It has a space at its beginning or end.");
     }
 

@@ -1,37 +1,27 @@
 package io.ringleader.http;
 
+import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
 import io.ringleader.verify.sim.TextClient;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** Tests the metrics of a node about transactions and moving partitions. */
 class ChangesInMetricsTest {
-    private final HttpCluster cluster;
-
-    ChangesInMetricsTest() throws IOException {
-        cluster = new HttpCluster(1);
-    }
+    private final HttpCluster cluster = new HttpCluster(1);
 
     private static String append(String key, String value) {
         return TextClient.set(key, 0, value).replaceFirst("set", "append");
     }
 
     private double sum(String metric) {
-        double sum = 0;
-        for (int node : cluster.nodes()) {
-            sum += cluster.get(node, "/metrics", 200)
-                    .lines()
-                    .filter(line -> line.startsWith(metric + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
-                    .sum();
-        }
-        return sum;
+        return cluster.nodes().stream()
+                .mapToDouble(node -> cluster.metric(node, metric).orElse(0))
+                .sum();
     }
 
     @Test
@@ -53,9 +43,7 @@ class ChangesInMetricsTest {
     @Test
     void eachPartitionIsAsFullAsItsNode() {
         TextClient client = cluster.client(1);
-        for (int i = 0; i < 100; i++) {
-            client.ask(TextClient.set("key" + i, 0, "v".repeat(1_000)));
-        }
+        setKeys(client, 100, i -> "v".repeat(1_000));
         cluster.runMillis(2_000);
 
         assertThat(sum("ringleader_partition_bytes{partition=\"0\"}")
@@ -66,9 +54,7 @@ class ChangesInMetricsTest {
     @Test
     void movingPartitionsAreCountedWithTheirBytes() {
         TextClient client = cluster.client(1);
-        for (int i = 0; i < 100; i++) {
-            client.ask(TextClient.set("key" + i, 0, "v"));
-        }
+        setKeys(client, 100, i -> "v");
         assertThat(sum("ringleader_moves")).isZero();
         RingRecord now = cluster.ring();
         RingRecord next = new RingRecord(

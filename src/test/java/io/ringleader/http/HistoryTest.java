@@ -3,7 +3,6 @@ package io.ringleader.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.browser.JsonReader;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +14,7 @@ class HistoryTest {
     private final int leader = cluster.leaderOf(0);
     private final int other = leader % 3 + 1;
 
-    HistoryTest() throws IOException {
+    HistoryTest() {
         history.add(cluster.facts(other));
     }
 
@@ -48,7 +47,7 @@ class HistoryTest {
     }
 
     @Test
-    void itKeepsTheCommandsOfOneHour() throws IOException {
+    void itKeepsTheCommandsOfOneHour() {
         for (int i = 0; i < 400; i++) {
             cluster.client(other).ask("get a");
             cluster.runMillis(History.STEP_MILLIS);

@@ -1,56 +1,48 @@
 package io.ringleader.http;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.net.NetStats;
-import io.ringleader.verify.sim.ClusterOptions;
-import io.ringleader.verify.sim.SimCluster;
-import java.io.IOException;
+import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.status.NodeFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
+import java.util.OptionalDouble;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** A simulated cluster whose nodes answer HTTP requests without sockets. */
-final class HttpCluster extends SimCluster {
-    static {
-        ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
-    }
-
+final class HttpCluster extends OneThreadCluster {
     static final NetStats TRAFFIC = new NetStats(3, 5, 2, 0, 0, 1_000, 2_000, 10, 4_096);
     private static final int PORT = 8_000;
 
     private final Map<Integer, Site> sites = new HashMap<>();
 
-    HttpCluster(long seed) throws IOException {
-        super(seed, new ClusterOptions());
+    HttpCluster(long seed) {
+        super(seed);
         start();
         for (int id : nodes()) {
-            HttpPort.Surroundings surroundings = new HttpPort.Surroundings(
-                    answer -> answer.accept(facts(id)),
-                    listener -> {},
-                    () -> config().nodes().stream().map(HttpCluster::withPort).toList(),
-                    config().limits(),
-                    "1.2.3",
-                    "1a2b3c4",
-                    () -> TRAFFIC,
-                    () -> TRAFFIC);
+            List<NodeConfig> nodes = config().nodes().stream()
+                    .map(node -> withPort(node, PORT + node.id()))
+                    .toList();
+            HttpPort.Surroundings surroundings =
+                    surroundings(answer -> answer.accept(facts(id)), listener -> {}, nodes);
             sites.put(id, new Site(surroundings, new SharedFacts(surroundings.inspect(), world())));
         }
         awaitLeaders();
     }
 
-    private static NodeConfig withPort(NodeConfig node) {
+    static NodeConfig withPort(NodeConfig node, int port) {
         return new NodeConfig(
                 node.id(),
                 node.client(),
                 node.peer(),
                 node.data(),
                 node.listening(),
-                Optional.of(new HostPort("127.0.0.1", PORT + node.id())),
+                Optional.of(new HostPort("127.0.0.1", port)),
                 Optional.empty());
     }
 
@@ -74,5 +66,21 @@ final class HttpCluster extends SimCluster {
 
     static String text(HttpReply answer) {
         return new String(answer.body(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the surroundings of a port, with a fixed version and fixed traffic. */
+    HttpPort.Surroundings surroundings(
+            Consumer<Consumer<NodeFacts>> inspect, Consumer<BiConsumer<Long, String>> raft, List<NodeConfig> nodes) {
+        return new HttpPort.Surroundings(
+                inspect, raft, () -> nodes, config().limits(), "1.2.3", "1a2b3c4", () -> TRAFFIC, () -> TRAFFIC);
+    }
+
+    /** Returns the value of the sample with this name and these labels, if the node has such a sample. */
+    OptionalDouble metric(int id, String name) {
+        return get(id, "/metrics", 200)
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+                .findFirst();
     }
 }

@@ -2,7 +2,6 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.it.Await;
 import io.ringleader.it.Ports;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -37,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests real HTTP ports of simulated nodes. */
 @Timeout(60)
 class HttpPortTest {
-    private static final HttpCluster CLUSTER = cluster();
+    private static final HttpCluster CLUSTER = new HttpCluster(1);
 
     /** Shorter than the time after which the port closes stuck connections by itself. */
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -52,27 +50,12 @@ class HttpPortTest {
     private final Map<Integer, BiConsumer<Long, String>> raftListeners = new ConcurrentHashMap<>();
     private final CountDownLatch nobodyListens = new CountDownLatch(1);
 
-    private static HttpCluster cluster() {
-        try {
-            return new HttpCluster(1);
-        } catch (IOException e) {
-            throw new AssertionError("A simulated cluster has no files.", e);
-        }
-    }
-
     @BeforeEach
     void openPorts() throws IOException {
         for (NodeConfig node : CLUSTER.config().nodes()) {
             NodeFacts facts = CLUSTER.facts(node.id());
             inspections.put(node.id(), answer -> answer.accept(facts));
-            nodes.add(new NodeConfig(
-                    node.id(),
-                    node.client(),
-                    node.peer(),
-                    node.data(),
-                    node.listening(),
-                    Optional.of(new HostPort("127.0.0.1", Ports.free())),
-                    Optional.empty()));
+            nodes.add(HttpCluster.withPort(node, Ports.free()));
         }
         for (NodeConfig node : nodes) {
             ports.put(node.id(), open(node));
@@ -80,15 +63,10 @@ class HttpPortTest {
     }
 
     private HttpPort open(NodeConfig node) throws IOException {
-        HttpPort.Surroundings surroundings = new HttpPort.Surroundings(
+        HttpPort.Surroundings surroundings = CLUSTER.surroundings(
                 answer -> inspections.get(node.id()).accept(answer),
                 listener -> listenToRaft(node.id(), listener),
-                () -> nodes,
-                CLUSTER.config().limits(),
-                "1.2.3",
-                "1a2b3c4",
-                () -> HttpCluster.TRAFFIC,
-                () -> HttpCluster.TRAFFIC);
+                nodes);
         return new HttpPort(
                 node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), 64, threads::execute);
     }

@@ -2,12 +2,11 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class LiveFeedTest {
     @Test
-    void onlyChangedReplicasAreSentAgain() throws IOException {
+    void onlyChangedReplicasAreSentAgain() {
         HttpCluster cluster = new HttpCluster(22);
         LiveFeed feed = new LiveFeed();
         assertThat(feed.messages(cluster.facts(1)))

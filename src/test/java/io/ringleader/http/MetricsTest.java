@@ -2,7 +2,6 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ class MetricsTest {
     private final String text;
     private final Map<String, String> types = new HashMap<>();
 
-    MetricsTest() throws IOException {
+    MetricsTest() {
         text = cluster.get(1, "/metrics", 200);
         text.lines()
                 .map(TYPE::matcher)

@@ -34,7 +34,7 @@ class MonitoringFilesTest {
 
     private final String metrics;
 
-    MonitoringFilesTest() throws IOException {
+    MonitoringFilesTest() {
         HttpCluster cluster = new HttpCluster(3);
         int leader = cluster.leaderOf(0);
         TextClient client = cluster.client(leader);

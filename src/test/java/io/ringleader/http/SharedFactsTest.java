@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.verify.sim.VirtualWorld;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,7 +24,7 @@ class SharedFactsTest {
     }
 
     @Test
-    void oneAnswerServesAllRequestsOfAMoment() throws IOException, InterruptedException {
+    void oneAnswerServesAllRequestsOfAMoment() throws InterruptedException {
         NodeFacts facts = new HttpCluster(1).facts(1);
         node.await(1);
         questions.get(0).accept(facts);

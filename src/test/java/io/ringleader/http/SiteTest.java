@@ -3,13 +3,10 @@ package io.ringleader.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class SiteTest {
     private final HttpCluster cluster = new HttpCluster(22);
-
-    SiteTest() throws IOException {}
 
     @Test
     void aServingNodeIsReady() {
@@ -104,16 +101,11 @@ class SiteTest {
         client.ask("get b");
         client.ask("incr a 1");
 
-        assertThat(metric(1, "ringleader_commands_total{command=\"set\",outcome=\"done\"}"))
-                .isEqualTo(1);
-        assertThat(metric(1, "ringleader_commands_total{command=\"add\",outcome=\"not_stored\"}"))
-                .isEqualTo(1);
-        assertThat(metric(1, "ringleader_commands_total{command=\"get\",outcome=\"hit\"}"))
-                .isEqualTo(1);
-        assertThat(metric(1, "ringleader_commands_total{command=\"get\",outcome=\"miss\"}"))
-                .isEqualTo(1);
-        assertThat(metric(1, "ringleader_commands_total{command=\"incr\",outcome=\"non_numeric\"}"))
-                .isEqualTo(1);
+        assertThat(commands("set", "done")).isEqualTo(1);
+        assertThat(commands("add", "not_stored")).isEqualTo(1);
+        assertThat(commands("get", "hit")).isEqualTo(1);
+        assertThat(commands("get", "miss")).isEqualTo(1);
+        assertThat(commands("incr", "non_numeric")).isEqualTo(1);
         assertThat(metric(1, "ringleader_command_duration_seconds_count{kind=\"read\"}"))
                 .isEqualTo(2);
         assertThat(metric(1, "ringleader_command_duration_seconds_count{kind=\"write\"}"))
@@ -156,11 +148,10 @@ class SiteTest {
     }
 
     private double metric(int node, String name) {
-        return cluster.get(node, "/metrics", 200)
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("There is no metric " + name + "."));
+        return cluster.metric(node, name).orElseThrow(() -> new AssertionError("There is no metric " + name + "."));
+    }
+
+    private double commands(String command, String outcome) {
+        return metric(1, "ringleader_commands_total{command=\"%s\",outcome=\"%s\"}".formatted(command, outcome));
     }
 }

@@ -24,7 +24,7 @@ class StatusPageTest {
 
     /** {@code stats memory} shows the queues of the facts, too. */
     @Test
-    void thePageHasARowForEachQueueThatTheNodeSends() throws IOException {
+    void thePageHasARowForEachQueueThatTheNodeSends() {
         NodeFacts facts = new HttpCluster(22).facts(1);
 
         assertThat(rows.stream().map(row -> row.group(1)))

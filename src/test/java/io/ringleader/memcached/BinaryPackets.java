@@ -1,8 +1,10 @@
 package io.ringleader.memcached;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Builds packets of the binary protocol byte by byte, without the code under test. */
 public final class BinaryPackets {
@@ -104,15 +106,9 @@ public final class BinaryPackets {
     }
 
     public static byte[] join(byte[]... parts) {
-        int length = 0;
-        for (byte[] part : parts) {
-            length += part.length;
-        }
-        ByteBuffer joined = ByteBuffer.allocate(length);
-        for (byte[] part : parts) {
-            joined.put(part);
-        }
-        return joined.array();
+        ByteArrayOutputStream joined = new ByteArrayOutputStream();
+        List.of(parts).forEach(joined::writeBytes);
+        return joined.toByteArray();
     }
 
     public static String hex(byte[] bytes) {

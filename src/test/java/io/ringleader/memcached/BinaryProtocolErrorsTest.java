@@ -177,8 +177,7 @@ class BinaryProtocolErrorsTest {
     void anImpossibleResultIsNotAnswered() {
         ByteWriter result = new ByteWriter();
         ResultWriter.code(result, Result.TOUCHED);
-        ResultReader reader = new ResultReader().reset(result.array(), 0, result.length());
-        reader.next();
+        ResultReader reader = ResultReader.first(result.array(), 0, result.length());
         Reply reply = new BinaryReplies.BinaryReply(Opcode.SET, Operation.SET, 0, Words.NO_BYTES);
         assertThatThrownBy(() -> reply.write(reader, new ByteWriter()))
                 .hasMessage("TOUCHED cannot be the result of a binary SET.");

@@ -18,7 +18,6 @@ final class ExecutingHandler extends RecordingHandler {
     private final ByteWriter output = new ByteWriter();
     private final ByteWriter results = new ByteWriter();
     private final ByteWriter batch = new ByteWriter();
-    private final ResultReader reader = new ResultReader();
     private final long partitionMaxBytes;
     private final int itemMaxBytes;
     private long nowMillis = START_MILLIS;
@@ -56,9 +55,7 @@ final class ExecutingHandler extends RecordingHandler {
         byte[] entry = CommandBatch.stamp(batch.array(), 0, batch.length(), nowMillis, partitionMaxBytes, itemMaxBytes);
         results.clear();
         store.apply(store.appliedIndex() + 1, entry, results);
-        reader.reset(results.array(), 0, results.length());
-        reader.next();
-        request.reply().write(reader, output);
+        request.reply().write(ResultReader.first(results.array(), 0, results.length()), output);
     }
 
     @Override

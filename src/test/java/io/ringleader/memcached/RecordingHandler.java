@@ -159,8 +159,7 @@ class RecordingHandler implements RequestHandler {
         ByteWriter command = new ByteWriter();
         request.encode(command);
         ByteWriter miss = new ByteWriter();
-        ResultReader notFound = new ResultReader().reset(new byte[] {Result.NOT_FOUND}, 0, 1);
-        notFound.next();
+        ResultReader notFound = ResultReader.first(new byte[] {Result.NOT_FOUND}, 0, 1);
         request.reply().write(notFound, miss);
         return request.op() + " " + slice(command.array(), 0, command.length()) + " "
                 + slice(miss.array(), 0, miss.length());

@@ -59,8 +59,7 @@ final class StoreBehind extends StrictHandler {
         ByteWriter command = new ByteWriter();
         request.encode(command);
         byte[] result = request.isWrite() ? write(command) : read(command);
-        ResultReader reader = new ResultReader().reset(result, 0, result.length);
-        reader.next();
+        ResultReader reader = ResultReader.first(result, 0, result.length);
         if (reader.code() == Result.NEEDS_LOG) {
             byte[] answer = write(command);
             byte[] shown = AccessHints.of(reader).putInto(answer, 0, answer.length);

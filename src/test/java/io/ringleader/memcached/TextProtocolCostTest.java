@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
  * Checks that the time to read a request grows only linearly with its length. A quadratic reader would need hours for
  * the tests with a time limit.
  */
+@Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TextProtocolCostTest {
     private static final int MIB = 1 << 20;
 
@@ -28,7 +29,6 @@ class TextProtocolCostTest {
     }
 
     @Test
-    @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aValueOfAMebibyteThatTricklesInIsReadInLinearTime() {
         Counter counter = new Counter();
         String line = "set a 0 0 " + MIB + " noreply" + " x".repeat(900) + "\r\n";
@@ -37,7 +37,6 @@ class TextProtocolCostTest {
     }
 
     @Test
-    @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aGetLineOfAMebibyteThatTricklesInIsReadInLinearTime() {
         Counter counter = new Counter();
         trickle(
@@ -48,7 +47,6 @@ class TextProtocolCostTest {
     }
 
     @Test
-    @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aGetLineOfAMebibyteIsReadInLinearTimeHoweverOftenItIsRefused() {
         Counter counter = new Counter();
         counter.refusalsPerBurst = 50;
@@ -62,7 +60,6 @@ class TextProtocolCostTest {
     }
 
     @Test
-    @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aLineOfByteOrderMarksIsReadInLinearTime() {
         Counter counter = new Counter();
         int marks = 4 * MIB;

@@ -42,8 +42,7 @@ class TextProtocolFuzzTest {
         String line = soup.replace("\n", "");
         RecordingHandler handler = new RecordingHandler();
         Wire wire = new Wire(TextProtocolTest.LIMITS, handler, false);
-        byte[] input = Wire.bytes(line + "\nversion\r\n" + "v".repeat(2000) + "\r\n\r\nversion\r\n");
-        wire.feed(input, 0, input.length);
+        wire.feed(line + "\nversion\r\n" + "v".repeat(2000) + "\r\n\r\nversion\r\n");
         boolean over = handler.calls.contains("close") || handler.calls.contains("quit");
         boolean swallowing = wire.needed() > 0 || handler.calls.contains("SERVER_ERROR object too large for cache");
         // A value of this length is longer than the rest of the input. So the reader believes that the rest of the

@@ -273,8 +273,7 @@ class TextProtocolTest {
         RecordingHandler handler = new RecordingHandler();
         Wire wire = new Wire(limits, handler, false);
         for (String piece : pieces) {
-            byte[] bytes = Wire.bytes(piece);
-            wire.feed(bytes, 0, bytes.length);
+            wire.feed(piece);
         }
         return handler.calls;
     }
@@ -292,8 +291,8 @@ class TextProtocolTest {
     @Test
     void keysComeInBurstsThatAreAnnounced() {
         RecordingHandler handler = new RecordingHandler();
-        byte[] bytes = Wire.bytes("get a b c d e f g\r\ngat 1 a b c\r\nset a 0 0 0\r\n\r\nversion\r\nfoo\r\n");
-        new Wire(LIMITS, handler, false).feed(bytes, 0, bytes.length);
+        new Wire(LIMITS, handler, false)
+                .feed("get a b c d e f g\r\ngat 1 a b c\r\nset a 0 0 0\r\n\r\nversion\r\nfoo\r\n");
         assertThat(handler.begins)
                 .containsExactly("READ 3", "READ 3", "READ 1", "WRITE 3", "SET 1", "LOCAL 1", "LOCAL 1");
     }
@@ -337,8 +336,7 @@ class TextProtocolTest {
     @Test
     void theLineTellsHowManyBytesTheValueNeeds() {
         Wire wire = new Wire(LIMITS, new RecordingHandler(), false);
-        byte[] bytes = Wire.bytes("version\r\nset a 0 0 500\r\nxx");
-        wire.feed(bytes, 0, bytes.length);
+        wire.feed("version\r\nset a 0 0 500\r\nxx");
         assertThat(wire.needed()).isEqualTo("set a 0 0 500\r\n".length() + 502);
     }
 
@@ -346,8 +344,7 @@ class TextProtocolTest {
     void aValueThatIsTooLargeIsNotBuffered() {
         RecordingHandler handler = new RecordingHandler();
         Wire wire = new Wire(LIMITS, handler, false);
-        byte[] line = Wire.bytes("set a 0 0 1000000\r\n");
-        wire.feed(line, 0, line.length);
+        wire.feed("set a 0 0 1000000\r\n");
         assertThat(handler.calls).containsExactly(LARGE);
         byte[] piece = new byte[1000];
         Arrays.fill(piece, (byte) '\n');
@@ -355,8 +352,7 @@ class TextProtocolTest {
             wire.feed(piece, 0, piece.length);
             assertThat(wire.pendingBytes()).isZero();
         }
-        byte[] rest = Wire.bytes("\r\nversion\r\n");
-        wire.feed(rest, 0, rest.length);
+        wire.feed("\r\nversion\r\n");
         assertThat(handler.calls).containsExactly(LARGE, "version");
     }
 

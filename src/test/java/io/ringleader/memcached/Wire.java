@@ -58,6 +58,10 @@ final class Wire {
         look();
     }
 
+    void feed(String text) {
+        feed(bytes(text), 0, text.length());
+    }
+
     /** Feeds all bytes, and then presents the pending bytes again until the handler accepts no more. */
     void feedInPieces(byte[] input, IntSupplier pieceBytes) {
         for (int from = 0, to; from < input.length; from = to) {

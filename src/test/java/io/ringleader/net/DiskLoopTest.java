@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the loop for the disk. It shares the thread of a selector loop as long as the disk is fast. */
@@ -22,7 +23,8 @@ class DiskLoopTest extends SelectorLoopHarness {
     private SelectorLoop host;
     private DiskLoop disk;
 
-    private void start() throws IOException {
+    @BeforeEach
+    void start() throws IOException {
         host = loop(LIMITS);
         disk = new DiskLoop("test-disk", host, (name, cause) -> failure.complete(cause)).start();
         network.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), TestHandler::new);
@@ -60,18 +62,16 @@ class DiskLoopTest extends SelectorLoopHarness {
 
     @Test
     void aHangingDiskDoesNotStopItsHost() throws Exception {
-        start();
         Socket client = client();
         runUntilItIsOnTheHost(true, () -> {});
         CountDownLatch hangs = new CountDownLatch(1);
         CountDownLatch answers = new CountDownLatch(1);
         disk.execute(() -> {
             hangs.countDown();
-            awaitUninterruptibly(answers);
+            awaitInTask(answers);
         });
         assertThat(hangs.await(20, SECONDS)).isTrue();
-        client.getOutputStream().write('x');
-        assertThat(client.getInputStream().read()).isEqualTo('x');
+        requireEcho(client, 'x');
         CompletableFuture<Void> timer = new CompletableFuture<>();
         host.schedule(1_000_000, () -> timer.complete(null));
         timer.get(20, SECONDS);
@@ -87,14 +87,12 @@ class DiskLoopTest extends SelectorLoopHarness {
 
     @Test
     void aSlowDiskHasAThreadOfItsOwnUntilItIsFastAgain() throws Exception {
-        start();
         runUntilItIsOnTheHost(false, () -> LockSupport.parkNanos(4_000_000));
         runUntilItIsOnTheHost(true, () -> {});
     }
 
     @Test
     void tasksPutAsideByAHookRunBeforeTheNextBurst() throws Exception {
-        start();
         List<String> ran = new ArrayList<>();
         boolean[] wanted = new boolean[1];
         CompletableFuture<List<String>> done = new CompletableFuture<>();
@@ -113,7 +111,6 @@ class DiskLoopTest extends SelectorLoopHarness {
 
     @Test
     void eachLoopRunsOneTaskAtATimeInOrder() throws Exception {
-        start();
         Random random = new Random(1);
         AtomicInteger inHost = new AtomicInteger();
         AtomicInteger inDisk = new AtomicInteger();
@@ -155,7 +152,6 @@ class DiskLoopTest extends SelectorLoopHarness {
 
     @Test
     void closingRunsAllTasksEvenIfTheHostHasEnded() throws Exception {
-        start();
         host.close();
         List<Integer> ran = new ArrayList<>();
         disk.execute(() -> ran.add(1));
@@ -165,7 +161,6 @@ class DiskLoopTest extends SelectorLoopHarness {
 
     @Test
     void aTaskThatFailsEndsOnlyItsOwnLoop() throws Exception {
-        start();
         RuntimeException broken = new IllegalStateException("an invariant is broken");
         List<Integer> ran = new ArrayList<>();
         disk.execute(() -> {
@@ -176,13 +171,5 @@ class DiskLoopTest extends SelectorLoopHarness {
         assertThat(on(host, () -> 1)).isEqualTo(1);
         disk.close();
         assertThat(ran).isEmpty();
-    }
-
-    private static void awaitUninterruptibly(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.ringleader.net;
 
+import static io.ringleader.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.it.KeptBytes;
 import io.ringleader.net.Handshake.Done;
@@ -315,9 +315,7 @@ class HandshakeTest {
 
     @Test
     void anAgreementThatDoesNotFitIsRefusedWhereItIsMade() {
-        assertThatThrownBy(() -> identity(1, Map.of("key", "v".repeat(20_000))))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("'key'");
+        assertFails(() -> identity(1, Map.of("key", "v".repeat(20_000))), IllegalArgumentException.class, "'key'");
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -164,5 +165,20 @@ abstract class SelectorLoopHarness {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
+    }
+
+    /** Blocks a task of a loop until the latch opens, but for at most a minute. */
+    static void awaitInTask(CountDownLatch latch) {
+        try {
+            latch.await(60, SECONDS);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Requires that the handler of the socket sends this byte back. */
+    static void requireEcho(Socket socket, char sent) throws IOException {
+        socket.getOutputStream().write(sent);
+        assertThat(socket.getInputStream().read()).isEqualTo(sent);
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.net;
 
+import static io.ringleader.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -292,14 +293,12 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
         Socket second = connected(full.boundAddresses().get(0));
         assertThat(second.getInputStream().readAllBytes()).isEqualTo(REFUSAL);
         Socket elsewhere = connected(other.boundAddresses().get(0));
-        elsewhere.getOutputStream().write('x');
-        assertThat(elsewhere.getInputStream().read()).isEqualTo('x');
+        requireEcho(elsewhere, 'x');
         loop.execute(full::stopListening);
         elsewhere.close();
         eventually(loop, () -> other.stats().connectionsCurrent() == 0);
         Socket again = connected(other.boundAddresses().get(0));
-        again.getOutputStream().write('y');
-        assertThat(again.getInputStream().read()).isEqualTo('y');
+        requireEcho(again, 'y');
         assertThat(full.stats().connectionsTotal()).isEqualTo(1);
         assertThat(other.stats().connectionsTotal()).isEqualTo(2);
     }
@@ -370,8 +369,6 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
         SelectorLoop loop = serve(LIMITS, () -> handler);
         client();
         eventually(loop, () -> handler.connection != null);
-        assertThatThrownBy(() -> handler.connection.write(new byte[1], 0, 1))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("test-net");
+        assertFails(() -> handler.connection.write(new byte[1], 0, 1), IllegalStateException.class, "test-net");
     }
 }

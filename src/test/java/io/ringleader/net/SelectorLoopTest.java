@@ -113,7 +113,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
         }
         eventually(loop, () -> network.stats().connectionsCurrent() == connections);
         CountDownLatch sent = new CountDownLatch(1);
-        loop.execute(() -> awaitUninterrupted(sent));
+        loop.execute(() -> awaitInTask(sent));
         for (Socket socket : clients) {
             socket.getOutputStream().write(new byte[perConnectionBytes]);
         }
@@ -123,14 +123,6 @@ class SelectorLoopTest extends SelectorLoopHarness {
                 .isGreaterThan(8L * LIMITS.readChunkBytes())
                 .isLessThanOrEqualTo(17L * LIMITS.readChunkBytes() + connections * 512L);
         assertThat(mostReads).as("no connection is left out of a turn").hasValue(connections);
-    }
-
-    private static void awaitUninterrupted(CountDownLatch latch) {
-        try {
-            latch.await(20, SECONDS);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     @Test
@@ -313,14 +305,12 @@ class SelectorLoopTest extends SelectorLoopHarness {
         third.getOutputStream()
                 .write(new byte[10_000]); // the node does not read its request, but the answer must arrive
         assertThat(third.getInputStream().readAllBytes()).isEqualTo(REFUSAL);
-        second.getOutputStream().write('b');
-        assertThat(second.getInputStream().read()).isEqualTo('b');
+        requireEcho(second, 'b');
         assertThat(network.stats().connectionsRejected()).isEqualTo(1);
         first.close();
         eventually(loop, () -> network.stats().connectionsCurrent() == 1);
         Socket fourth = client();
-        fourth.getOutputStream().write('d');
-        assertThat(fourth.getInputStream().read()).isEqualTo('d');
+        requireEcho(fourth, 'd');
     }
 
     @Test

@@ -51,10 +51,7 @@ class AdministrationClusterTest {
 
     @Test
     void whereNodesOutnumberReplicasTheListsOfAllNodesHaveAllKeys() {
-        OneThreadCluster cluster = OneThreadCluster.running(18, options -> {
-            options.nodes = 5;
-            options.partitions = 10;
-        });
+        OneThreadCluster cluster = OneThreadCluster.ofSize(18, 5, 10);
         TextClient client = cluster.client(1);
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 100; i++) {
@@ -65,10 +62,9 @@ class AdministrationClusterTest {
         cluster.runMillis(1_000);
         TreeSet<String> listed = new TreeSet<>();
         for (int node : cluster.nodes()) {
-            RawClient reader = new RawClient(cluster, node, "lru_crawler metadump all\r\n");
-            cluster.runUntil(() -> reader.text().endsWith("END\r\n"), 10_000, "the list is whole");
+            String heard = cluster.askRaw(node, "lru_crawler metadump all\r\n", "END\r\n");
             List<Integer> here = cluster.config().ring().partitionsOf(node);
-            for (String line : reader.text().split("\r?\n")) {
+            for (String line : heard.split("\r?\n")) {
                 if (line.startsWith("key=")) {
                     String key = line.split("[= ]")[1];
                     listed.add(key);
@@ -95,9 +91,8 @@ class AdministrationClusterTest {
         assertThat(client.ask("lru_crawler metadump all")).isEqualTo("BUSY currently processing crawler request");
         cluster.runMillis(61_000);
         assertThat(lazy.isClosed()).isTrue();
-        RawClient next = new RawClient(cluster, 1, "lru_crawler metadump all\r\n");
-        cluster.runUntil(() -> next.text().endsWith("END\r\n"), 10_000, "the list is whole");
-        assertThat(next.text().split("\n")).hasSize(3_002);
+        String heard = cluster.askRaw(1, "lru_crawler metadump all\r\n", "END\r\n");
+        assertThat(heard.split("\n")).hasSize(3_002);
     }
 
     @Test
@@ -137,17 +132,15 @@ class AdministrationClusterTest {
             assertThat(client.ask(TextClient.set(key, 0, "v" + i))).isEqualTo("STORED");
         }
         cluster.runMillis(1_000);
-        long commits = watcher.text()
+        List<String> commits = watcher.text()
                 .lines()
                 .filter(line -> line.contains("type=commit partition=0 "))
-                .count();
-        long entries = watcher.text()
-                .lines()
-                .filter(line -> line.contains("type=commit partition=0 "))
+                .toList();
+        long entries = commits.stream()
                 .mapToLong(line -> Long.parseLong(line.replaceAll(".* entries=(\\d+) .*", "$1")))
                 .sum();
         assertThat(entries).isGreaterThanOrEqualTo(200);
-        assertThat(commits).isLessThan(20);
+        assertThat(commits).hasSizeLessThan(20);
     }
 
     @Test
@@ -230,10 +223,11 @@ class AdministrationClusterTest {
     @Test
     void clientsFindAllNodesThroughOne() {
         OneThreadCluster cluster = OneThreadCluster.running(21);
-        RawClient client = new RawClient(
-                cluster, 1, "config get cluster\r\nget AmazonElastiCache:cluster\r\nget AmazonElastiCache:Cluster\r\n");
-        cluster.runUntil(() -> client.text().endsWith("END\r\nEND\r\n"), 10_000, "all is answered");
-        String[] answers = client.text().split("(?<=\n\r\nEND\r\n)");
+        String heard = cluster.askRaw(
+                1,
+                "config get cluster\r\nget AmazonElastiCache:cluster\r\nget AmazonElastiCache:Cluster\r\n",
+                "END\r\nEND\r\n");
+        String[] answers = heard.split("(?<=\n\r\nEND\r\n)");
         assertThat(answers[0]).matches("CONFIG cluster 0 \\d+\r\n\\d+\n(\\S+\\|\\S+\\|1100[123] ?){3}\n\r\nEND\r\n");
         String list = answers[0].substring(answers[0].indexOf('\n') + 1, answers[0].length() - "\r\nEND\r\n".length());
         assertThat(answers[0]).startsWith("CONFIG cluster 0 " + list.length() + "\r\n");
@@ -270,17 +264,15 @@ class AdministrationClusterTest {
         }
         cluster.awaitLeaders().runMillis(2_000);
 
-        RawClient client = new RawClient(cluster, 1, "config get cluster\r\n");
-        cluster.runUntil(() -> client.text().endsWith("END\r\n"), 10_000, "it is answered");
+        String heard = cluster.askRaw(1, "config get cluster\r\n", "END\r\n");
         assertThat(moved)
-                .allSatisfy(node -> assertThat(client.text())
+                .allSatisfy(node -> assertThat(heard)
                         .contains(node.clientHost() + "|" + node.client().port()));
     }
 
     private static long versionOfNodes(OneThreadCluster cluster, int node) {
-        RawClient client = new RawClient(cluster, node, "config get cluster\r\n");
-        cluster.runUntil(() -> client.text().endsWith("END\r\n"), 10_000, "it is answered");
-        return Long.parseLong(client.text().lines().skip(1).findFirst().orElseThrow());
+        String heard = cluster.askRaw(node, "config get cluster\r\n", "END\r\n");
+        return Long.parseLong(heard.lines().skip(1).findFirst().orElseThrow());
     }
 
     @Test
@@ -317,9 +309,8 @@ class AdministrationClusterTest {
         OneThreadCluster cluster = OneThreadCluster.running(17, options -> options.nodes = 1);
         TextClient client = cluster.client(1);
         assertThat(client.ask(TextClient.set("a%\u00e9~/", 0, "v"))).isEqualTo("STORED");
-        RawClient reader = new RawClient(cluster, 1, "lru_crawler metadump hash\r\nversion\r\n");
-        cluster.runUntil(() -> reader.text().endsWith("0.0.1\r\n"), 10_000, "the list is whole");
-        assertThat(reader.text().replaceAll("cas=\\d+", "cas=N"))
+        String heard = cluster.askRaw(1, "lru_crawler metadump hash\r\nversion\r\n", "0.0.1\r\n");
+        assertThat(heard.replaceAll("cas=\\d+", "cas=N"))
                 .isEqualTo("OK\r\nkey=a%25%E9~%2F exp=-1 la=0 cas=N fetch=no cls=1 size=102 flags=0 \nEND\r\n"
                         + "VERSION 0.0.1\r\n");
     }

@@ -9,6 +9,9 @@ import java.util.Random;
 public final class Bank {
     static final int ACCOUNTS = 6;
 
+    /** A transaction that gives the keys a, b and c the value "new". */
+    static final String SETS_A_B_C = transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew");
+
     private final OneThreadCluster cluster;
     private final Random random;
     int transferred;

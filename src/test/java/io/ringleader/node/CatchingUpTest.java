@@ -2,7 +2,6 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.raft.Raft;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that restart, and need some seconds to read and apply their logs. */
@@ -28,15 +27,9 @@ class CatchingUpTest {
         cluster.runMillis(500);
     }
 
-    private Raft raft(int node) {
-        return cluster.rafts(node).get(0);
-    }
-
     /** Writes an item, and returns how long this took. */
     private long write(int node, int number) {
-        long beganMillis = cluster.nowMillis();
-        cluster.set(node, "key" + number, "v".repeat(300) + number);
-        return cluster.nowMillis() - beganMillis;
+        return cluster.millisOf(() -> cluster.set(node, "key" + number, "v".repeat(300) + number));
     }
 
     private void restart(int node) {
@@ -52,10 +45,10 @@ class CatchingUpTest {
         while (cluster.nowMillis() < readsUntilMillis - SHORT_MILLIS) {
             assertThat(write(other, 1)).isLessThan(SHORT_MILLIS);
             assertThat(cluster.leaderOf(0)).isNotEqualTo(preferred);
-            assertThat(raft(preferred).isCaughtUp()).isFalse();
+            assertThat(cluster.raft(preferred).isCaughtUp()).isFalse();
             cluster.runMillis(50);
         }
-        cluster.runUntil(() -> raft(preferred).isCaughtUp(), 3_000, "the node is caught up");
+        cluster.runUntil(() -> cluster.raft(preferred).isCaughtUp(), 3_000, "the node is caught up");
         assertThat(cluster.node(preferred).appliedIndex(0)).isGreaterThan(ITEMS);
         cluster.runUntil(() -> cluster.leaderOf(0) == preferred, 20_000, "the preferred node leads again");
         cluster.awaitEqualReplicas();
@@ -65,13 +58,13 @@ class CatchingUpTest {
     @Test
     void aReadAtANodeThatCatchesUpDoesNotWaitForTheLog() {
         restart(other);
-        cluster.runUntil(() -> raft(other).commitIndex() > ITEMS, 2_000, "the node knows what is committed");
+        cluster.runUntil(() -> cluster.raft(other).commitIndex() > ITEMS, 2_000, "the node knows what is committed");
         for (int i = 0; i < ITEMS; i++) {
             long beganMillis = cluster.nowMillis();
             assertThat(cluster.client(other).value("key" + i)).endsWith("v" + i);
             assertThat(cluster.nowMillis() - beganMillis).isLessThan(SHORT_MILLIS);
         }
-        assertThat(raft(other).isCaughtUp()).isFalse();
+        assertThat(cluster.raft(other).isCaughtUp()).isFalse();
     }
 
     /** All nodes have a long log to apply, so one of them must lead although it is not caught up. */
@@ -82,9 +75,10 @@ class CatchingUpTest {
         cluster.nodes().forEach(node -> cluster.stallReads(node, READS_MILLIS));
         cluster.runUntil(cluster::everyPartitionIsLed, SHORT_MILLIS, "there is a leader");
         int leader = cluster.leaderOf(0);
-        assertThat(raft(leader).isCaughtUp()).isFalse();
+        assertThat(cluster.raft(leader).isCaughtUp()).isFalse();
 
-        cluster.runUntil(() -> raft(leader).isCaughtUp(), READS_MILLIS + 1_000, "the leader has applied its log");
+        cluster.runUntil(
+                () -> cluster.raft(leader).isCaughtUp(), READS_MILLIS + 1_000, "the leader has applied its log");
 
         assertThat(write(other, 1)).isLessThan(SHORT_MILLIS);
         assertThat(cluster.leaderOf(0)).as("nobody else had to take over").isEqualTo(leader);

@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -9,15 +10,9 @@ import org.junit.jupiter.api.Test;
 class ClusterBackupTest {
     private static final String HOLD = "backup hold 77 ";
 
-    private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = OneThreadCluster.running(seed);
-        cluster.world().latency(1_000_000, 2_000_000);
-        return cluster;
-    }
-
     @Test
     void casIdsAreRaisedInAllPartitions() {
-        OneThreadCluster cluster = cluster(4);
+        OneThreadCluster cluster = running(4).withLatency();
         TextClient client = cluster.client(1);
         assertThat(client.ask("backup raise 1000000")).isEqualTo("OK");
         assertThat(client.ask(HOLD + 2_000)).isEqualTo("OK");
@@ -32,7 +27,7 @@ class ClusterBackupTest {
 
     @Test
     void aPartitionIsReadOnlyDuringAHold() {
-        OneThreadCluster cluster = cluster(2);
+        OneThreadCluster cluster = running(2).withLatency();
         assertThat(cluster.client(1).ask("backup 0 77"))
                 .isEqualTo("SERVER_ERROR transactions are not held in partition 0");
         TextClient client = cluster.client(cluster.leaderOf(0));
@@ -42,7 +37,7 @@ class ClusterBackupTest {
 
     @Test
     void aBackupWhoseHoldHasExpiredIsRefused() {
-        OneThreadCluster cluster = cluster(3);
+        OneThreadCluster cluster = running(3).withLatency();
         Bank bank = new Bank(cluster, 3);
         TextClient client = cluster.client(1);
         assertThat(client.ask(HOLD + 100)).isEqualTo("OK");
@@ -63,7 +58,7 @@ class ClusterBackupTest {
 
     @Test
     void aNodeRefusesAHoldIfTooManyAreInForce() {
-        TextClient client = beginHolds(cluster(5), 99_999);
+        TextClient client = beginHolds(running(5).withLatency(), 99_999);
         assertThat(client.ask("backup hold 101 2000"))
                 .isEqualTo("SERVER_ERROR too many backups hold transactions, try again later");
     }
@@ -74,7 +69,7 @@ class ClusterBackupTest {
      */
     @Test
     void anExpiredHoldIsReleasedIfThereAreTooMany() {
-        TextClient client = beginHolds(cluster(6), 1);
+        TextClient client = beginHolds(running(6).withLatency(), 1);
         assertThat(client.ask("backup hold 101 2000")).isEqualTo("OK");
         assertThat(client.ask("backup hold 1 0")).startsWith("SERVER_ERROR transactions were not held until now");
     }

@@ -17,10 +17,6 @@ class ClusterComparisonTest {
 
     private static final long LOOK_MILLIS = 1_000;
 
-    private static OneThreadCluster cluster(long seed) {
-        return OneThreadCluster.running(seed);
-    }
-
     /** Changes a bit of every value of the partition in the memory of one node. */
     private static void damage(OneThreadCluster cluster, int node, int partition) {
         int[] changed = new int[1];
@@ -65,13 +61,13 @@ class ClusterComparisonTest {
 
     @Test
     void aFollowerWithWrongMemoryIsReplaced() {
-        OneThreadCluster cluster = cluster(1);
+        OneThreadCluster cluster = OneThreadCluster.running(1);
         requireRepair(cluster, cluster.config().ring().replicas(0).get(1), 0);
     }
 
     @Test
     void aLeaderWithWrongMemoryIsReplaced() {
-        OneThreadCluster cluster = cluster(2);
+        OneThreadCluster cluster = OneThreadCluster.running(2);
         requireRepair(cluster, cluster.config().ring().replicas(1).get(0), 1);
     }
 }

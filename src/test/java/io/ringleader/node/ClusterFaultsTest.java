@@ -1,29 +1,17 @@
 package io.ringleader.node;
 
 import static io.ringleader.node.OneThreadCluster.onePartition;
+import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the promises to clients of a simulated cluster while nodes, disks, clocks and links fail. {@link ClusterPropertyTest} and the simulator check that random faults lose no acknowledged write. */
 class ClusterFaultsTest {
     private static final String OK = "STORED";
-
-    private static OneThreadCluster cluster(long seed) {
-        return OneThreadCluster.running(seed);
-    }
-
-    /** Returns a node that is not one of these nodes. */
-    private static int other(OneThreadCluster cluster, int... nodes) {
-        return cluster.nodes().stream()
-                .filter(id -> IntStream.of(nodes).noneMatch(node -> node == id))
-                .findFirst()
-                .orElseThrow();
-    }
 
     /** If the leader pauses, clients must wait for an election. So a node that pauses often should not lead. */
     @Test
@@ -45,7 +33,7 @@ class ClusterFaultsTest {
         OneThreadCluster cluster = onePartition(23);
         cluster.runUntil(() -> cluster.leaderOf(0) == cluster.config().ring().preferredLeader(0), 20_000, "it leads");
         int leader = cluster.leaderOf(0);
-        int asking = other(cluster, leader);
+        int asking = cluster.otherThan(leader);
         TextClient client = cluster.client(asking);
         assertThat(client.ask(TextClient.set("n", 0, "0"))).isEqualTo(OK);
         cluster.world().cutBetween(OneThreadCluster.host(leader), OneThreadCluster.host(asking));
@@ -63,7 +51,7 @@ class ClusterFaultsTest {
 
     @Test
     void withoutAMajorityAPipelineIsRefusedInTheTimeOfOneCommand() {
-        OneThreadCluster cluster = cluster(25);
+        OneThreadCluster cluster = OneThreadCluster.running(25);
         cluster.crash(2);
         cluster.crash(3);
         cluster.runMillis(2_000);
@@ -78,7 +66,7 @@ class ClusterFaultsTest {
 
     @Test
     void withoutAMajorityEveryCommandIsAnsweredWithTheReasonInTime() {
-        OneThreadCluster cluster = cluster(25);
+        OneThreadCluster cluster = OneThreadCluster.running(25);
         cluster.crash(2);
         cluster.crash(3);
         cluster.runMillis(2_000);
@@ -101,13 +89,6 @@ class ClusterFaultsTest {
         assertThat(client.ask(TextClient.set("key1", 0, "v"))).isEqualTo(OK);
     }
 
-    private static OneThreadCluster oneNode(long seed) {
-        return OneThreadCluster.running(seed, options -> {
-            options.nodes = 1;
-            options.partitions = 2;
-        });
-    }
-
     /** Sets key0, key1 and so on to values of 10,000 bytes. Returns all answers, the last of which is an error. */
     private static List<String> setUntilRefused(TextClient client) {
         List<String> answers = new ArrayList<>();
@@ -128,7 +109,7 @@ class ClusterFaultsTest {
 
     @Test
     void aNodeThatCanOpenNoFilesWaitsUntilItCan() {
-        OneThreadCluster cluster = oneNode(31);
+        OneThreadCluster cluster = OneThreadCluster.ofSize(31, 1, 2);
         TextClient client = cluster.client(1);
         cluster.disk(1).faults().setDescriptorsGone(true);
         List<String> answers = setUntilRefused(client);
@@ -144,13 +125,10 @@ class ClusterFaultsTest {
     void aFollowerThatCanOpenNoFilesTakesASnapshotOnceItCan() {
         OneThreadCluster cluster = onePartition(32);
         int leader = cluster.leaderOf(0);
-        int behind = other(cluster, leader);
+        int behind = cluster.otherThan(leader);
         cluster.crash(behind);
         TextClient client = cluster.client(leader);
-        for (int i = 0; i < 60; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, "v".repeat(5_000))))
-                    .isEqualTo(OK);
-        }
+        setKeys(client, 60, i -> "v".repeat(5_000));
         assertThat(cluster.start(behind)).isTrue();
         for (int node : cluster.nodes()) {
             cluster.disk(node).faults().setDescriptorsGone(true);
@@ -172,9 +150,7 @@ class ClusterFaultsTest {
                 OneThreadCluster.running(31, options -> options.connectionOutputMaxBytes = 128 << 10);
         TextClient client = cluster.client(1);
         String value = "v".repeat(16 << 10);
-        for (int i = 0; i < 20; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, value))).isEqualTo(OK);
-        }
+        setKeys(client, 20, i -> value);
         List<String> answers = new ArrayList<>();
         client.setReading(false);
         for (int i = 0; i < 2_000; i++) {

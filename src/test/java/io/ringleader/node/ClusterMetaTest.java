@@ -4,7 +4,6 @@ import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +15,7 @@ class ClusterMetaTest {
         TextClient client = cluster.client(1);
         RawClient watcher = new RawClient(cluster, 1, "watch fetchers mutations\r\n");
         cluster.runUntil(() -> watcher.text().startsWith("OK"), 10_000, "the watch has begun");
-        for (String command : List.of(
+        List<String> commands = List.of(
                 "ms a 1\r\n1",
                 "ms a 1 C9\r\n1",
                 "mg a v",
@@ -29,10 +28,8 @@ class ClusterMetaTest {
                 "md a",
                 "mn",
                 "mg a !",
-                "get a")) {
-            client.send(command, answer -> {});
-        }
-        cluster.runUntil(() -> client.waiting() == 0, 20_000, "all is answered");
+                "get a");
+        cluster.askAll(client, commands);
         assertThat(client.ask("stats").split("\r\n"))
                 .contains(
                         "STAT cmd_meta 10",
@@ -63,12 +60,9 @@ class ClusterMetaTest {
     void aReadThatWinsIsBeforeThoseBehindIt() {
         OneThreadCluster cluster = onePartition(104);
         TextClient client = cluster.client(cluster.followerOf(0));
-        List<String> answers = new ArrayList<>();
         client.ask("ms a 1\r\n1");
         client.ask("md a I");
-        List<String> commands = List.of("mg a h", "get a", "mg a h", "me a", "mn");
-        commands.forEach(command -> client.send(command, answers::add));
-        cluster.runUntil(() -> answers.size() == commands.size(), 20_000, "all is answered");
+        List<String> answers = cluster.askAll(client, List.of("mg a h", "get a", "mg a h", "me a", "mn"));
         assertThat(answers.subList(0, 3)).containsExactly("HD h0 X W", "VALUE a 0 1\r\n1\r\nEND", "HD h1 Z X");
         assertThat(answers.get(3)).contains(" fetch=yes ");
         cluster.requireNothingLeftBehind();
@@ -85,8 +79,7 @@ class ClusterMetaTest {
             writer.ask("md stale" + i + " I");
             reads.append("mg stale" + i + "\r\nget none1 none2\r\nmg stale" + i + "\r\n");
         }
-        RawClient reader = new RawClient(cluster, 2, reads + "mn\r\n");
-        cluster.runUntil(() -> reader.text().endsWith("MN\r\n"), 10_000, "all reads are answered");
-        assertThat(reader.text()).isEqualTo("HD X W\r\nEND\r\nHD Z X\r\n".repeat(20) + "MN\r\n");
+        String heard = cluster.askRaw(2, reads + "mn\r\n", "MN\r\n");
+        assertThat(heard).isEqualTo("HD X W\r\nEND\r\nHD Z X\r\n".repeat(20) + "MN\r\n");
     }
 }

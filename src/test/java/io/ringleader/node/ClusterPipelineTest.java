@@ -12,33 +12,20 @@ import org.junit.jupiter.api.Test;
 class ClusterPipelineTest {
     private static final int KEYS = 100;
 
-    private static List<String> answers(OneThreadCluster cluster, TextClient client, List<String> commands) {
-        List<String> answers = new ArrayList<>();
-        commands.forEach(command -> client.send(command, answers::add));
-        cluster.runUntil(() -> answers.size() == commands.size(), 20_000, "all is answered");
-        return answers;
-    }
-
     private static List<String> commands(String format) {
         return IntStream.range(0, KEYS)
                 .mapToObj(i -> String.format(format, "k" + i))
                 .toList();
     }
 
-    private static long millis(OneThreadCluster cluster, Runnable work) {
-        long beganMillis = cluster.nowMillis();
-        work.run();
-        return cluster.nowMillis() - beganMillis;
-    }
-
     @Test
     void aPipelineOfCountersIsNotMuchSlowerThanOneCounter() {
         OneThreadCluster cluster = OneThreadCluster.running(11, options -> options.partitions = 16);
         TextClient client = cluster.client(1);
-        answers(cluster, client, commands("set %s 0 0 1\r\n1"));
+        cluster.askAll(client, commands("set %s 0 0 1\r\n1"));
         cluster.runMillis(2_000);
-        long one = millis(cluster, () -> client.ask("incr k0 1"));
-        long all = millis(cluster, () -> answers(cluster, client, commands("incr %s 1")));
+        long one = cluster.millisOf(() -> client.ask("incr k0 1"));
+        long all = cluster.millisOf(() -> cluster.askAll(client, commands("incr %s 1")));
         assertThat(all).isLessThanOrEqualTo(5 * Math.max(2, one));
         assertThat(client.value("k0")).isEqualTo("3");
         assertThat(client.value("k99")).isEqualTo("2");
@@ -50,9 +37,9 @@ class ClusterPipelineTest {
         OneThreadCluster cluster = OneThreadCluster.running(15, options -> options.partitions = 16);
         cluster.runMillis(2_000);
         TextClient client = cluster.client(1);
-        answers(cluster, client, List.of("set a 0 0 1\r\n1", "get b", "set c 0 0 1\r\n1", "set d 0 0 1\r\n1"));
+        cluster.askAll(client, List.of("set a 0 0 1\r\n1", "get b", "set c 0 0 1\r\n1", "set d 0 0 1\r\n1"));
         assertThat(client.ask("stats transactions")).contains("STAT runs 0\r\n");
-        answers(cluster, client, List.of("incr a 1", "incr b 1", "incr c 1", "incr d 1"));
+        cluster.askAll(client, List.of("incr a 1", "incr b 1", "incr c 1", "incr d 1"));
         assertThat(client.ask("stats transactions")).contains("STAT runs 1\r\n");
     }
 
@@ -67,14 +54,14 @@ class ClusterPipelineTest {
         cluster.apply(3, 1, 2, 3);
         cluster.runMillis(20_000);
         TextClient client = cluster.client(1);
-        answers(cluster, client, commands("incr %s 1"));
+        cluster.askAll(client, commands("incr %s 1"));
         assertThat(client.ask("stats transactions")).containsPattern("STAT runs [1-9]");
     }
 
     @Test
     void noKeyStaysLockedWhenAllNodesCrashDuringAPipeline() {
         OneThreadCluster cluster = OneThreadCluster.running(14);
-        answers(cluster, cluster.client(1), commands("set %s 0 0 1\r\n1"));
+        cluster.askAll(cluster.client(1), commands("set %s 0 0 1\r\n1"));
         cluster.runMillis(2_000);
         for (int round = 1; round <= 8; round++) {
             for (int node : cluster.nodes()) {
@@ -87,7 +74,7 @@ class ClusterPipelineTest {
             cluster.nodes().stream().filter(node -> node != dead).forEach(cluster::start);
             cluster.awaitLeaders();
             cluster.runMillis(1_200); // by now, a command would be refused if a transaction still held its key
-            assertThat(answers(cluster, cluster.client(1 + dead % 3), commands("incr %s 0")))
+            assertThat(cluster.askAll(cluster.client(1 + dead % 3), commands("incr %s 0")))
                     .as("after round %d", round)
                     .allMatch(answer -> answer.matches("\\d+"));
             cluster.start();
@@ -98,7 +85,7 @@ class ClusterPipelineTest {
     void aPartitionThatDoesNotAnswerFailsOnlyItsOwnCommands() {
         OneThreadCluster cluster = OneThreadCluster.running(13, options -> options.replicas = 1);
         TextClient client = cluster.client(1);
-        answers(cluster, client, commands("set %s 0 0 1\r\n1"));
+        cluster.askAll(client, commands("set %s 0 0 1\r\n1"));
         cluster.runMillis(2_000);
         cluster.crash(3);
         List<String> commands = commands("incr %s 1").subList(0, 12);

@@ -20,7 +20,7 @@ class ClusterRejoinTest {
     }
 
     private static String standing(OneThreadCluster cluster, int node) {
-        Raft raft = cluster.rafts(node).get(0);
+        Raft raft = cluster.raft(node);
         return raft == null ? "none" : raft.isVoter() ? "voter" : "learner";
     }
 
@@ -31,16 +31,12 @@ class ClusterRejoinTest {
     private static void awaitVoter(OneThreadCluster cluster, int node) {
         cluster.runUntil(
                 () -> {
-                    Raft raft = cluster.rafts(node).get(0);
+                    Raft raft = cluster.raft(node);
                     int leader = cluster.leaderOf(0);
                     return raft != null
                             && leader != 0
-                            && cluster.rafts(leader)
-                                    .get(0)
-                                    .configuration()
-                                    .voters()
-                                    .contains(raft.id())
-                            && !cluster.rafts(leader).get(0).isChanging();
+                            && cluster.raft(leader).configuration().voters().contains(raft.id())
+                            && !cluster.raft(leader).isChanging();
                 },
                 10_000,
                 "node " + node + " votes again");
@@ -54,9 +50,7 @@ class ClusterRejoinTest {
             String text = TextClient.set("k" + round, 0, "v") + "\r\n";
             assertThat(cluster.client(3).ask("append ringleader:transaction 0 0 " + text.length() + "\r\n" + text))
                     .isEqualTo(OK);
-            cluster.crash(3);
-            cluster.wipe(3);
-            cluster.start(3);
+            cluster.restartEmpty(3);
         }
     }
 
@@ -68,9 +62,7 @@ class ClusterRejoinTest {
     void noTwoProcessesOfANodeHaveTheSameIncarnation() {
         for (int seed = 1; seed <= 20; seed++) {
             OneThreadCluster cluster = onePartition(seed);
-            cluster.crash(3);
-            cluster.wipe(3);
-            cluster.start(3);
+            cluster.restartEmpty(3);
             cluster.runMillis(5_000);
             cluster.diskDelay(3, 10_000_000_000L);
             for (int start = 0; start < 3; start++) {
@@ -96,9 +88,7 @@ class ClusterRejoinTest {
             cluster.crash(c);
             cluster.set(a, "kept", "v" + seed);
             cluster.crash(a);
-            cluster.crash(b);
-            cluster.wipe(b);
-            cluster.start(b);
+            cluster.restartEmpty(b);
             cluster.start(c);
             cluster.runMillis(WHILE_MILLIS);
             assertThat(cluster.leaderOf(0)).as("seed %s", seed).isZero();
@@ -147,18 +137,13 @@ class ClusterRejoinTest {
         for (int seed = 90; seed < 100; seed++) {
             OneThreadCluster cluster = onePartition(seed);
             int b = after(cluster.leaderOf(0));
-            cluster.crash(b);
-            MemoryDisk old = cluster.wipe(b);
-            cluster.start(b);
+            MemoryDisk old = cluster.restartEmpty(b);
             awaitVoter(cluster, b);
             int leader = cluster.leaderOf(0);
             cluster.set(leader, "kept", "v");
             cluster.crash(b);
             cluster.replaceDisk(b, old);
-            int other = cluster.nodes().stream()
-                    .filter(node -> node != b && node != leader)
-                    .findFirst()
-                    .orElseThrow();
+            int other = cluster.otherThan(b, leader);
             cluster.crash(other);
             cluster.start(b);
             cluster.runMillis(WHILE_MILLIS);
@@ -185,17 +170,14 @@ class ClusterRejoinTest {
         write(cluster, after(preferred), "b");
         cluster.runMillis(1_000);
         cluster.start(preferred);
-        long before = cluster.rafts(preferred).get(0).snapshot().index();
+        long before = cluster.raft(preferred).snapshot().index();
         cluster.runUntil(
-                () -> cluster.rafts(preferred).get(0).snapshot().index() > before,
-                5_000,
-                "the node has received a snapshot");
+                () -> cluster.raft(preferred).snapshot().index() > before, 5_000, "the node has received a snapshot");
         cluster.stallSnapshots(preferred, 20_000);
         long untilMillis = cluster.nowMillis() + 20_000;
         while (cluster.nowMillis() < untilMillis) {
-            long askedMillis = cluster.nowMillis();
-            cluster.set(after(preferred), "k", "v");
-            assertThat(cluster.nowMillis() - askedMillis).isLessThan(100);
+            long millis = cluster.millisOf(() -> cluster.set(after(preferred), "k", "v"));
+            assertThat(millis).isLessThan(100);
             cluster.runMillis(100);
         }
     }
@@ -236,9 +218,7 @@ class ClusterRejoinTest {
             int leader = cluster.leaderOf(0);
             cluster.set(leader, "kept", "v");
             int b = after(leader);
-            cluster.crash(b);
-            cluster.wipe(b);
-            cluster.start(b);
+            cluster.restartEmpty(b);
             cluster.crashAtChange(b, change);
             cluster.runMillis(1_000);
             cluster.disk(b).losePowerAfter(Long.MAX_VALUE / 2);

@@ -60,10 +60,7 @@ class ClusterRingTest {
     void aNodeThatHasLeftServesUntilItIsStopped() {
         OneThreadCluster cluster = cluster(14, 1);
         int leader = cluster.leaderOf(0);
-        int leaving = cluster.config().ring().replicas(0).stream()
-                .filter(node -> node != leader)
-                .findFirst()
-                .orElseThrow();
+        int leaving = replicaBeside(cluster, leader);
         Integer[] others =
                 cluster.nodes().stream().filter(node -> node != leaving).toArray(Integer[]::new);
         cluster.apply(3, others);
@@ -167,10 +164,7 @@ class ClusterRingTest {
     @Test
     void votersThatHaveLeftTheRingFindEachOtherAfterARestart() {
         for (int seed = 1; seed <= 3; seed++) {
-            OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
-                options.spares = 4;
-                options.partitions = 1;
-            });
+            OneThreadCluster cluster = OneThreadCluster.withSpares(seed, 4, 1);
             cluster.apply(3, 2, 4, 5);
             cluster.crash(5);
             cluster.runMillis(15_000);
@@ -178,7 +172,7 @@ class ClusterRingTest {
             cluster.crash(6);
             cluster.crash(7);
             int leader = cluster.leaderOf(0);
-            List<Integer> others = cluster.rafts(leader).get(0).configuration().lastVoters().stream()
+            List<Integer> others = cluster.raft(leader).configuration().lastVoters().stream()
                     .map(Servers::nodeOf)
                     .filter(node -> node != 2)
                     .toList();
@@ -213,7 +207,7 @@ class ClusterRingTest {
         int leader = cluster.leaderOf(0);
         int one = cluster.strangerTo(0);
         cluster.apply(3, leader, one, 5);
-        Raft raft = cluster.rafts(leader).get(0);
+        Raft raft = cluster.raft(leader);
         cluster.runUntil(() -> isFilled(raft, one) || isFilled(raft, 5), MOVED_MILLIS, "a newcomer is filled");
         int dead = isFilled(raft, one) ? one : 5;
         int other = one + 5 - dead;
@@ -227,29 +221,20 @@ class ClusterRingTest {
     /** Node 3 is dead. The ring moves some partitions to nodes 1, 3 and 4, or to 2, 3 and 4, so it still names node 3. */
     @Test
     void noMoveWaitsForADeadNode() {
-        OneThreadCluster cluster = OneThreadCluster.running(11, options -> {
-            options.spares = 1;
-            options.partitions = 32;
-        });
+        OneThreadCluster cluster = OneThreadCluster.withSpares(11, 1, 32);
         cluster.crash(3);
         cluster.apply(3, 1, 2, 3, 4);
         Ring ring = cluster.ring().ring();
         List<Integer> moved = ring.partitionsOf(4);
         assertThat(moved).anyMatch(partition -> ring.replicas(partition).contains(3));
-        cluster.runUntil(
-                () -> moved.stream().allMatch(partition -> votes(cluster, 4, partition)),
-                MOVED_MILLIS,
-                "node 4 votes in partitions " + moved);
+        awaitVotes(cluster, 4, moved);
     }
 
     @Test
     void aVoterThatRestartsDuringAMoveKeepsItsReplica() {
         OneThreadCluster cluster = cluster(16, 1);
         int leader = cluster.leaderOf(0);
-        int other = cluster.config().ring().replicas(0).stream()
-                .filter(node -> node != leader)
-                .findFirst()
-                .orElseThrow();
+        int other = replicaBeside(cluster, leader);
         Map<Integer, Long> before = servers(cluster, other);
         cluster.kill(other);
         cluster.runMillis(1_000);
@@ -275,10 +260,10 @@ class ClusterRingTest {
         cluster.runMillis(3_000);
         cluster.apply(3, 1, 2, 4);
         int leader = cluster.leaderOf(0);
-        Raft raft = cluster.rafts(leader).get(0);
+        Raft raft = cluster.raft(leader);
         cluster.runUntil(() -> isFilled(raft, 4), MOVED_MILLIS, "the copy begins");
         int hiccups = 0;
-        for (int millis = 0; !raft.configuration().names(cluster.rafts(4).get(0).id()); millis += 50) {
+        for (int millis = 0; !raft.configuration().names(cluster.raft(4).id()); millis += 50) {
             assertThat(isFilled(raft, 4))
                     .as("the copy continues after %s ms", millis)
                     .isTrue();
@@ -316,10 +301,7 @@ class ClusterRingTest {
     /** The disk of the new node 4 hangs, but the node still answers. */
     @Test
     void aNewNodeThatCannotStoreAnythingDoesNotDelayTheRefillOfALostDisk() {
-        OneThreadCluster cluster = OneThreadCluster.running(13, options -> {
-            options.spares = 1;
-            options.partitions = 32;
-        });
+        OneThreadCluster cluster = OneThreadCluster.withSpares(13, 1, 32);
         cluster.crash(3);
         cluster.wipe(3);
         cluster.apply(3, 1, 2, 3, 4);
@@ -327,10 +309,7 @@ class ClusterRingTest {
         cluster.runMillis(5_000);
         cluster.start(3);
         List<Integer> partitions = cluster.ring().ring().partitionsOf(3);
-        cluster.runUntil(
-                () -> partitions.stream().allMatch(partition -> votes(cluster, 3, partition)),
-                MOVED_MILLIS,
-                "node 3 votes in partitions " + partitions);
+        awaitVotes(cluster, 3, partitions);
     }
 
     /**
@@ -356,9 +335,19 @@ class ClusterRingTest {
         cluster.awaitPlacement();
     }
 
+    private static int replicaBeside(OneThreadCluster cluster, int leader) {
+        List<Integer> replicas = cluster.config().ring().replicas(0);
+        return replicas.get(replicas.get(0) == leader ? 1 : 0);
+    }
+
     private static long lastIndex(OneThreadCluster cluster, int node) {
-        Raft raft = cluster.rafts(node).get(0);
+        Raft raft = cluster.raft(node);
         return raft == null ? 0 : raft.lastIndex();
+    }
+
+    private static void awaitVotes(OneThreadCluster cluster, int node, List<Integer> partitions) {
+        String what = "node " + node + " votes in partitions " + partitions;
+        cluster.runUntil(() -> partitions.stream().allMatch(each -> votes(cluster, node, each)), MOVED_MILLIS, what);
     }
 
     private static boolean votes(OneThreadCluster cluster, int node, int partition) {
@@ -400,14 +389,14 @@ class ClusterRingTest {
         int leader = cluster.leaderOf(0);
         int other = cluster.followerOf(0);
         cluster.apply(3, leader, other, 5);
-        Raft raft = cluster.rafts(leader).get(0);
+        Raft raft = cluster.raft(leader);
         cluster.runUntil(() -> isFilled(raft, 5), MOVED_MILLIS, "the newcomer is being filled");
-        long server = cluster.rafts(5).get(0).id();
+        long server = cluster.raft(5).id();
         cluster.crash(5);
         cluster.runMillis(10_000);
         cluster.start(5);
         cluster.awaitPlacement();
-        assertThat(cluster.rafts(5).get(0).id()).isEqualTo(server);
+        assertThat(cluster.raft(5).id()).isEqualTo(server);
     }
 
     @Test

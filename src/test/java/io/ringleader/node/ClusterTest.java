@@ -1,6 +1,7 @@
 package io.ringleader.node;
 
 import static io.ringleader.node.OneThreadCluster.onePartition;
+import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -82,9 +83,7 @@ class ClusterTest {
     void aDelayedFlushHidesOnlyOlderItems() {
         OneThreadCluster cluster = OneThreadCluster.running(8);
         TextClient client = cluster.client(1);
-        for (int i = 0; i < 20; i++) {
-            client.ask(TextClient.set("key" + i, 0, "old"));
-        }
+        setKeys(client, 20, i -> "old");
         assertThat(client.ask("flush_all 3")).isEqualTo("OK");
         cluster.runMillis(2_000);
         assertThat(cluster.client(2).value("key3")).isEqualTo("old");
@@ -127,9 +126,7 @@ class ClusterTest {
         });
         TextClient client = cluster.client(1);
         String value = "v".repeat(256 << 10);
-        for (int i = 0; i < 16; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, value))).isEqualTo(OK);
-        }
+        setKeys(client, 16, i -> value);
         for (int node : cluster.nodes()) {
             String answer = cluster.client(node).ask("gat 0 " + keys(16));
             assertThat(answer.split("VALUE ", -1)).as("node " + node).hasSize(17);

@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.node.OneThreadCluster.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.verify.sim.TextClient;
@@ -9,15 +10,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests transactions over several partitions in a simulated cluster, with and without faults. */
 class ClusterTransactionsTest {
-    private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = OneThreadCluster.running(seed);
-        cluster.world().latency(1_000_000, 2_000_000);
-        return cluster;
-    }
-
     @Test
     void aTransactionMayBeAMetaCommand() {
-        OneThreadCluster cluster = cluster(1);
+        OneThreadCluster cluster = running(1).withLatency();
         TextClient client = cluster.client(1);
         String commands = "set a0 0 0 1\r\nx\r\nadd a1 0 0 1\r\ny\r\n";
         String request = "ms ringleader:transaction " + commands.length() + " MA O7\r\n" + commands;
@@ -29,7 +24,7 @@ class ClusterTransactionsTest {
 
     @Test
     void aNamedTransactionMayBeSentAgain() {
-        OneThreadCluster cluster = cluster(2);
+        OneThreadCluster cluster = running(2).withLatency();
         String register = Bank.transaction("once register:1 0", "add mail:x 0 0 1\r\n1", "add user:1 0 0 1\r\nx");
         for (int node : cluster.nodes()) {
             assertThat(cluster.client(node).ask(register)).isEqualTo("STORED");
@@ -42,7 +37,7 @@ class ClusterTransactionsTest {
 
     @Test
     void aMistakeIsNamedWithItsLine() {
-        TextClient client = cluster(3).client(1);
+        TextClient client = running(3).withLatency().client(1);
         assertThat(client.ask(Bank.transaction("set a 0 0 1\r\nx", "incr a 1")))
                 .isEqualTo("CLIENT_ERROR transaction line 2: cannot be in a transaction");
         assertThat(client.value("a")).isNull();
@@ -52,13 +47,10 @@ class ClusterTransactionsTest {
     void aCoordinatorThatDiesLeavesAllOrNothing() {
         int done = 0;
         for (int seed = 100; seed < 160; seed++) {
-            OneThreadCluster cluster = cluster(seed);
+            OneThreadCluster cluster = running(seed).withLatency();
             TextClient client = cluster.client(2);
             assertThat(client.ask(TextClient.set("a", 0, "old"))).isEqualTo("STORED");
-            cluster.client(1)
-                    .send(
-                            Bank.transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew"),
-                            any -> {});
+            cluster.client(1).send(Bank.SETS_A_B_C, any -> {});
             cluster.world().runMillis(seed % 15);
             cluster.crash(1);
             cluster.runMillis(2_000);
@@ -151,12 +143,7 @@ class ClusterTransactionsTest {
                 .isEqualTo("SERVER_ERROR not read: a transaction that cannot end holds the key");
         assertThat(half.client.ask(TextClient.set(half.free, 0, "x")))
                 .isEqualTo("SERVER_ERROR not applied: a transaction that cannot end holds the key");
-        half.cluster.nodes().forEach(node -> {
-            if (!half.cluster.isUp(node)) {
-                half.cluster.start(node);
-            }
-        });
-        half.cluster.awaitLeaders();
+        half.cluster.start().awaitLeaders();
         half.cluster.runMillis(5_000);
         assertThat(half.client.value(half.free)).isIn("old", "new");
         assertThat(half.client.value(half.stuck))

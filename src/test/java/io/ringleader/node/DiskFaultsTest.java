@@ -1,6 +1,8 @@
 package io.ringleader.node;
 
 import static io.ringleader.node.OneThreadCluster.onePartition;
+import static io.ringleader.storage.Storage.newestSegment;
+import static io.ringleader.storage.Storage.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,12 +20,23 @@ class DiskFaultsTest {
     private static final String VALUE = "v".repeat(3_000);
     private static final String REFUSED = "node %d cannot start: ";
 
-    /** Sets key0, key1 and so on, through one node. */
-    private static void write(OneThreadCluster cluster, int through, int keys) {
-        write(cluster, through, 0, keys);
+    private OneThreadCluster cluster;
+    private int leader;
+    private int follower;
+
+    /** Starts a cluster with one partition, and notes which node leads now. */
+    private void start(long seed) {
+        cluster = onePartition(seed);
+        leader = cluster.leaderOf(0);
+        follower = cluster.followerOf(0);
     }
 
-    private static void write(OneThreadCluster cluster, int through, int from, int to) {
+    /** Sets key0, key1 and so on, through one node. */
+    private void write(int through, int keys) {
+        write(through, 0, keys);
+    }
+
+    private void write(int through, int from, int to) {
         TextClient client = cluster.client(through);
         for (int i = from; i < to; i++) {
             assertThat(client.ask(TextClient.set("key" + i, 0, i + VALUE))).isEqualTo(OK);
@@ -31,7 +44,7 @@ class DiskFaultsTest {
         client.close();
     }
 
-    private static void read(OneThreadCluster cluster, int through, int to) {
+    private void read(int through, int to) {
         TextClient client = cluster.client(through);
         for (int i = 0; i < to; i++) {
             assertThat(client.value("key" + i)).isEqualTo(i + VALUE);
@@ -39,39 +52,25 @@ class DiskFaultsTest {
         client.close();
     }
 
-    private static List<String> segments(MemoryDisk disk) {
-        return disk.paths().stream()
-                .filter(path -> path.startsWith("wal/") && path.endsWith(".log"))
-                .toList();
-    }
-
-    private static String newestSegment(MemoryDisk disk) {
-        List<String> segments = segments(disk);
-        return segments.get(segments.size() - 1);
-    }
-
     private static String snapshot(MemoryDisk disk) {
-        return disk.paths().stream()
-                .filter(path -> path.endsWith(".snap"))
-                .findFirst()
-                .orElseThrow();
+        return paths(disk, ".*\\.snap").get(0);
     }
 
     /**
      * Checks that the node does not start. Its message must contain these words, which say where the damage is, what
      * the reason is, or what to do.
      */
-    private static void requireRefusal(OneThreadCluster cluster, int node, String... words) {
-        cluster.mayFail(node);
-        assertThat(cluster.start(node)).as("node %d must not start", node).isFalse();
-        String refusal = lastNote(cluster);
+    private void requireRefusal(int node, String... words) {
+        assertThat(cluster.startDamaged(node))
+                .as("node %d must not start", node)
+                .isFalse();
+        String refusal = lastNote();
         assertThat(refusal).contains(String.format(REFUSED, node)).contains(words);
     }
 
     /** Checks that the node names the damage, sets its data aside, and receives the data again from the other nodes. */
-    private static void requireSetAside(OneThreadCluster cluster, int node, String... words) {
-        cluster.mayFail(node);
-        assertThat(cluster.start(node)).as("node %d must start", node).isTrue();
+    private void requireSetAside(int node, String... words) {
+        assertThat(cluster.startDamaged(node)).as("node %d must start", node).isTrue();
         assertThat(cluster.toString())
                 .contains("node " + node + " has set its files aside: ")
                 .contains(words);
@@ -79,7 +78,7 @@ class DiskFaultsTest {
     }
 
     /** Returns the last log line but one, because the last line says that the process is killed. */
-    private static String lastNote(OneThreadCluster cluster) {
+    private String lastNote() {
         String[] lines = cluster.toString().split("\n");
         return lines[lines.length - 2];
     }
@@ -87,11 +86,9 @@ class DiskFaultsTest {
     @Test
     void aLeaderWhoseSnapshotIsDamagedTakesANewOne() {
         for (boolean unreadable : new boolean[] {false, true}) {
-            OneThreadCluster cluster = onePartition(43);
-            int leader = cluster.leaderOf(0);
-            int behind = cluster.followerOf(0);
-            cluster.crash(behind);
-            write(cluster, leader, 60);
+            start(43);
+            cluster.crash(follower);
+            write(leader, 60);
             cluster.runMillis(1_000);
             MemoryDisk disk = cluster.disk(leader);
             if (unreadable) {
@@ -99,7 +96,7 @@ class DiskFaultsTest {
             } else {
                 disk.flipBit(snapshot(disk), 5_000, 1);
             }
-            cluster.start(behind);
+            cluster.start(follower);
             cluster.awaitEqualReplicas();
             assertThat(cluster.leaderOf(0)).as("the leader stays").isEqualTo(leader);
             assertThat(disk.damages()).as("the damaged file is gone").isEmpty();
@@ -111,55 +108,49 @@ class DiskFaultsTest {
     @Test
     void aLeaderWhoseLogIsDamagedSendsASnapshotInsteadOfOldEntries() {
         for (int keys : new int[] {15, 60}) {
-            OneThreadCluster cluster = onePartition(58);
-            int leader = cluster.leaderOf(0);
-            int behind = cluster.followerOf(0);
-            cluster.crash(behind);
-            write(cluster, leader, keys);
+            start(58);
+            cluster.crash(follower);
+            write(leader, keys);
             cluster.runMillis(1_000);
             MemoryDisk disk = cluster.disk(leader);
             assertThat(disk.paths().stream().anyMatch(path -> path.endsWith(".snap")))
                     .isEqualTo(keys == 60);
-            for (String segment : segments(disk)) {
+            for (String segment : paths(disk, "wal/.*\\.log")) {
                 for (int offset = 8_000; offset < disk.content(segment).length; offset += 2_000) {
                     disk.flipBit(segment, offset, 1);
                 }
             }
-            cluster.start(behind);
+            cluster.start(follower);
             cluster.awaitEqualReplicas();
             assertThat(cluster.leaderOf(0)).as("the leader stays").isEqualTo(leader);
-            read(cluster, behind, keys);
+            read(follower, keys);
         }
     }
 
     @Test
     void aFailedWriteStopsTheNodeWithoutLoss() {
-        OneThreadCluster cluster = onePartition(44);
-        int leader = cluster.leaderOf(0);
-        int other = cluster.followerOf(0);
-        write(cluster, other, 5);
+        start(44);
+        write(follower, 5);
         cluster.mayFail(leader);
         cluster.disk(leader).faults().failWrites(access -> access.path().endsWith(".log"));
-        write(cluster, other, 5, 6);
+        write(follower, 5, 6);
         cluster.runMillis(500);
         assertThat(cluster.isUp(leader)).isFalse();
         assertThat(cluster.toString()).contains("loop log of node " + leader + " failed");
         cluster.disk(leader).faults().clear();
         assertThat(cluster.start(leader)).isTrue();
         cluster.awaitEqualReplicas();
-        read(cluster, leader, 6);
+        read(leader, 6);
     }
 
     @Test
     void aFailedSyncStopsTheNodeAlthoughTheNextOneWouldSucceed() {
-        OneThreadCluster cluster = onePartition(45);
-        int leader = cluster.leaderOf(0);
-        int other = cluster.followerOf(0);
-        write(cluster, other, 5);
+        start(45);
+        write(follower, 5);
         cluster.mayFail(leader);
         int[] failures = new int[1];
         cluster.disk(leader).failSyncs(path -> path.endsWith(".log") && failures[0]++ == 0);
-        write(cluster, other, 5, 6);
+        write(follower, 5, 6);
         cluster.runMillis(500);
         assertThat(cluster.isUp(leader)).isFalse();
         assertThat(failures[0]).as("the failed sync is not repeated").isEqualTo(1);
@@ -170,17 +161,15 @@ class DiskFaultsTest {
                 .as("the data that the restart has read is durable")
                 .isTrue();
         cluster.awaitEqualReplicas();
-        read(cluster, leader, 6);
+        read(leader, 6);
     }
 
     @Test
     void aSnapshotThatCannotBeWrittenStopsTheNode() {
-        OneThreadCluster cluster = onePartition(46);
-        int leader = cluster.leaderOf(0);
-        int other = cluster.followerOf(0);
+        start(46);
         cluster.mayFail(leader);
         cluster.disk(leader).failSyncs(path -> path.contains(".snap"));
-        write(cluster, other, 60);
+        write(follower, 60);
         cluster.runMillis(500);
         assertThat(cluster.isUp(leader)).isFalse();
         assertThat(cluster.toString()).contains("loop snapshot of node " + leader + " failed");
@@ -191,14 +180,14 @@ class DiskFaultsTest {
 
     @Test
     void aFileThatCannotBeReadAtStartIsNamed() {
-        OneThreadCluster cluster = onePartition(47);
-        write(cluster, 1, 40);
-        int follower = cluster.followerOf(0);
+        start(47);
+        write(1, 40);
+        follower = cluster.followerOf(0);
         cluster.kill(follower);
         MemoryDisk disk = cluster.disk(follower);
         for (String path : List.of(newestSegment(disk), snapshot(disk), "wal.newest")) {
             disk.faults().failReads(access -> access.path().equals(path));
-            requireRefusal(cluster, follower, "Input/output error", path);
+            requireRefusal(follower, "Input/output error", path);
         }
         disk.faults().clear();
         assertThat(cluster.start(follower)).isTrue();
@@ -207,9 +196,9 @@ class DiskFaultsTest {
 
     @Test
     void aBitThatFlipsOnTheWayFromTheDiskCostsNothing() {
-        OneThreadCluster cluster = onePartition(48);
-        write(cluster, 1, 40);
-        int follower = cluster.followerOf(0);
+        start(48);
+        write(1, 40);
+        follower = cluster.followerOf(0);
         cluster.kill(follower);
         MemoryDisk disk = cluster.disk(follower);
         int end = disk.content(newestSegment(disk)).length;
@@ -231,9 +220,8 @@ class DiskFaultsTest {
     @Test
     void aLostWriteToTheLogIsFoundAtTheNextStart() {
         for (boolean elsewhere : new boolean[] {false, true}) {
-            OneThreadCluster cluster = onePartition(49);
-            int follower = cluster.followerOf(0);
-            write(cluster, 1, 40);
+            start(49);
+            write(1, 40);
             cluster.runMillis(1_000);
             MemoryDisk disk = cluster.disk(follower);
             String file = newestSegment(disk);
@@ -242,45 +230,42 @@ class DiskFaultsTest {
             } else {
                 disk.faults().loseNextSync(file::equals);
             }
-            write(cluster, cluster.leaderOf(0), 40, 42);
+            write(cluster.leaderOf(0), 40, 42);
             assertThat(newestSegment(disk)).as("no new segment meanwhile").isEqualTo(file);
             assertThat(cluster.isUp(follower))
                     .as("the running node notices nothing")
                     .isTrue();
             cluster.kill(follower);
             requireSetAside(
-                    cluster,
                     follower,
                     file + ", offset ",
                     "only written once all up to offset",
                     "The write-ahead log is damaged");
-            read(cluster, follower, 42);
+            read(follower, 42);
         }
     }
 
     @Test
     void theLostEndOfALogIsNotNoticed() {
-        OneThreadCluster cluster = onePartition(50);
-        int follower = cluster.followerOf(0);
-        write(cluster, 1, 5);
+        start(50);
+        write(1, 5);
         cluster.runMillis(1_000);
         MemoryDisk disk = cluster.disk(follower);
         disk.faults().loseNextSync(newestSegment(disk)::equals);
-        write(cluster, cluster.leaderOf(0), 5, 6);
+        write(cluster.leaderOf(0), 5, 6);
         cluster.kill(follower);
         assertThat(disk.damages()).isNotEmpty();
         assertThat(cluster.start(follower))
                 .as("an end that was never written looks the same")
                 .isTrue();
         cluster.awaitEqualReplicas();
-        read(cluster, follower, 6);
+        read(follower, 6);
     }
 
     @Test
     void stalledDisksOfAMajorityAcknowledgeNothing() {
-        OneThreadCluster cluster = onePartition(54);
-        int leader = cluster.leaderOf(0);
-        write(cluster, leader, 5);
+        start(54);
+        write(leader, 5);
         for (int node : cluster.nodes()) {
             if (node != leader) {
                 cluster.stallDisk(node, 2_000);
@@ -288,7 +273,7 @@ class DiskFaultsTest {
         }
         List<String> answers = new ArrayList<>();
         cluster.client(leader).send(TextClient.set("key5", 0, 5 + VALUE), answers::add);
-        read(cluster, leader, 5);
+        read(leader, 5);
         cluster.runMillis(1_500);
         assertThat(answers).isEmpty();
         cluster.runMillis(1_000);
@@ -299,8 +284,7 @@ class DiskFaultsTest {
 
     @Test
     void anUnannouncedDiskFailureFailsTheRun() {
-        OneThreadCluster cluster = onePartition(57);
-        int follower = cluster.followerOf(0);
+        start(57);
         cluster.kill(follower);
         cluster.disk(follower).remove(newestSegment(cluster.disk(follower)));
         assertThatThrownBy(() -> cluster.start(follower)).hasMessageContaining("given up files that were good");

@@ -123,13 +123,13 @@ class DuplicateNodeTest {
             startCluster(seed);
             cluster.world().cutBetween("node2", "node3");
             cluster.runMillis(3_000);
-            Raft replica = cluster.rafts(2).get(0);
+            Raft replica = cluster.raft(2);
             cluster.world().clogLink(HOST, "node1", 200);
             startSecond(HIGH);
             cluster.runMillis(1_000);
             cluster.heal();
             countThroughNode2(0, 30);
-            assertThat(cluster.rafts(2).get(0)).as("its replica").isSameAs(replica);
+            assertThat(cluster.raft(2)).as("its replica").isSameAs(replica);
             assertThat(askSecond("stats")).contains("STAT replaced 1");
         }
     }

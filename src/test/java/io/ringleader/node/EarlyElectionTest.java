@@ -41,9 +41,7 @@ class EarlyElectionTest {
     }
 
     private long writeMillis() {
-        long fromMillis = cluster.nowMillis();
-        assertThat(client.ask(TextClient.set("key", 0, "value"))).isEqualTo("STORED");
-        return cluster.nowMillis() - fromMillis;
+        return cluster.millisOfSet(client, "key", "value");
     }
 
     private long term() {

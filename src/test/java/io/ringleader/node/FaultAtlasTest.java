@@ -105,8 +105,7 @@ class FaultAtlasTest {
             }
             refusals++;
             cluster.disk(node).faults().clear();
-            cluster.mayFail(node);
-            if (!cluster.start(node)) {
+            if (!cluster.startDamaged(node)) {
                 assertThat(wasWhole).as("refused without damage: %s", cluster).isFalse();
                 atlas.empty(node);
                 assertThat(cluster.start(node)).isTrue();

@@ -23,18 +23,11 @@ class FullDiskTest {
         return OneThreadCluster.running(seed, options -> options.partitions = PARTITIONS);
     }
 
-    private static List<Integer> ledBy(OneThreadCluster cluster, int node) {
-        return IntStream.range(0, PARTITIONS)
-                .filter(partition -> cluster.leaderOf(partition) == node)
-                .boxed()
-                .toList();
-    }
-
     /** Writes to one partition until the node leads no partition any more. Returns the answers. */
     private static List<String> writeUntilItLeadsNothing(OneThreadCluster cluster, int node, int busy) {
         TextClient client = cluster.client(node);
         List<String> answers = new ArrayList<>();
-        for (int i = 0; !ledBy(cluster, node).isEmpty(); i++) {
+        for (int i = 0; !cluster.ledBy(node).isEmpty(); i++) {
             assertThat(i).as("writes to a disk without room").isLessThan(200);
             answers.add(client.ask(TextClient.set(cluster.keyOf(busy, i % 5), 0, "v".repeat(10_000))));
         }
@@ -51,25 +44,21 @@ class FullDiskTest {
     void aNodeWithAFullDiskTransfersItsLeadershipsInTime() {
         OneThreadCluster cluster = cluster(71);
         int full = cluster.leaderOf(0);
-        List<Integer> led = ledBy(cluster, full);
+        List<Integer> led = cluster.ledBy(full);
         fill(cluster, full);
         assertThat(new TreeSet<>(writeUntilItLeadsNothing(cluster, full, 0))).containsExactly(OK);
         for (int partition : led) {
-            long askedMillis = cluster.nowMillis();
-            cluster.set(full, cluster.keyOf(partition, 0), "idle");
-            assertThat(cluster.nowMillis() - askedMillis).isLessThan(ELECTION_MILLIS);
+            long millis = cluster.millisOf(() -> cluster.set(full, cluster.keyOf(partition, 0), "idle"));
+            assertThat(millis).isLessThan(ELECTION_MILLIS);
         }
         TextClient client = cluster.client(cluster.leaderOf(0));
         for (int i = 0; i < 100; i++) {
             cluster.runMillis(100);
-            long askedMillis = cluster.nowMillis();
-            assertThat(client.ask(TextClient.set(cluster.keyOf(led.get(i % led.size()), 0), 0, "idle")))
-                    .isEqualTo(OK);
-            assertThat(cluster.nowMillis() - askedMillis)
+            assertThat(cluster.millisOfSet(client, cluster.keyOf(led.get(i % led.size()), 0), "idle"))
                     .as("no leadership transfer to the full node delays writes")
                     .isLessThan(HAND_OVER_MILLIS);
         }
-        assertThat(ledBy(cluster, full)).isEmpty();
+        assertThat(cluster.ledBy(full)).isEmpty();
     }
 
     @Test
@@ -79,7 +68,7 @@ class FullDiskTest {
         fill(cluster, full);
         writeUntilItLeadsNothing(cluster, full, 0);
         cluster.disk(full).setCapacityBytes(Long.MAX_VALUE);
-        cluster.runUntil(() -> !ledBy(cluster, full).isEmpty(), 20_000, "node " + full + " leads again");
+        cluster.runUntil(() -> !cluster.ledBy(full).isEmpty(), 20_000, "node " + full + " leads again");
         cluster.awaitEqualReplicas();
     }
 

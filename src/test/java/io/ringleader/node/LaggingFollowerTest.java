@@ -2,7 +2,6 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.raft.Raft;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that need old entries, whose payloads are only on the leader's disk. */
@@ -22,13 +21,12 @@ class LaggingFollowerTest {
         }
     }
 
-    private Raft raft(int node) {
-        return cluster.rafts(node).get(0);
-    }
-
     private void awaitCaughtUp() {
         cluster.runUntil(
-                () -> raft(follower).commitIndex() == raft(leader).commitIndex(), 10_000, "the follower is caught up");
+                () -> cluster.raft(follower).commitIndex()
+                        == cluster.raft(leader).commitIndex(),
+                10_000,
+                "the follower is caught up");
         cluster.awaitEqualReplicas();
     }
 
@@ -36,13 +34,14 @@ class LaggingFollowerTest {
     void aFollowerThatWasAwayReceivesEntriesAndNoSnapshot() {
         write(200);
         cluster.kill(follower);
-        long had = raft(leader).commitIndex();
+        long had = cluster.raft(leader).commitIndex();
         write(100);
         cluster.node(leader).takeSnapshot(0);
-        cluster.runUntil(() -> raft(leader).snapshot().index() > had, 10_000, "the leader has taken a snapshot");
+        cluster.runUntil(
+                () -> cluster.raft(leader).snapshot().index() > had, 10_000, "the leader has taken a snapshot");
         cluster.start(follower);
         awaitCaughtUp();
-        assertThat(raft(follower).snapshot().index()).isLessThanOrEqualTo(had);
+        assertThat(cluster.raft(follower).snapshot().index()).isLessThanOrEqualTo(had);
         assertThat(cluster.client(follower).value("key99")).endsWith("v99");
     }
 }

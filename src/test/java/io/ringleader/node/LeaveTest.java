@@ -62,22 +62,15 @@ class LeaveTest {
      * after an election. So the test asks again.
      */
     private static void leadAll(OneThreadCluster cluster, int node) {
-        for (int tries = 0;
-                tries < 50 && leads(cluster, node) < cluster.config().partitions();
-                tries++) {
-            IntStream.range(0, cluster.config().partitions())
+        int partitions = cluster.config().partitions();
+        for (int tries = 0; tries < 50 && cluster.ledBy(node).size() < partitions; tries++) {
+            IntStream.range(0, partitions)
                     .filter(partition -> cluster.leaderOf(partition) != node && cluster.leaderOf(partition) != 0)
                     .forEach(partition ->
                             cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, node));
             cluster.runMillis(100);
         }
-        assertThat(leads(cluster, node)).isEqualTo(cluster.config().partitions());
-    }
-
-    private static long leads(OneThreadCluster cluster, int node) {
-        return IntStream.range(0, cluster.config().partitions())
-                .filter(partition -> cluster.leaderOf(partition) == node)
-                .count();
+        assertThat(cluster.ledBy(node)).hasSize(partitions);
     }
 
     private static List<Counter> counters(OneThreadCluster cluster, List<Integer> nodes) {
@@ -102,7 +95,7 @@ class LeaveTest {
         cluster.runUntil(() -> !cluster.isUp(2), STOP_MILLIS, "node 2 has stopped");
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(500);
         assertThat(cluster.everyPartitionIsLed()).isTrue();
-        assertThat(leads(cluster, 1)).isBetween(MANY_PARTITIONS / 2 - 4L, MANY_PARTITIONS / 2 + 4L);
+        assertThat(cluster.ledBy(1).size()).isBetween(MANY_PARTITIONS / 2 - 4, MANY_PARTITIONS / 2 + 4);
         cluster.runMillis(1_000);
         counters.forEach(counter -> counter.enough = true);
         cluster.runUntil(
@@ -200,7 +193,7 @@ class LeaveTest {
         // Longer than the time after which a preferred leader gets its partitions back.
         for (int i = 0; i < 80; i++) {
             cluster.runMillis(100);
-            assertThat(i < 5 || leads(cluster, 1) == 0)
+            assertThat(i < 5 || cluster.ledBy(1).isEmpty())
                     .as("after %d ms", 100 * i)
                     .isTrue();
         }

@@ -26,7 +26,7 @@ class OneMachineTest {
             options.partitions = 1;
             options.diskDelayNanos = 100_000;
         });
-        cluster.runUntil(() -> leads(cluster, 1), HANDED_HOME_MILLIS, "the first node leads");
+        cluster.runUntil(() -> cluster.leaderOf(0) == 1, HANDED_HOME_MILLIS, "the first node leads");
         cluster.runMillis(1_000);
         return cluster;
     }
@@ -49,20 +49,13 @@ class OneMachineTest {
         return millis;
     }
 
-    private static boolean leads(OneThreadCluster cluster, int node) {
-        return IntStream.range(0, cluster.config().partitions())
-                .allMatch(partition -> cluster.leaderOf(partition) == node);
-    }
-
     /** Returns the number of writes that waited until the last follower had collected entries. */
     private int slowWrites(OneThreadCluster cluster, long millis) {
         TextClient client = cluster.client(1);
         int slow = 0;
         long endMillis = cluster.nowMillis() + millis;
         while (cluster.nowMillis() < endMillis) {
-            long beganMillis = cluster.nowMillis();
-            assertThat(client.ask(TextClient.set("key" + written++, 0, "v"))).isEqualTo("STORED");
-            slow += cluster.nowMillis() - beganMillis >= SLOW_MILLIS ? 1 : 0;
+            slow += cluster.millisOfSet(client, "key" + written++, "v") >= SLOW_MILLIS ? 1 : 0;
         }
         return slow;
     }
@@ -103,9 +96,7 @@ class OneMachineTest {
         keepSetting(cluster.client(1), others);
         int slow = 0;
         for (int i = 0; i < 500; i++) {
-            long beganMillis = cluster.nowMillis();
-            assertThat(client.ask(TextClient.set(stalled, 0, "v"))).isEqualTo("STORED");
-            slow += cluster.nowMillis() - beganMillis >= SLOW_MILLIS ? 1 : 0;
+            slow += cluster.millisOfSet(client, stalled, "v") >= SLOW_MILLIS ? 1 : 0;
         }
         assertThat(slow).isBetween(1, 16);
     }
@@ -135,6 +126,6 @@ class OneMachineTest {
         cluster.kill(1);
         cluster.runUntil(cluster::everyPartitionIsLed, 3_000, "others lead");
         cluster.start(1);
-        cluster.runUntil(() -> leads(cluster, 1), HANDED_HOME_MILLIS, "the first node leads again");
+        cluster.runUntil(() -> cluster.leaderOf(0) == 1, HANDED_HOME_MILLIS, "the first node leads again");
     }
 }

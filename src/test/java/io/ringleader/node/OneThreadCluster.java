@@ -10,12 +10,18 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
+import io.ringleader.raft.Raft;
 import io.ringleader.verify.sim.ClusterOptions;
+import io.ringleader.verify.sim.MemoryDisk;
 import io.ringleader.verify.sim.SimCluster;
 import io.ringleader.verify.sim.TextClient;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * A {@link SimCluster} for tests. Its nodes print no messages, and it has clients of every kind. If a test fails, the
  * error names the seed and the recent events.
  */
-public final class OneThreadCluster extends SimCluster {
+public class OneThreadCluster extends SimCluster {
     private static final int NOOP = 0x0a;
 
     static {
@@ -52,6 +58,36 @@ public final class OneThreadCluster extends SimCluster {
     /** Returns three nodes with one partition, which has a leader. */
     public static OneThreadCluster onePartition(long seed) {
         return running(seed, options -> options.partitions = 1);
+    }
+
+    /** Returns a cluster with this many nodes and partitions, which have leaders. */
+    public static OneThreadCluster ofSize(long seed, int nodes, int partitions) {
+        return running(seed, options -> {
+            options.nodes = nodes;
+            options.partitions = partitions;
+        });
+    }
+
+    /** Returns three nodes whose partitions have leaders, and spare machines. */
+    public static OneThreadCluster withSpares(long seed, int spares, int partitions) {
+        return running(seed, options -> {
+            options.spares = spares;
+            options.partitions = partitions;
+        });
+    }
+
+    /** From now on, each packet takes one to two milliseconds. */
+    OneThreadCluster withLatency() {
+        world().latency(1_000_000, 2_000_000);
+        return this;
+    }
+
+    /** Sets the keys {@code key0}, {@code key1} and so on, one after the other. Each answer must be {@code STORED}. */
+    public static void setKeys(TextClient client, int count, IntFunction<String> values) {
+        for (int i = 0; i < count; i++) {
+            assertThat(client.ask(TextClient.set("key" + i, 0, values.apply(i))))
+                    .isEqualTo("STORED");
+        }
     }
 
     /** Sets the key through a new client of this node, and requires the answer {@code STORED}. */
@@ -142,9 +178,69 @@ public final class OneThreadCluster extends SimCluster {
 
     /** Returns a node without a replica of the partition, if there are more nodes than replicas. */
     int strangerTo(int partition) {
+        return otherThan(config().ring().replicas(partition).toArray(Integer[]::new));
+    }
+
+    /** Returns the first node that is none of these nodes. */
+    int otherThan(Integer... excluded) {
         return nodes().stream()
-                .filter(id -> !config().ring().replicas(partition).contains(id))
+                .filter(id -> !List.of(excluded).contains(id))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Returns the node's replica of partition 0, or null if it has none. */
+    public Raft raft(int node) {
+        return rafts(node).get(0);
+    }
+
+    /** Returns the partitions that the node leads. */
+    List<Integer> ledBy(int node) {
+        return IntStream.range(0, config().partitions())
+                .filter(partition -> leaderOf(partition) == node)
+                .boxed()
+                .toList();
+    }
+
+    /** Starts a node that may fail because of its disk. Returns whether the node runs. */
+    public boolean startDamaged(int node) {
+        mayFail(node);
+        return start(node);
+    }
+
+    /** Cuts the power of the node, and starts the node with an empty disk. Returns the old disk. */
+    MemoryDisk restartEmpty(int node) {
+        crash(node);
+        MemoryDisk old = wipe(node);
+        start(node);
+        return old;
+    }
+
+    /** Sends all commands at once, and returns their answers. */
+    List<String> askAll(TextClient client, List<String> commands) {
+        List<String> answers = new ArrayList<>();
+        commands.forEach(command -> client.send(command, answers::add));
+        runUntil(() -> answers.size() == commands.size(), 20_000, "all is answered");
+        return answers;
+    }
+
+    /** Sends the text through a new client. Returns all that the client receives, once it has this ending. */
+    String askRaw(int node, String text, String ending) {
+        RawClient client = new RawClient(this, node, text);
+        runUntil(() -> client.text().endsWith(ending), 10_000, "the answer ends with " + ending.strip());
+        return client.text();
+    }
+
+    /** Returns how much simulated time the work takes. */
+    long millisOf(Runnable work) {
+        long beganMillis = nowMillis();
+        work.run();
+        return nowMillis() - beganMillis;
+    }
+
+    /** Sets the key, requires the answer {@code STORED}, and returns how much simulated time that has taken. */
+    long millisOfSet(TextClient client, String key, String value) {
+        return millisOf(
+                () -> assertThat(client.ask(TextClient.set(key, 0, value))).isEqualTo("STORED"));
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
-import io.ringleader.store.CommandBatch;
 import io.ringleader.store.Op;
 import io.ringleader.store.Result;
 import io.ringleader.store.Vote;
@@ -14,11 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of one connection take effect in the order in which they were sent, even in different partitions. */
-class PipelineTest {
+class PipelineTest extends SessionHarness {
     private static final String SET = "set FIRST 0 0 1 noreply\r\n1\r\n";
 
-    private final ClientSide side = new ClientSide();
-    private final Client client = side.client();
     private final String first = side.key(0, 0);
     private final String sibling = side.key(0, 1);
     private final String second = side.key(1, 0);
@@ -109,7 +106,6 @@ class PipelineTest {
         Asked data = side.next();
         assertThat(side.asked).as("the lock").isEmpty();
         side.answer(data, Result.STORED);
-        side.settle();
         assertThat(side.asked).as("sets with the same time to live").hasSize(2);
     }
 
@@ -126,7 +122,6 @@ class PipelineTest {
         assertThat(three.request().commandCount()).isEqualTo(3);
         assertThat(side.asked).as("a set behind a delete of another partition").isEmpty();
         side.answer(three, Result.NOT_FOUND);
-        side.settle();
         assertThat(side.asked).as("plain sets").hasSize(2);
     }
 
@@ -136,7 +131,6 @@ class PipelineTest {
         Asked one = side.next();
         Asked two = side.next();
         side.answer(one, Result.STORED);
-        side.settle();
         assertThat(side.asked).isEmpty();
         side.answer(two, Result.STORED);
         assertThat(side.next().request().partition()).isZero();
@@ -204,7 +198,7 @@ class PipelineTest {
         while (!side.asked.isEmpty()) {
             Asked next = side.next();
             sentBytes += next.request().bytes().length;
-            if (next.request().bytes()[CommandBatch.HEADER_BYTES] == Op.RUN) {
+            if (next.op() == Op.RUN) {
                 refuse(next, 0);
             } else {
                 side.answer(next, Result.STORED);

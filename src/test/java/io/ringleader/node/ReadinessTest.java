@@ -34,7 +34,7 @@ class ReadinessTest {
         assertThat(cluster.stats(1, "stats")).containsEntry("majority_reached", "0");
         assertThat(version(cluster, 2)).startsWith(VERSION);
         cluster.heal();
-        cluster.runUntil(() -> cluster.rafts(1).get(0).leader() != 0, 5_000, "node 1 knows a leader");
+        cluster.runUntil(() -> cluster.raft(1).leader() != 0, 5_000, "node 1 knows a leader");
         cluster.runMillis(1_500);
         assertThat(version(cluster, 1)).startsWith(VERSION);
         assertThat(cluster.stats(1, "stats")).containsEntry("accepting_conns", "1");

@@ -29,10 +29,8 @@ class RestartsTest {
         TextClient client = cluster.client(node);
         long untilMillis = cluster.nowMillis() + forMillis;
         for (int i = 0; cluster.nowMillis() < untilMillis; i++) {
-            long fromMillis = cluster.nowMillis();
             String key = cluster.keyOf(i % PARTITIONS, 0);
-            assertThat(client.ask(TextClient.set(key, 0, "v".repeat(300)))).isEqualTo("STORED");
-            slowestMillis = Math.max(slowestMillis, cluster.nowMillis() - fromMillis);
+            slowestMillis = Math.max(slowestMillis, cluster.millisOfSet(client, key, "v".repeat(300)));
         }
         return slowestMillis;
     }

@@ -30,7 +30,7 @@ class SnapshotSizeTest {
     }
 
     private long snapshotIndex() {
-        return cluster.rafts(1).get(0).snapshot().index();
+        return cluster.raft(1).snapshot().index();
     }
 
     @Test

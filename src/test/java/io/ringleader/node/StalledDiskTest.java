@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.storage.Storage.openLog;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +22,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -77,9 +77,8 @@ class StalledDiskTest {
         SelectorLoop node = new SelectorLoop("test-node", (name, cause) -> failure.complete(cause));
         DiskLoop loop = new DiskLoop("test-log", node, (name, cause) -> failure.complete(cause));
         Disk disk = stalling(Disk.class, new MemoryDisk(1));
-        WriteAheadLog wal = WriteAheadLog.open(
-                        disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), group -> 0)
-                .log();
+        WriteAheadLog.Options options = new WriteAheadLog.Options(64 << 10, 1 << 10);
+        WriteAheadLog wal = openLog(disk, options, 1).log();
         LoopRef<LogWriter.Listener> raft = new LoopRef<>(loop);
         raft.set(new Listener());
         LogWriter writer = new LogWriter(loop, SystemClock.INSTANCE, disk, wal, 1 << 20, raft, null);

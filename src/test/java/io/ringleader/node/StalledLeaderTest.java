@@ -23,13 +23,6 @@ class StalledLeaderTest {
         return cluster.config().ring().preferredLeader(0);
     }
 
-    /** Writes an item, and returns how long this took. */
-    private static long write(OneThreadCluster cluster, TextClient client, int number) {
-        long beganMillis = cluster.nowMillis();
-        assertThat(client.ask(TextClient.set("key" + number, 0, "v" + number))).isEqualTo("STORED");
-        return cluster.nowMillis() - beganMillis;
-    }
-
     /**
      * The other nodes have the entries on their disks. Without a leadership transfer, they would wait for an election.
      */
@@ -42,7 +35,8 @@ class StalledLeaderTest {
             cluster.stallDisk(stalled, STALL_MILLIS);
             long endMillis = cluster.nowMillis() + STALL_MILLIS / 2;
             for (int i = 0; cluster.nowMillis() < endMillis; i++) {
-                assertThat(write(cluster, client, i)).as("seed %d", seed).isLessThan(SHORTEST_ELECTION_MILLIS);
+                long millis = cluster.millisOfSet(client, "key" + i, "v" + i);
+                assertThat(millis).as("seed %d", seed).isLessThan(SHORTEST_ELECTION_MILLIS);
                 cluster.runMillis(5);
             }
             assertThat(cluster.leaderOf(0)).isNotIn(0, stalled);
@@ -61,7 +55,7 @@ class StalledLeaderTest {
         for (int i = 0; i < 100; i++) {
             cluster.runMillis(300);
             assertThat(cluster.leaderOf(0)).isEqualTo(other);
-            assertThat(cluster.rafts(other).get(0).isTransferring())
+            assertThat(cluster.raft(other).isTransferring())
                     .as("after %d ms", 300 * i)
                     .isFalse();
         }

@@ -16,9 +16,7 @@ class TransactionsDuringChangesTest {
     private static final long SETTLED_MILLIS = 5_000;
 
     private static OneThreadCluster cluster(long seed) {
-        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> options.spares = 3);
-        cluster.world().latency(1_000_000, 2_000_000);
-        return cluster;
+        return OneThreadCluster.running(seed, options -> options.spares = 3).withLatency();
     }
 
     private static void requireNoLocks(OneThreadCluster cluster) {
@@ -61,10 +59,7 @@ class TransactionsDuringChangesTest {
             OneThreadCluster cluster = cluster(seed);
             cluster.apply(3, 2, 3, 4);
             cluster.runMillis(10L * (seed % 10));
-            cluster.client(1)
-                    .send(
-                            Bank.transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew"),
-                            any -> {});
+            cluster.client(1).send(Bank.SETS_A_B_C, any -> {});
             cluster.runMillis(seed % 15);
             cluster.putAway(1);
             cluster.runMillis(SETTLED_MILLIS);

@@ -213,8 +213,7 @@ class FollowerReadsTest {
     /** A leader of term 2 with all entries committed. */
     private static OneNode leader() {
         OneNode node = OneNode.of(3).log("[1@1]").leaderOf(2);
-        node.matched(2, 2);
-        node.matched(3, 2);
+        node.matchedBy2And3(2);
         node.sent();
         return node;
     }

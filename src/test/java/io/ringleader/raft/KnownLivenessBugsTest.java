@@ -210,8 +210,7 @@ class KnownLivenessBugsTest {
      */
     @Test
     void aSnapshotIsNeverInstalledTwice() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
+        RaftCluster cluster = RaftCluster.threeLedBy(1);
         cluster.crash(3);
         cluster.propose(1, "a");
         cluster.settle();
@@ -300,8 +299,7 @@ class KnownLivenessBugsTest {
         node.diskIsManual();
         for (int index = 2; index < 20; index++) {
             node.propose("x");
-            node.matched(2, index);
-            node.matched(3, index);
+            node.matchedBy2And3(index);
             pass(node, Settings.TIMEOUT_MAX);
             node.node.completeDisk(1);
         }
@@ -313,15 +311,13 @@ class KnownLivenessBugsTest {
         OneNode node = OneNode.of(3)
                 .settings(new Settings().maxUncommittedBytes(1_000))
                 .leaderOf(1);
-        node.matched(2, 1);
-        node.matched(3, 1);
+        node.matchedBy2And3(1);
         node.diskIsManual();
         int accepted = 0;
         while (accepted < 100 && node.raft().propose(new byte[100]) == Raft.Proposed.ACCEPTED) {
             accepted++;
             node.node.pump();
-            node.matched(2, 1 + accepted);
-            node.matched(3, 1 + accepted);
+            node.matchedBy2And3(1 + accepted);
         }
         assertThat(node.raft().commitIndex()).isEqualTo(1 + accepted);
         assertThat(accepted).isBetween(5, 10);

@@ -20,8 +20,7 @@ class KnownSafetyBugsTest {
      */
     @Test
     void aNewLeaderNeverServesAStaleRead() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
+        RaftCluster cluster = RaftCluster.threeLedBy(1);
         cluster.propose(1, "answered");
         cluster.deliverOnce(message -> true);
         cluster.deliverOnce(message -> message.to() == 1);
@@ -52,8 +51,7 @@ class KnownSafetyBugsTest {
      */
     @Test
     void aPausedLeaderNeverServesAStaleRead() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
+        RaftCluster cluster = RaftCluster.threeLedBy(1);
         cluster.heartbeat(1);
         cluster.deliverOnce(message -> message.from() == 1);
         List<Message> oldReplies = new ArrayList<>(cluster.network.inFlight());
@@ -76,8 +74,7 @@ class KnownSafetyBugsTest {
      */
     @Test
     void aLateTimeoutNowNeverMakesReadsStale() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
+        RaftCluster cluster = RaftCluster.threeLedBy(1);
         cluster.heartbeat(1);
         cluster.settle();
         List<Effects.Read> served = servedReads(cluster);
@@ -106,8 +103,7 @@ class KnownSafetyBugsTest {
     void anEntryOfAPreviousTermIsNeverCommittedByCounting() {
         OneNode node = OneNode.of(3).log("[1@1 2@2 3@2]").leaderOf(4);
 
-        node.matched(2, 3);
-        node.matched(3, 3);
+        node.matchedBy2And3(3);
 
         assertThat(node.raft().commitIndex()).isZero();
     }

@@ -20,8 +20,7 @@ class LeaseTest {
      */
     private static OneNode leader() {
         OneNode node = OneNode.of(3).settings(SETTINGS).log("[1@1]").leaderOf(2);
-        node.matched(2, 2);
-        node.matched(3, 2);
+        node.matchedBy2And3(2);
         node.sent();
         return node;
     }

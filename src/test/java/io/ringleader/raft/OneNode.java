@@ -204,6 +204,12 @@ final class OneNode implements NodeEvents {
         receive(Message.AppendReply.matched(follower, ID, raft().term(), index));
     }
 
+    /** Nodes 2 and 3 acknowledge the leader's log up to this index, one after the other. */
+    void matchedBy2And3(long index) {
+        matched(2, index);
+        matched(3, index);
+    }
+
     // ---- what the node did
 
     /** Returns the messages that the node has sent since the last call, as text. */

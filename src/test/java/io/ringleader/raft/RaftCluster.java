@@ -58,6 +58,13 @@ final class RaftCluster implements NodeEvents {
         return cluster;
     }
 
+    /** Returns three nodes that have elected this node. */
+    static RaftCluster threeLedBy(int leader) {
+        RaftCluster cluster = of(3);
+        cluster.elect(leader);
+        return cluster;
+    }
+
     private void check() {
         properties.check();
         if (isReal) {
@@ -264,11 +271,7 @@ final class RaftCluster implements NodeEvents {
      */
     int deliverOnce(Predicate<Message> which) {
         List<Message> now = network.inFlight().stream().filter(which).toList();
-        for (Message message : now) {
-            if (network.inFlight().contains(message)) {
-                deliver(message);
-            }
-        }
+        now.forEach(this::deliverIfInFlight);
         return now.size();
     }
 
@@ -302,11 +305,7 @@ final class RaftCluster implements NodeEvents {
             if (now.isEmpty()) {
                 return;
             }
-            for (Message message : now) {
-                if (network.inFlight().contains(message)) {
-                    deliver(message);
-                }
-            }
+            now.forEach(this::deliverIfInFlight);
         }
         throw new InvariantViolation("Messages without end.");
     }
@@ -429,5 +428,12 @@ final class RaftCluster implements NodeEvents {
     @Override
     public void readRefused(RaftNode node, long readId) {
         watchers.forEach(watcher -> watcher.readRefused(node, readId));
+    }
+
+    /** An earlier delivery may have lost the message, for example by a crash of its receiver. */
+    private void deliverIfInFlight(Message message) {
+        if (network.inFlight().contains(message)) {
+            deliver(message);
+        }
     }
 }

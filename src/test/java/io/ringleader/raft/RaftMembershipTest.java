@@ -39,8 +39,7 @@ class RaftMembershipTest {
 
     /** Nodes 1 to 3 with leader 1, and a new replica on node 4. */
     static RaftCluster clusterWithNewNode() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
+        RaftCluster cluster = RaftCluster.threeLedBy(1);
         cluster.create(4);
         return cluster;
     }
@@ -245,8 +244,7 @@ class RaftMembershipTest {
         change(node, 2, 3);
         node.sent();
 
-        node.matched(2, 2);
-        node.matched(3, 2);
+        node.matchedBy2And3(2);
 
         assertThat(node.sent()).containsExactly("1>2 TimeoutNow t1");
         assertThat(node.raft().configuration().isJoint()).isTrue();
@@ -257,15 +255,13 @@ class RaftMembershipTest {
     void aLeaderThatLeavesTriesAnotherTargetAfterAFailure() {
         OneNode node = settledLeader(3);
         change(node, 2, 3);
-        node.matched(2, 2);
-        node.matched(3, 2);
+        node.matchedBy2And3(2);
         assertThat(node.sentTo(2)).endsWith("1>2 TimeoutNow t1");
         node.sent();
 
         for (long passed = 0; passed < Settings.TIMEOUT_MAX; passed += Settings.HEARTBEAT) {
             node.pass(Settings.HEARTBEAT);
-            node.matched(2, 2);
-            node.matched(3, 2);
+            node.matchedBy2And3(2);
         }
 
         assertThat(node.sent()).contains("1>3 TimeoutNow t1").doesNotContain("1>2 TimeoutNow t1");

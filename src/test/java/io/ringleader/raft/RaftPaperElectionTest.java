@@ -104,8 +104,7 @@ class RaftPaperElectionTest {
     @Test
     void aLeaderSendsPeriodicHeartbeatsToAll() {
         OneNode node = OneNode.of(3).leaderOf(1);
-        node.matched(2, 1);
-        node.matched(3, 1);
+        node.matchedBy2And3(1);
         node.sent();
 
         node.pass(Settings.HEARTBEAT);

@@ -258,13 +258,11 @@ class RaftPaperReplicationTest {
     void entriesFromPreviousTermsAreNotCommittedByCounting() {
         OneNode node = OneNode.of(5).log("[1@1 2@2 3@2]").leaderOf(4);
 
-        node.matched(2, 3);
-        node.matched(3, 3);
+        node.matchedBy2And3(3);
         node.matched(4, 3);
         node.matched(5, 3);
         assertThat(node.raft().commitIndex()).isZero();
-        node.matched(2, 4);
-        node.matched(3, 4);
+        node.matchedBy2And3(4);
 
         assertThat(node.raft().commitIndex()).isEqualTo(4);
     }

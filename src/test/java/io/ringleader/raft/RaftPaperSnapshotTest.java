@@ -230,8 +230,7 @@ class RaftPaperSnapshotTest {
     @Test
     void aReadWaitsForHeartbeatsAnsweredByAMajority() {
         OneNode node = OneNode.of(5).leaderOf(1);
-        node.matched(2, 1);
-        node.matched(3, 1);
+        node.matchedBy2And3(1);
         node.sent();
 
         node.read(7);

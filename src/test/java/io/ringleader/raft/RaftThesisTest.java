@@ -384,8 +384,7 @@ class RaftThesisTest {
      */
     @Test
     void twoSimultaneousPreCandidatesDoNotSplitTheVotes() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
+        RaftCluster cluster = RaftCluster.threeLedBy(1);
         long term = cluster.node(1).raft().term();
         cluster.crash(1);
         cluster.advance(Settings.TIMEOUT_MAX);

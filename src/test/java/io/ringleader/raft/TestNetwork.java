@@ -41,11 +41,6 @@ final class TestNetwork {
         return cut.contains(new Link(from, to));
     }
 
-    /** Whether new messages arrive without delay. */
-    boolean isOpen(long from, long to) {
-        return !isCut(from, to) && !clogged.contains(new Link(from, to));
-    }
-
     /** Cuts the link, and loses its messages in flight. */
     void cut(long from, long to) {
         cut.add(new Link(from, to));

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /** The validator finds steps that the specification does not allow, and its message says what is wrong. */
 class TraceValidatorTest {
-    private static Raft raft(RaftCluster cluster, HardState hardState, Entry... entries) {
+    private final RaftCluster cluster = RaftCluster.threeLedBy(1);
+
+    private Raft raft(HardState hardState, Entry... entries) {
         PersistentState stored = new PersistentState(
                 1, hardState, SnapshotPoint.NONE, cluster.node(1).disk.created().configuration(), List.of(entries));
         return new Raft(stored, new Settings().config(), new Random(1), 0, cluster.validator);
@@ -17,11 +19,9 @@ class TraceValidatorTest {
 
     @Test
     void aVoteThatIsLostInARestartIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
         cluster.crash(1);
 
-        assertThatThrownBy(() -> raft(cluster, new HardState(1, HardState.NOBODY), noop(1, 1)))
+        assertThatThrownBy(() -> raft(new HardState(1, HardState.NOBODY), noop(1, 1)))
                 .isInstanceOf(SpecViolation.class)
                 .hasMessageContaining("Server 1 came up with term 1, vote 0")
                 .hasMessageContaining("which a crash cannot have left");
@@ -29,18 +29,13 @@ class TraceValidatorTest {
 
     @Test
     void anEntryThatIsLostInARestartIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
         cluster.crash(1);
 
-        assertThatThrownBy(() -> raft(cluster, new HardState(1, 1)))
-                .hasMessageContaining("which a crash cannot have left");
+        assertThatThrownBy(() -> raft(new HardState(1, 1))).hasMessageContaining("which a crash cannot have left");
     }
 
     @Test
     void aMessageThatWasNeverSentIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
 
         assertThatThrownBy(() -> cluster.deliver(MessageText.parse("1>2 TimeoutNow t1")))
                 .isInstanceOf(SpecViolation.class)
@@ -49,8 +44,6 @@ class TraceValidatorTest {
 
     @Test
     void anAcknowledgementBeforeItsWriteIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
         cluster.node(2).diskIsAutomatic(false);
         cluster.propose(1, "a");
         cluster.settle();
@@ -62,8 +55,6 @@ class TraceValidatorTest {
 
     @Test
     void aWriteThatWasNeverRequestedIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
         cluster.node(1).diskIsAutomatic(false);
         cluster.propose(1, "a");
 
@@ -73,18 +64,13 @@ class TraceValidatorTest {
 
     @Test
     void aReplicaThatReturnsAfterItsDeletionIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
         cluster.node(1).raft().persisted(List.of(new Deleted()));
 
-        assertThatThrownBy(() -> raft(cluster, new HardState(1, 1), noop(1, 1)))
-                .hasMessageContaining("after it was deleted");
+        assertThatThrownBy(() -> raft(new HardState(1, 1), noop(1, 1))).hasMessageContaining("after it was deleted");
     }
 
     @Test
     void aReplicaWithTheIdOfAnotherIsFound() {
-        RaftCluster cluster = RaftCluster.of(3);
-        cluster.elect(1);
         cluster.destroy(3);
 
         assertThatThrownBy(() -> cluster.create(3)).hasMessageContaining("which a crash cannot have left");

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -99,11 +98,6 @@ class RingPlanTest {
 
     @Provide
     Arbitrary<List<Integer>> nodes() {
-        return Arbitraries.integers()
-                .between(1, 12)
-                .list()
-                .uniqueElements()
-                .ofMinSize(1)
-                .ofMaxSize(12);
+        return RingPropertyTest.nodeIds(12, 1, 12);
     }
 }

@@ -120,12 +120,7 @@ class RingPropertyTest {
     }
 
     private static Arbitrary<Input> rings(int minNodes, int maxNodes, int minVirtualNodes, double minLoadFactor) {
-        Arbitrary<List<Integer>> nodes = Arbitraries.integers()
-                .between(1, Ring.MAX_NODE_ID)
-                .list()
-                .uniqueElements()
-                .ofMinSize(minNodes)
-                .ofMaxSize(maxNodes);
+        Arbitrary<List<Integer>> nodes = nodeIds(Ring.MAX_NODE_ID, minNodes, maxNodes);
         Arbitrary<Integer> partitions = Arbitraries.integers().between(1, 512);
         Arbitrary<Integer> virtualNodes = Arbitraries.integers().between(minVirtualNodes, 256);
         Arbitrary<Double> loadFactor =
@@ -134,5 +129,10 @@ class RingPropertyTest {
                 .flatAs((ids, count, virtual, factor) -> Arbitraries.integers()
                         .between(1, Math.min(minNodes == 1 ? 7 : 3, ids.size()))
                         .map(replicas -> new Input(ids, count, replicas, virtual, factor)));
+    }
+
+    static Arbitrary<List<Integer>> nodeIds(int highestId, int minNodes, int maxNodes) {
+        Arbitrary<Integer> ids = Arbitraries.integers().between(1, highestId);
+        return ids.list().uniqueElements().ofMinSize(minNodes).ofMaxSize(maxNodes);
     }
 }

@@ -1,7 +1,7 @@
 package io.ringleader.ring;
 
+import static io.ringleader.Failures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -99,9 +99,7 @@ class RingTest {
     }
 
     private static void assertRefused(String message, Runnable build) {
-        assertThatThrownBy(build::run)
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(message);
+        assertFails(build::run, IllegalArgumentException.class, message);
     }
 
     private static int partitionOf(Ring ring, String key) {

@@ -169,12 +169,7 @@ class ZonesPropertyTest {
     }
 
     static Arbitrary<Input> inputs(Layout layout) {
-        Arbitrary<List<Integer>> nodes = Arbitraries.integers()
-                .between(1, Ring.MAX_NODE_ID)
-                .list()
-                .uniqueElements()
-                .ofMinSize(1)
-                .ofMaxSize(20);
+        Arbitrary<List<Integer>> nodes = RingPropertyTest.nodeIds(Ring.MAX_NODE_ID, 1, 20);
         // 0 is a node without a zone
         return nodes.flatMap(ids -> Combinators.combine(
                         Arbitraries.integers()

@@ -1,5 +1,8 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
+import static io.ringleader.storage.Storage.losesPower;
+import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,12 +45,7 @@ class ClusterFileTest {
                 MemoryDisk crashing = new MemoryDisk(31L * at + luck);
                 NEW.write(crashing);
                 crashing.losePowerAfter(at);
-                crashed = false;
-                try {
-                    FOUNDED.write(crashing);
-                } catch (MemoryDisk.PowerLost expected) {
-                    crashed = true;
-                }
+                crashed = losesPower(() -> FOUNDED.write(crashing));
                 crashing.powerLoss();
                 boolean isOld =
                         crashed && !ClusterFile.read(crashing).orElseThrow().founded();
@@ -61,9 +59,7 @@ class ClusterFileTest {
         FOUNDED.write(disk);
         for (int offset = 0; offset < disk.content("cluster").length; offset++) {
             disk.flipBit("cluster", offset, offset % 7);
-            assertThatThrownBy(() -> ClusterFile.read(disk))
-                    .isInstanceOf(DamagedFileException.class)
-                    .hasMessageContaining("cluster is damaged");
+            assertFails(() -> ClusterFile.read(disk), DamagedFileException.class, "cluster is damaged");
             disk.flipBit("cluster", offset, offset % 7);
         }
     }
@@ -73,8 +69,7 @@ class ClusterFileTest {
         WriteAheadLog log = NodeRecovery.open(disk, new WriteAheadLog.Options(8192, 1), 100, new Random(1))
                 .log();
         assertThat(ClusterFile.read(disk)).as("nothing is written yet").isEmpty();
-        log.append(0, new Created(1, Configuration.NONE));
-        log.sync();
+        persist(log, 0, new Created(1, Configuration.NONE));
         assertThatThrownBy(() -> ClusterFile.read(disk))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("cluster is missing, but there is data in memory:/wal");
@@ -83,9 +78,7 @@ class ClusterFileTest {
     @Test
     void anotherFormatIsNotCalledDamaged() throws IOException {
         CheckedText.replace(disk, "cluster", "ringleader cluster, format 2\n");
-        assertThatThrownBy(() -> ClusterFile.read(disk))
-                .isInstanceOf(OtherReleaseException.class)
-                .hasMessageContaining("\"ringleader cluster, format 2\"");
+        assertFails(() -> ClusterFile.read(disk), OtherReleaseException.class, "\"ringleader cluster, format 2\"");
     }
 
     @Test

@@ -1,14 +1,16 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
+import static io.ringleader.storage.Storage.losesPower;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.JavaCommand;
 import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -68,19 +70,15 @@ class DataDirectoryTest {
     @Test
     void readingADirectoryWithoutDataIsRefused() throws IOException {
         Files.createDirectories(path());
-        assertThatThrownBy(() -> DataDirectory.hold(path()))
-                .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("this is no data directory");
+        assertFails(() -> DataDirectory.hold(path()), DataDirectoryException.class, "this is no data directory");
     }
 
     @Test
     void aDirectoryWithOtherFilesIsNotTouched() throws IOException {
         Files.createDirectories(path());
         Files.writeString(path().resolve("thesis.txt"), "years of work");
-        assertThatThrownBy(() -> open("c", 1))
-                .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("'thesis.txt'")
-                .hasMessageContaining("not the data directory of a node");
+        assertFails(
+                () -> open("c", 1), DataDirectoryException.class, "'thesis.txt'", "not the data directory of a node");
         assertThat(path().toFile().list()).containsExactly("thesis.txt");
     }
 
@@ -116,12 +114,7 @@ class DataDirectoryTest {
             old.write(disk, "identity");
             disk.setCapacityBytes(disk.usedBytes());
             disk.losePowerAfter(change);
-            try {
-                next.write(disk, "identity");
-                written = true;
-            } catch (MemoryDisk.PowerLost expected) {
-                // the test expects this
-            }
+            written = !losesPower(() -> next.write(disk, "identity"));
             disk.powerLoss();
             assertThat(Identity.read(disk, "identity").orElseThrow()).isIn(next, written ? next : old);
         }
@@ -157,9 +150,7 @@ class DataDirectoryTest {
         open("c", 1).close();
         Path identity = path().resolve("identity");
         Files.writeString(identity, Files.readString(identity).replace("node 1", "node 2"));
-        assertThatThrownBy(() -> open("c", 2))
-                .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("is damaged");
+        assertFails(() -> open("c", 2), DataDirectoryException.class, "is damaged");
     }
 
     @Test
@@ -187,12 +178,7 @@ class DataDirectoryTest {
     }
 
     private int openInAnotherProcess(String... how) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                DataDirectoryHolder.class.getName(),
-                path().toString()));
+        List<String> command = JavaCommand.of(List.of(), DataDirectoryHolder.class, path().toString());
         command.addAll(List.of(how));
         return new ProcessBuilder(command).inheritIO().start().waitFor();
     }

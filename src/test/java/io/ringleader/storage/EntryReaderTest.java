@@ -1,7 +1,8 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
+import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
@@ -92,8 +93,7 @@ class EntryReaderTest {
     @Test
     void anEntryMayBeLargerThanTheBuffer() throws IOException {
         Entry large = new Entry(ENTRIES + 1, 1, EntryType.COMMANDS, new byte[BUFFER.capacity() + 1]);
-        log.append(1, large);
-        log.sync();
+        persist(log, 1, large);
         requireSame(read(log, 1, List.of(large)), List.of(large));
     }
 
@@ -118,8 +118,7 @@ class EntryReaderTest {
     @Test
     void theEntryThatReplacedAnotherIsRead() throws IOException {
         Entry next = entry(1, 30, 2);
-        log.append(1, next);
-        log.sync();
+        persist(log, 1, next);
         assertThat(log.locate(1, 30, entry(1, 31, 1))).isEmpty();
         requireSame(read(log, 1, List.of(entry(1, 29, 1), next)), List.of(entry(1, 29, 1), next));
     }
@@ -164,8 +163,6 @@ class EntryReaderTest {
     void aDamagedPayloadIsFound() throws IOException {
         EntryReader reader = log.locate(1, 1, entry(1, 1, 1)).orElseThrow();
         Entry other = Entry.onDisk(1, 2, EntryType.COMMANDS, entry(1, 1, 1).length());
-        assertThatThrownBy(() -> reader.read(List.of(other), BUFFER))
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("group 1");
+        assertFails(() -> reader.read(List.of(other), BUFFER), DamagedFileException.class, "group 1");
     }
 }

@@ -1,8 +1,10 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.JavaCommand;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.SnapshotFiles.SnapshotId;
 import java.io.IOException;
@@ -13,6 +15,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Timeout(60)
 class FileDiskTest {
     private static final int LARGE_BYTES = 16 << 20;
 
@@ -37,7 +42,6 @@ class FileDiskTest {
     }
 
     @Test
-    @Timeout(60)
     void anotherThreadSeesACallOnlyUntilItReturns() throws IOException {
         try (DiskFile file = disk.create("watched")) {
             CompletableFuture<Void> seen = CompletableFuture.runAsync(() -> {
@@ -58,9 +62,8 @@ class FileDiskTest {
     void aFailedReadNamesItsPlace() throws IOException {
         DiskFile file = disk.create("broken");
         file.close();
-        assertThatThrownBy(() -> file.read(17, ByteBuffer.allocate(1)))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("broken cannot be read at offset 17");
+        assertFails(
+                () -> file.read(17, ByteBuffer.allocate(1)), IOException.class, "broken cannot be read at offset 17");
     }
 
     @Test
@@ -94,7 +97,6 @@ class FileDiskTest {
     }
 
     @Test
-    @Timeout(60)
     void aDiscardedFileKeepsItsBytesUnderAnotherName() throws IOException {
         writeLarge("large");
         Files.createLink(root.resolve("backup"), root.resolve("large"));
@@ -106,7 +108,6 @@ class FileDiskTest {
 
     /** Before the directory is synced, a power loss may bring the file back. */
     @Test
-    @Timeout(60)
     void aDiscardedFileKeepsItsBytesUntilItsDirectoryIsSynced() throws IOException {
         writeLarge("large");
         Map<Path, Long> bytesAtSync = new ConcurrentHashMap<>();
@@ -183,18 +184,9 @@ class FileDiskTest {
 
     @Test
     void aLackOfDescriptorsIsNoBrokenDisk() throws Exception {
-        Process process = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n 60 && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        CrowdedProcess.class.getName(),
-                        root.toString())
-                .inheritIO()
-                .start();
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 60 && exec \"$@\"", "sh"));
+        command.addAll(JavaCommand.of(List.of(), CrowdedProcess.class, root.toString()));
+        Process process = new ProcessBuilder(command).inheritIO().start();
         assertThat(process.waitFor()).isEqualTo(CrowdedProcess.AS_TOLD);
     }
 }

@@ -1,5 +1,8 @@
 package io.ringleader.storage;
 
+import static io.ringleader.storage.Storage.losesPower;
+import static io.ringleader.storage.Storage.openLog;
+import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +16,6 @@ import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests the log on a disk without room for a new segment of the usual size, usually after a restart. */
@@ -28,15 +30,14 @@ class FullDiskLogTest {
     @Test
     void aSnapshotMarkFreesRoomAfterARestartOnAFullDisk() throws IOException {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
-        log.append(1, new SnapshotPoint(1, 1));
-        log.sync();
+        persist(log, 1, new SnapshotPoint(1, 1));
         assertThat(log.deleteObsoleteSegments()).isEqualTo(1);
     }
 
     @Test
     void aSmallerSegmentIsNoRoomForWritesOfClients() throws IOException {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
-        vote(log, VOTE);
+        persist(log, 1, VOTE);
         assertThat(log.hasSpaceAhead()).isFalse();
     }
 
@@ -46,7 +47,7 @@ class FullDiskLogTest {
         HardState last = VOTE;
         for (int term = 2; term < 150; term++) {
             last = new HardState(term, 8);
-            vote(log, last);
+            persist(log, 1, last);
         }
         disk.powerLoss();
         assertThat(open(disk).groups().get(1).hardState()).isEqualTo(last);
@@ -56,11 +57,10 @@ class FullDiskLogTest {
     void entriesOfOtherLeadersLeaveHalfOfTheFreeRoom() throws IOException {
         long freeBytes = 60 * 1024;
         WriteAheadLog log = restarted(disk, freeBytes);
-        vote(log, VOTE);
+        persist(log, 1, VOTE);
         assertThatThrownBy(() -> {
                     for (int index = 2; index < 200; index++) {
-                        log.append(1, new Entry(index, 2, EntryType.COMMANDS, new byte[1000]));
-                        log.sync();
+                        persist(log, 1, new Entry(index, 2, EntryType.COMMANDS, new byte[1000]));
                     }
                 })
                 .isInstanceOf(DiskFullException.class);
@@ -70,7 +70,7 @@ class FullDiskLogTest {
     @Test
     void noSpareIsPreparedAfterASmallerSegment() throws IOException {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
-        vote(log, VOTE);
+        persist(log, 1, VOTE);
         log.prepareSpare(1000);
         assertThat(disk.paths()).noneMatch(path -> path.endsWith(Segment.TEMPORARY_SUFFIX));
     }
@@ -83,27 +83,21 @@ class FullDiskLogTest {
             MemoryDisk crashing = disk.copy(change);
             WriteAheadLog log = restarted(crashing, FREE_BYTES);
             crashing.losePowerAfter(change);
-            try {
-                vote(log, VOTE);
-                stored = true;
-            } catch (MemoryDisk.PowerLost expected) {
-                // the test expects this
-            }
+            stored = !losesPower(() -> persist(log, 1, VOTE));
             crashing.powerLoss();
             WriteAheadLog.Recovery found = open(crashing);
             assertThat(found.lostEnd()).as("change %d", change).isEmpty();
             PersistentState group = found.groups().get(1);
             assertThat(group.entries()).as("change %d", change).hasSize(1);
             assertThat(group.hardState()).as("change %d", change).isIn(VOTE, stored ? VOTE : OLD_VOTE);
-            vote(found.log(), new HardState(3, 9)); // the disk is still full
+            persist(found.log(), 1, new HardState(3, 9)); // the disk is still full
         }
     }
 
     @Test
     void aSpareSegmentIsUsedWhenNothingIsFree() throws IOException {
         WriteAheadLog log = withASpareOnAFullDisk(disk);
-        log.append(1, new Entry(3, 1, EntryType.COMMANDS, new byte[40_000]));
-        vote(log, VOTE);
+        persist(log, 1, new Entry(3, 1, EntryType.COMMANDS, new byte[40_000]), VOTE);
         disk.powerLoss();
         PersistentState group = open(disk).groups().get(1);
         assertThat(group.hardState()).isEqualTo(VOTE);
@@ -120,8 +114,7 @@ class FullDiskLogTest {
         for (int seed = 1; seed <= 20; seed++) {
             MemoryDisk failing = disk.copy(seed);
             WriteAheadLog log = withASpareOnAFullDisk(failing);
-            log.append(1, new SnapshotPoint(2, 1));
-            log.sync();
+            persist(log, 1, new SnapshotPoint(2, 1));
             log.append(1, new Entry(3, 1, EntryType.COMMANDS, new byte[40_000]));
             failing.failSyncs("wal.newest"::equals);
             assertThatThrownBy(log::sync).hasMessageContaining("has to stop");
@@ -136,16 +129,10 @@ class FullDiskLogTest {
     /** Returns a log that has used more than half of its newest segment, and has a complete spare segment. */
     private static WriteAheadLog withASpareOnAFullDisk(MemoryDisk disk) throws IOException {
         WriteAheadLog log = restarted(disk, 1 << 20);
-        log.append(1, new Entry(2, 1, EntryType.COMMANDS, new byte[40_000]));
-        log.sync();
+        persist(log, 1, new Entry(2, 1, EntryType.COMMANDS, new byte[40_000]));
         log.prepareSpare(OPTIONS.segmentBytes());
         disk.setCapacityBytes(0);
         return log;
-    }
-
-    private static void vote(WriteAheadLog log, HardState vote) throws IOException {
-        log.append(1, vote);
-        log.sync();
     }
 
     /** Returns a disk with a log that has used more than half of its only segment. */
@@ -154,9 +141,7 @@ class FullDiskLogTest {
         try {
             WriteAheadLog log = open(disk).log();
             log.append(1, new Created(101, new Configuration(1, List.of(1L, 2L, 3L))));
-            log.append(1, OLD_VOTE);
-            log.append(1, new Entry(1, 1, EntryType.COMMANDS, new byte[40_000]));
-            log.sync();
+            persist(log, 1, OLD_VOTE, new Entry(1, 1, EntryType.COMMANDS, new byte[40_000]));
         } catch (IOException failure) {
             throw new AssertionError(failure);
         }
@@ -171,6 +156,6 @@ class FullDiskLogTest {
     }
 
     private static WriteAheadLog.Recovery open(MemoryDisk disk) throws IOException {
-        return WriteAheadLog.open(disk, "wal", OPTIONS, new Random(disk.changes()), group -> 0);
+        return openLog(disk, OPTIONS, disk.changes());
     }
 }

@@ -1,5 +1,9 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
+import static io.ringleader.storage.Storage.losesPower;
+import static io.ringleader.storage.Storage.newestSegment;
+import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,8 +51,7 @@ class NodeRecoveryTest {
         assertThat(restarted.groups().get(1).entries())
                 .extracting(Entry::isInMemory)
                 .containsOnly(false);
-        restarted.log().append(1, new Entry(11, 2, EntryType.COMMANDS, new byte[0]));
-        restarted.log().sync();
+        persist(restarted.log(), 1, new Entry(11, 2, EntryType.COMMANDS, new byte[0]));
         PersistentState again = restarted().groups().get(1);
         assertThat(again.snapshot()).isEqualTo(new SnapshotPoint(6, 2));
         assertThat(again.entries()).hasSize(5);
@@ -68,13 +71,11 @@ class NodeRecoveryTest {
     @Test
     void aSnapshotOfAPeerThatTheLogDoesNotMatchReplacesTheLog() throws IOException {
         Recovered node = withEntries(10);
-        node.log().append(1, new HardState(7, 0));
-        node.log().sync();
+        persist(node.log(), 1, new HardState(7, 0));
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 7)), new byte[100]);
         Recovered restarted = restarted();
         assertThat(restarted.groups().get(1).entries()).isEmpty();
-        restarted.log().append(1, new Entry(7, 7, EntryType.COMMANDS, new byte[0]));
-        restarted.log().sync();
+        persist(restarted.log(), 1, new Entry(7, 7, EntryType.COMMANDS, new byte[0]));
         assertThat(restarted().groups().get(1).entries())
                 .extracting(Entry::term)
                 .containsExactly(7L);
@@ -83,9 +84,7 @@ class NodeRecoveryTest {
     @Test
     void aSnapshotOfALaterTermThanTheLogStopsTheNode() throws IOException {
         SnapshotFilesTest.write(withEntries(10).snapshots(), new SnapshotId(1, new SnapshotPoint(6, 7)), new byte[100]);
-        assertThatThrownBy(this::restarted)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("the latest term of the group in the log is 2");
+        assertFails(this::restarted, DamagedFileException.class, "the latest term of the group in the log is 2");
     }
 
     /**
@@ -104,12 +103,10 @@ class NodeRecoveryTest {
         joinCluster();
         withEntries(10);
         disk.killProcess();
-        String newest = WriteAheadLogCrashTest.lastSegment(disk);
+        String newest = newestSegment(disk);
         disk.resize(newest, disk.content(newest).length - 1);
 
-        assertThatThrownBy(this::restarted)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("its end is lost");
+        assertFails(this::restarted, DamagedFileException.class, "its end is lost");
         NodeRecovery.Seen seen = NodeRecovery.look(disk);
         assertThat(seen.lostEnd()).isPresent();
         assertThat(seen.groups().get(1).entries()).hasSize(10);
@@ -118,8 +115,7 @@ class NodeRecoveryTest {
     @Test
     void aMarkWithoutItsFileStopsTheNode() throws IOException {
         Recovered node = withEntries(10);
-        node.log().append(1, new SnapshotPoint(6, 2));
-        node.log().sync();
+        persist(node.log(), 1, new SnapshotPoint(6, 2));
         assertThatThrownBy(this::restarted)
                 .isInstanceOf(CorruptSnapshotException.class)
                 .hasMessageContaining("0000000000000006-0000000000000002.snap")
@@ -130,11 +126,8 @@ class NodeRecoveryTest {
     void aMarkThatIsNewerThanTheNewestFileStopsTheNode() throws IOException {
         Recovered node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(4, 2)), new byte[100]);
-        node.log().append(1, new SnapshotPoint(6, 2));
-        node.log().sync();
-        assertThatThrownBy(this::restarted)
-                .isInstanceOf(CorruptSnapshotException.class)
-                .hasMessageContaining("at index 4");
+        persist(node.log(), 1, new SnapshotPoint(6, 2));
+        assertFails(this::restarted, CorruptSnapshotException.class, "at index 4");
     }
 
     @Test
@@ -142,9 +135,7 @@ class NodeRecoveryTest {
         SnapshotFilesTest.write(withEntries(10).snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         disk.remove("wal/0000000000000001.log");
         disk.remove("wal.newest");
-        assertThatThrownBy(this::restarted)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("the terms and votes of the group are lost");
+        assertFails(this::restarted, DamagedFileException.class, "the terms and votes of the group are lost");
     }
 
     @Test
@@ -205,9 +196,7 @@ class NodeRecoveryTest {
     void aReadOnlyRecoveryReportsDamagedReplicas() throws IOException {
         joinCluster();
         Recovered node = withEntries(10);
-        node.log().append(2, OLD);
-        node.log().append(2, new HardState(2, 3));
-        node.log().sync();
+        persist(node.log(), 2, OLD, new HardState(2, 3));
         for (int group = 1; group <= 2; group++) {
             SnapshotFilesTest.write(node.snapshots(), new SnapshotId(group, new SnapshotPoint(6, 2)), new byte[10_000]);
         }
@@ -226,8 +215,7 @@ class NodeRecoveryTest {
         joinCluster();
         Recovered node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
-        node.log().append(1, new Deleted());
-        node.log().sync();
+        persist(node.log(), 1, new Deleted());
         disk.killProcess();
         assertThat(NodeRecovery.look(disk).groups()).isEmpty();
     }
@@ -250,8 +238,7 @@ class NodeRecoveryTest {
     void segmentsThatAreDeletedMeanwhileAreNotListed() throws IOException {
         WriteAheadLog log = withEntries(10).log();
         for (int index = 11; index <= 13; index++) {
-            log.append(1, new Entry(index, 2, EntryType.COMMANDS, new byte[6000]));
-            log.sync();
+            persist(log, 1, new Entry(index, 2, EntryType.COMMANDS, new byte[6000]));
         }
         List<String> segments = disk.list("wal");
         assertThat(segments).hasSize(4);
@@ -295,14 +282,12 @@ class NodeRecoveryTest {
     void damagedFilesOfADeletedReplicaAreDeletedAtStart() throws IOException {
         Recovered node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
-        node.log().append(1, new Deleted());
-        node.log().sync();
+        persist(node.log(), 1, new Deleted());
         disk.flipBit("snapshots/1/0000000000000006-0000000000000002.snap", 5, 5);
         Recovered restarted = restarted();
         assertThat(restarted.groups()).isEmpty();
         assertThat(disk.list("snapshots/1")).isEmpty();
-        restarted.log().append(1, NEXT);
-        restarted.log().sync();
+        persist(restarted.log(), 1, NEXT);
         assertThat(restarted().groups()).containsExactly(Map.entry(1, PersistentState.of(NEXT)));
     }
 
@@ -316,11 +301,9 @@ class NodeRecoveryTest {
                 PersistentState old = oldReplica(crashing);
                 Recovered node = open(crashing);
                 crashing.losePowerAfter(at);
-                crashed = false;
                 List<PersistentState> possible = new ArrayList<>(Arrays.asList(old, null));
-                try {
-                    node.log().append(1, new Deleted());
-                    node.log().sync();
+                crashed = losesPower(() -> {
+                    persist(node.log(), 1, new Deleted());
                     possible.remove(old);
                     node.snapshots().deleteAll(1);
                     node.log().forget(1);
@@ -328,17 +311,14 @@ class NodeRecoveryTest {
                     possible.add(PersistentState.of(NEXT));
                     node.log().sync();
                     possible.remove(null);
-                } catch (MemoryDisk.PowerLost expected) {
-                    crashed = true;
-                }
+                });
                 PersistentState found =
                         openInSpiteOfCrashes(crashing, luck).groups().get(1);
                 assertThat(found).as("crash at change %d, attempt %d", at, luck).isIn(possible);
                 seen.add(String.valueOf(found));
                 if (found == null) {
                     Recovered restarted = open(crashing);
-                    restarted.log().append(1, NEXT);
-                    restarted.log().sync();
+                    persist(restarted.log(), 1, NEXT);
                     crashing.powerLoss();
                     assertThat(open(crashing).groups()).containsExactly(Map.entry(1, PersistentState.of(NEXT)));
                 }
@@ -357,12 +337,10 @@ class NodeRecoveryTest {
         node.log().append(1, new HardState(2, 3));
         node.log().append(1, new Entry(1, 2, EntryType.NOOP, new byte[0]));
         node.log().append(1, new Entry(2, 2, EntryType.NOOP, new byte[0]));
-        node.log().append(1, new Entry(3, 2, EntryType.COMMANDS, new byte[5000]));
-        node.log().sync();
+        persist(node.log(), 1, new Entry(3, 2, EntryType.COMMANDS, new byte[5000]));
         for (int index = 1; index <= 2; index++) {
             SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(index, 2)), new byte[10]);
-            node.log().append(1, new SnapshotPoint(index, 2));
-            node.log().sync();
+            persist(node.log(), 1, new SnapshotPoint(index, 2));
         }
         node.snapshots().receive(new SnapshotId(1, new SnapshotPoint(9, 2)));
         disk.powerLoss();

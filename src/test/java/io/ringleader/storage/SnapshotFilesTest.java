@@ -1,5 +1,7 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
+import static io.ringleader.storage.Storage.losesPower;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -102,12 +104,7 @@ class SnapshotFilesTest {
                 write(target, neighbour, payload(100));
                 target.receive(NEW);
                 crashing.losePowerAfter(at);
-                crashed = false;
-                try {
-                    target.deleteAll(4);
-                } catch (MemoryDisk.PowerLost expected) {
-                    crashed = true;
-                }
+                crashed = losesPower(() -> target.deleteAll(4));
                 if (crashed) {
                     // files that the old process has deleted may still return after a power cut
                     crashing.killProcess();
@@ -125,10 +122,7 @@ class SnapshotFilesTest {
         write(files, OLD, payload(700));
         write(files, NEW, payload(700));
         disk.flipBit(NEW_PATH, 400, 1);
-        assertThatThrownBy(files::recover)
-                .isInstanceOf(CorruptSnapshotException.class)
-                .hasMessageContaining(NEW_PATH)
-                .hasMessageContaining("Block 1");
+        assertFails(files::recover, CorruptSnapshotException.class, NEW_PATH, "Block 1");
         assertThat(disk.list("snapshots/4")).hasSize(2);
     }
 
@@ -199,14 +193,14 @@ class SnapshotFilesTest {
 
     @Test
     void aCrashAtAnyStepOfACommitLeavesTheOldOrTheNewSnapshotWhole() throws IOException {
-        crashAtEveryStep((target, seed) -> write(target, NEW, payload(2000)));
+        crashAtEveryStep(target -> write(target, NEW, payload(2000)));
     }
 
     @Test
     void aCrashAtAnyStepOfATransferLeavesTheOldOrTheNewSnapshotWhole() throws IOException {
         SnapshotFiles sender = files(new MemoryDisk(9));
         write(sender, NEW, payload(2000));
-        crashAtEveryStep((target, seed) -> {
+        crashAtEveryStep(target -> {
             SnapshotReceiver receiver = target.receive(NEW);
             transfer(sender, receiver);
             receiver.commit();
@@ -214,7 +208,7 @@ class SnapshotFilesTest {
     }
 
     private interface Step {
-        void run(SnapshotFiles target, long seed) throws IOException;
+        void run(SnapshotFiles target) throws IOException;
     }
 
     /**
@@ -230,13 +224,10 @@ class SnapshotFilesTest {
                 SnapshotFiles files = files(disk);
                 write(files, OLD, payload(1000));
                 disk.losePowerAfter(at);
-                crashed = false;
-                try {
-                    step.run(files, luck);
+                crashed = losesPower(() -> {
+                    step.run(files);
                     files.deleteOlder(4, NEW.point().index(), Set.of());
-                } catch (MemoryDisk.PowerLost expected) {
-                    crashed = true;
-                }
+                });
                 disk.powerLoss();
                 SnapshotFiles restarted = files(disk);
                 List<SnapshotId> found = restarted.recover();

@@ -1,5 +1,7 @@
 package io.ringleader.storage;
 
+import static io.ringleader.storage.Storage.newestSegment;
+import static io.ringleader.storage.Storage.openLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -114,8 +116,8 @@ class WriteAheadLogCrashTest {
         for (int step = 0; step < 60; step++) {
             history.step(log);
             history.sync(log);
-            if (!lastSegment(disk).equals(last)) {
-                last = lastSegment(disk);
+            if (!newestSegment(disk).equals(last)) {
+                last = newestSegment(disk);
                 acknowledgedStates.clear();
                 acknowledgedEnds.clear();
             }
@@ -169,13 +171,7 @@ class WriteAheadLogCrashTest {
         return new SegmentScan(file, content.length, SegmentHeader.decode(file)).validEnd();
     }
 
-    static String lastSegment(MemoryDisk disk) {
-        return disk.paths().stream()
-                .filter(path -> path.endsWith(Segment.SUFFIX))
-                .reduce("", (one, other) -> other);
-    }
-
     static WriteAheadLog.Recovery open(MemoryDisk disk, long seed) throws IOException {
-        return WriteAheadLog.open(disk, "wal", OPTIONS, new Random(seed), group -> 0);
+        return openLog(disk, OPTIONS, seed);
     }
 }

@@ -1,5 +1,9 @@
 package io.ringleader.storage;
 
+import static io.ringleader.Failures.assertFails;
+import static io.ringleader.storage.Storage.newestSegment;
+import static io.ringleader.storage.Storage.openLog;
+import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -88,15 +92,12 @@ class WriteAheadLogDamageTest {
     @Test
     void aCleanEndMakesDamageToTheLastBatchVisibleToo() throws IOException {
         WriteAheadLog log = open().log();
-        log.append(1, new HardState(BATCHES + 1, 0));
-        log.sync();
+        persist(log, 1, new HardState(BATCHES + 1, 0));
         log.close();
-        String last = WriteAheadLogCrashTest.lastSegment(disk);
+        String last = newestSegment(disk);
         int seal = WriteAheadLogCrashTest.validEnd(disk.content(last)) - RecordFormat.HEADER_BYTES;
         disk.flipBit(last, seal - RecordFormat.HEADER_BYTES + 30, 3);
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("only written once all up to offset");
+        assertFails(this::open, DamagedFileException.class, "only written once all up to offset");
     }
 
     @Test
@@ -114,7 +115,7 @@ class WriteAheadLogDamageTest {
     void aBlockThatWasWrittenToTheWrongPlaceIsNotTakenForARecord() {
         int batch = secondBatchOf(THIRD);
         disk.overwrite(THIRD, batch, disk.content(SECOND, batch, MemoryDisk.SECTOR_BYTES));
-        assertThatThrownBy(this::open).isInstanceOf(DamagedFileException.class).hasMessageContaining(THIRD);
+        assertFails(this::open, DamagedFileException.class, THIRD);
     }
 
     static List<Arguments> missingFiles() {
@@ -154,10 +155,7 @@ class WriteAheadLogDamageTest {
         disk.wipe();
         writeThreeSegments();
         disk.overwrite(NEWEST, 0, recorded);
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining(THIRD)
-                .hasMessageContaining("from another log");
+        assertFails(this::open, DamagedFileException.class, THIRD, "from another log");
     }
 
     @Test
@@ -168,24 +166,20 @@ class WriteAheadLogDamageTest {
                 fresh.losePowerAfter(change);
                 boolean acknowledged = false;
                 try {
-                    WriteAheadLog log = WriteAheadLog.open(fresh, "wal", OPTIONS, new Random(seed), group -> 0)
-                            .log();
-                    log.append(1, REPLICA);
-                    log.sync();
+                    WriteAheadLog log = openLog(fresh, OPTIONS, seed).log();
+                    persist(log, 1, REPLICA);
                     acknowledged = true;
-                    log.append(1, new Entry(1, 1, EntryType.COMMANDS, filled(5000)));
-                    log.sync();
+                    persist(log, 1, new Entry(1, 1, EntryType.COMMANDS, filled(5000)));
                 } catch (MemoryDisk.PowerLost expected) {
                     // the test expects this
                 }
                 if (seed % 3 == 0) {
                     fresh.killProcess();
-                    WriteAheadLog.open(fresh, "wal", OPTIONS, new Random(seed), group -> 0);
+                    openLog(fresh, OPTIONS, seed);
                 }
                 fresh.powerLoss();
-                Map<Integer, PersistentState> found = WriteAheadLog.open(
-                                fresh, "wal", OPTIONS, new Random(seed), group -> 0)
-                        .groups();
+                Map<Integer, PersistentState> found =
+                        openLog(fresh, OPTIONS, seed).groups();
                 assertThat(found.containsKey(1) || !acknowledged)
                         .as("power lost at change %d, seed %d", change, seed)
                         .isTrue();
@@ -224,7 +218,7 @@ class WriteAheadLogDamageTest {
         for (String path : disk.paths()) {
             MemoryDisk failing = disk.copy(3);
             failing.breakSector(path, 0);
-            assertThatThrownBy(() -> WriteAheadLog.open(failing, "wal", OPTIONS, new Random(1), group -> 0))
+            assertThatThrownBy(() -> openLog(failing, OPTIONS, 1))
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(DamagedFileException.class);
         }
@@ -233,18 +227,12 @@ class WriteAheadLogDamageTest {
     @Test
     void aSegmentOfAnotherLogIsReported() throws IOException {
         MemoryDisk other = new MemoryDisk(2);
-        WriteAheadLog log = WriteAheadLog.open(other, "wal", OPTIONS, new Random(99), group -> 0)
-                .log();
-        log.append(1, REPLICA);
-        log.append(1, new Entry(1, 1, EntryType.COMMANDS, filled(3000)));
-        log.sync();
-        log.append(1, new Entry(2, 1, EntryType.COMMANDS, filled(3000)));
-        log.sync();
+        WriteAheadLog log = openLog(other, OPTIONS, 99).log();
+        persist(log, 1, REPLICA, new Entry(1, 1, EntryType.COMMANDS, filled(3000)));
+        persist(log, 1, new Entry(2, 1, EntryType.COMMANDS, filled(3000)));
         disk.resize(SECOND, 0);
         disk.overwrite(SECOND, 0, other.content(SECOND));
-        assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedFileException.class)
-                .hasMessageContaining("from another log");
+        assertFails(this::open, DamagedFileException.class, "from another log");
     }
 
     @Test
@@ -252,7 +240,7 @@ class WriteAheadLogDamageTest {
         for (int size : new int[] {0, 1, 512, SegmentHeader.BYTES - 1}) {
             MemoryDisk damaged = disk.copy(3);
             damaged.resize(THIRD, size);
-            assertThatThrownBy(() -> WriteAheadLog.open(damaged, "wal", OPTIONS, new Random(1), group -> 0))
+            assertThatThrownBy(() -> openLog(damaged, OPTIONS, 1))
                     .isInstanceOf(DamagedFileException.class)
                     .hasMessageContaining("less than the header")
                     .hasMessageContaining("The write-ahead log is damaged");
@@ -279,8 +267,7 @@ class WriteAheadLogDamageTest {
         disk.overwrite(THIRD, disk.content(THIRD).length, garbage);
         WriteAheadLog.Recovery recovery = open();
         assertThat(recovery.groups()).isEqualTo(written);
-        recovery.log().append(1, new Entry(BATCHES + 1, 100, EntryType.COMMANDS, filled(10)));
-        recovery.log().sync();
+        persist(recovery.log(), 1, new Entry(BATCHES + 1, 100, EntryType.COMMANDS, filled(10)));
         disk.killProcess();
         assertThat(open().groups().get(1).entries()).hasSize(BATCHES + 1);
     }
@@ -301,9 +288,7 @@ class WriteAheadLogDamageTest {
     @Test
     void anotherFormatOfTheNewestFileIsNotDamage() throws IOException {
         CheckedText.replace(disk, NEWEST, "ringleader write-ahead log, format 2\nsomething\n");
-        assertThatThrownBy(this::open)
-                .isInstanceOf(OtherReleaseException.class)
-                .hasMessageContaining("it begins with \"ringleader write-ahead log, format 2\"");
+        assertFails(this::open, OtherReleaseException.class, "it begins with \"ringleader write-ahead log, format 2\"");
     }
 
     private int secondBatchOf(String path) {
@@ -318,7 +303,7 @@ class WriteAheadLogDamageTest {
     }
 
     private WriteAheadLog.Recovery open() throws IOException {
-        return WriteAheadLog.open(disk, "wal", OPTIONS, new Random(disk.changes()), group -> 0);
+        return openLog(disk, OPTIONS, disk.changes());
     }
 
     private static byte[] filled(int length) {

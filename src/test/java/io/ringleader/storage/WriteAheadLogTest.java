@@ -1,5 +1,7 @@
 package io.ringleader.storage;
 
+import static io.ringleader.storage.Storage.openLog;
+import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +17,6 @@ import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class WriteAheadLogTest {
@@ -25,9 +26,7 @@ class WriteAheadLogTest {
     @Test
     void onlySyncedRecordsAreRecovered() throws IOException {
         WriteAheadLog log = withReplicas(7);
-        log.append(7, new HardState(3, Long.MAX_VALUE));
-        log.append(7, new Entry(1, 3, EntryType.NOOP, new byte[] {1, 2, 3}));
-        log.sync();
+        persist(log, 7, new HardState(3, Long.MAX_VALUE), new Entry(1, 3, EntryType.NOOP, new byte[] {1, 2, 3}));
         log.append(7, new Entry(2, 3, EntryType.COMMANDS, new byte[0]));
         assertThat(log.bufferedBytes()).isEqualTo(RecordFormat.HEADER_BYTES);
         assertThat(restarted().groups())
@@ -46,8 +45,7 @@ class WriteAheadLogTest {
         WriteAheadLog log = withReplicas(1);
         rollWithGroup(log, 1, 1);
         append(log, 2, "2@1");
-        log.append(2, new SnapshotPoint(2, 1));
-        log.sync();
+        persist(log, 2, new SnapshotPoint(2, 1));
         assertThat(log.groupsPinningOldestSegment()).containsExactly(1);
         log.append(1, new Deleted());
         assertThat(log.deleteObsoleteSegments())
@@ -62,8 +60,7 @@ class WriteAheadLogTest {
     @Test
     void aDeletionIsRepeatedInEachSegmentUntilTheGroupIsForgotten() throws IOException {
         WriteAheadLog log = withReplicas(1, 2);
-        log.append(1, new Deleted());
-        log.sync();
+        persist(log, 1, new Deleted());
         for (int start = 0; start < 3; start++) {
             inANewSegment(log);
             WriteAheadLog.Recovery recovery = restarted();
@@ -85,8 +82,7 @@ class WriteAheadLogTest {
         log.sync();
         assertThatThrownBy(() -> log.append(1, replica(2))).hasMessageContaining("not forgotten yet");
         log.forget(1);
-        log.append(1, replica(2));
-        log.sync();
+        persist(log, 1, replica(2));
         assertThat(restarted().groups()).containsEntry(1, PersistentState.of(replica(2)));
     }
 
@@ -105,15 +101,12 @@ class WriteAheadLogTest {
         WriteAheadLog log = withReplicas(1, 9);
         append(log, 1, "1..5@1");
         log.append(1, new SnapshotPoint(2, 1));
-        append(log, 1, "6..7@2");
-        log.sync();
+        appendAndSync(log, 1, "6..7@2");
         log.moveToNextSegment(List.of(1));
         rollWithGroup(log, 9, 1);
-        log.append(9, new SnapshotPoint(1, 1));
-        log.sync();
+        persist(log, 9, new SnapshotPoint(1, 1));
         assertThat(log.deleteObsoleteSegments()).isEqualTo(1);
-        append(log, 1, "7..8@3");
-        log.sync();
+        appendAndSync(log, 1, "7..8@3");
         assertThat(restarted().groups().get(1).entries())
                 .extracting(entry -> entry.index() + "@" + entry.term())
                 .containsExactly("3@1", "4@1", "5@1", "6@2", "7@3", "8@3");
@@ -123,8 +116,7 @@ class WriteAheadLogTest {
     void damagedEntriesAreNotMoved() throws IOException {
         WriteAheadLog log = withReplicas(1, 9);
         log.sync();
-        log.append(1, new Entry(1, 1, EntryType.COMMANDS, new byte[100]));
-        log.sync();
+        persist(log, 1, new Entry(1, 1, EntryType.COMMANDS, new byte[100]));
         byte[] segment = disk.content("wal/0000000000000001.log");
         int last = segment.length - 1;
         while (segment[last] == 0) {
@@ -139,8 +131,7 @@ class WriteAheadLogTest {
     @Test
     void entriesThatAreLargerThanASegmentAreNotMoved() throws IOException {
         WriteAheadLog log = withReplicas(1, 9);
-        log.append(1, new Entry(1, 1, EntryType.COMMANDS, new byte[9000]));
-        log.sync();
+        persist(log, 1, new Entry(1, 1, EntryType.COMMANDS, new byte[9000]));
         log.moveToNextSegment(List.of(1));
         rollWithGroup(log, 9, 1);
         assertThat(log.groupsPinningOldestSegment()).contains(1);
@@ -150,12 +141,10 @@ class WriteAheadLogTest {
     void theGroupsThatPinTheOldestSegmentAreThoseWithAnEntryInIt() throws IOException {
         WriteAheadLog log = withReplicas(3, 4, 9);
         append(log, 3, "1..2@1");
-        append(log, 4, "1..2@1");
-        log.sync();
+        appendAndSync(log, 4, "1..2@1");
         assertThat(log.groupsPinningOldestSegment()).isEmpty();
         rollWithGroup(log, 9, 1);
-        append(log, 4, "1@2");
-        log.sync();
+        appendAndSync(log, 4, "1@2");
         assertThat(log.groupsPinningOldestSegment()).containsExactly(3, 9);
         log.append(3, new SnapshotPoint(2, 1));
         log.append(9, new SnapshotPoint(1, 1));
@@ -173,13 +162,10 @@ class WriteAheadLogTest {
     @Test
     void aBatchLargerThanASegmentGetsASegmentOfItsOwnSize() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1..3@1");
-        log.sync();
+        appendAndSync(log, 1, "1..3@1");
         log.append(1, new Entry(4, 1, EntryType.COMMANDS, new byte[100_000]));
-        log.append(1, new Entry(5, 1, EntryType.COMMANDS, new byte[100_000]));
-        log.sync();
-        append(log, 1, "6@1");
-        log.sync();
+        persist(log, 1, new Entry(5, 1, EntryType.COMMANDS, new byte[100_000]));
+        appendAndSync(log, 1, "6@1");
         assertThat(log.totalBytes())
                 .isEqualTo(disk.paths().stream()
                         .filter(path -> path.startsWith("wal/"))
@@ -191,8 +177,7 @@ class WriteAheadLogTest {
     @Test
     void aFailedFsyncIsFinal() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1@1");
-        log.sync();
+        appendAndSync(log, 1, "1@1");
         append(log, 1, "2@1");
         disk.failSyncs(path -> true);
         assertThatThrownBy(log::sync).hasMessageContaining("has to stop");
@@ -206,8 +191,7 @@ class WriteAheadLogTest {
     @Test
     void theBufferIsWrittenOnceAFullDiskHasRoom() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1@1");
-        log.sync();
+        appendAndSync(log, 1, "1@1");
         disk.setCapacityBytes(log.totalBytes() + 1000);
         log.append(1, new Entry(2, 1, EntryType.COMMANDS, new byte[6000]));
         for (int attempt = 0; attempt < 3; attempt++) {
@@ -248,8 +232,7 @@ class WriteAheadLogTest {
     void theSegmentRecordedAsNewestIsNotDeleted() throws IOException {
         WriteAheadLog log = withReplicas(1);
         append(log, 1, "1@1");
-        log.append(1, new SnapshotPoint(1, 1));
-        log.sync();
+        persist(log, 1, new SnapshotPoint(1, 1));
         WriteAheadLog next = restarted().log();
         next.append(1, new HardState(2, 0));
         // the segment exists, but its number is not recorded
@@ -260,8 +243,7 @@ class WriteAheadLogTest {
         assertThat(open().log().deleteObsoleteSegments()).isZero();
         assertThat(disk.paths()).contains("wal/0000000000000001.log", "wal/0000000000000002.log");
         WriteAheadLog again = restarted().log();
-        again.append(1, new HardState(2, 0));
-        again.sync();
+        persist(again, 1, new HardState(2, 0));
         assertThat(again.deleteObsoleteSegments()).isEqualTo(2);
         assertThat(restarted().groups().get(1).hardState().term()).isEqualTo(2);
     }
@@ -269,20 +251,17 @@ class WriteAheadLogTest {
     @Test
     void aPreparedSpareBecomesTheNextSegment() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        log.append(1, new Entry(1, 1, EntryType.COMMANDS, new byte[3000]));
-        log.sync();
+        persist(log, 1, new Entry(1, 1, EntryType.COMMANDS, new byte[3000]));
         for (int step = 0; step < 20; step++) {
             log.prepareSpare(1000);
         }
         assertThat(disk.content("wal/spare.tmp")).hasSize(8 * 1024);
         disk.setCapacityBytes(2 * 8 * 1024 + 1000);
-        log.append(1, new Entry(2, 1, EntryType.COMMANDS, new byte[3000]));
-        log.sync();
+        persist(log, 1, new Entry(2, 1, EntryType.COMMANDS, new byte[3000]));
         assertThat(disk.paths()).containsExactly("wal.newest", "wal/0000000000000001.log", "wal/0000000000000002.log");
         disk.setCapacityBytes(1);
         log.prepareSpare(1000);
-        append(log, 1, "3@1");
-        log.sync();
+        appendAndSync(log, 1, "3@1");
         assertThat(restarted().groups().get(1).entries()).hasSize(3);
     }
 
@@ -292,16 +271,14 @@ class WriteAheadLogTest {
         WriteAheadLog log = restarted().log();
         log.prepareFirstSegment();
         assertThat(disk.content("wal/spare.tmp")).hasSize(8 * 1024);
-        append(log, 1, "1@1");
-        log.sync();
+        appendAndSync(log, 1, "1@1");
         assertThat(disk.exists("wal/spare.tmp")).isFalse();
     }
 
     @Test
     void manyStartsWithoutAWriteTakeNoSpace() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        append(log, 1, "1@1");
-        log.sync();
+        appendAndSync(log, 1, "1@1");
         List<String> before = disk.paths();
         for (int start = 0; start < 10; start++) {
             restarted().log().close();
@@ -331,8 +308,7 @@ class WriteAheadLogTest {
 
     /** Writes so much that the log begins a new segment and deletes all older ones. */
     private static void inANewSegment(WriteAheadLog log) throws IOException {
-        log.append(2, new Entry(1, 1, EntryType.COMMANDS, new byte[8000]));
-        log.sync();
+        persist(log, 2, new Entry(1, 1, EntryType.COMMANDS, new byte[8000]));
         assertThat(log.deleteObsoleteSegments()).isPositive();
     }
 
@@ -341,11 +317,8 @@ class WriteAheadLogTest {
      * second batch does not fit into the segment, so the log begins a new one.
      */
     private static void rollWithGroup(WriteAheadLog log, int group, long index) throws IOException {
-        log.append(group, new Entry(index, 1, EntryType.COMMANDS, new byte[2500]));
-        log.sync();
-        log.append(group + 1, replica(group + 1));
-        log.append(group + 1, new Entry(1, 1, EntryType.COMMANDS, new byte[2500]));
-        log.sync();
+        persist(log, group, new Entry(index, 1, EntryType.COMMANDS, new byte[2500]));
+        persist(log, group + 1, replica(group + 1), new Entry(1, 1, EntryType.COMMANDS, new byte[2500]));
     }
 
     /** Appends small entries by index and term: {@code 1..5@9} are the entries 1 to 5 of term 9. */
@@ -356,6 +329,11 @@ class WriteAheadLogTest {
         for (long index = Long.parseLong(parts[0]); index <= last; index++) {
             log.append(group, new Entry(index, term, EntryType.COMMANDS, new byte[] {(byte) index}));
         }
+    }
+
+    private static void appendAndSync(WriteAheadLog log, int group, String entries) throws IOException {
+        append(log, group, entries);
+        log.sync();
     }
 
     private static Created replica(int group) {
@@ -377,6 +355,6 @@ class WriteAheadLogTest {
     }
 
     private WriteAheadLog.Recovery open() throws IOException {
-        return WriteAheadLog.open(disk, "wal", OPTIONS, new Random(disk.changes()), group -> 0);
+        return openLog(disk, OPTIONS, disk.changes());
     }
 }

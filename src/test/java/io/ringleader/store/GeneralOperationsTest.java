@@ -23,8 +23,7 @@ class GeneralOperationsTest {
     private ResultReader apply(PartitionStore to, byte[] entry) {
         ByteWriter results = new ByteWriter();
         to.apply(to.appliedIndex() + 1, entry, results);
-        byte[] bytes = results.toByteArray();
-        result.reset(bytes, 0, bytes.length).next();
+        result.reset(results.array(), 0, results.length()).next();
         return result;
     }
 
@@ -42,8 +41,7 @@ class GeneralOperationsTest {
         command.writeTo(w, KEY, 0, 1);
         ByteWriter results = new ByteWriter();
         store.read(nowMillis, w.array(), 0, w.length(), 1, results, 1000);
-        byte[] bytes = results.toByteArray();
-        result.reset(bytes, 0, bytes.length).next();
+        result.reset(results.array(), 0, results.length()).next();
         return result;
     }
 

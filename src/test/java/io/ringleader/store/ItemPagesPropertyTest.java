@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import static io.ringleader.memcached.BinaryPackets.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -43,12 +44,6 @@ class ItemPagesPropertyTest {
                         .expiresAtMillis(old.expiresAtMillis()));
         items.compact();
         return hasMoved;
-    }
-
-    private static byte[] join(byte[] first, byte[] second) {
-        byte[] joined = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, joined, first.length, second.length);
-        return joined;
     }
 
     private void remove(int key) {

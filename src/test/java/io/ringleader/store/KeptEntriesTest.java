@@ -49,48 +49,32 @@ class KeptEntriesTest {
         plain("set-to-delete", Command.set("d", "x"));
         plain("delete", Command.delete("d"));
         plain("flush-later", Command.flushAll(1_000));
-        general(
+        item(
                 "fetch",
-                out -> item(
-                        "a",
-                        out,
-                        new ItemCommand()
-                                .fetch()
-                                .touch(50)
-                                .vivify(60)
-                                .recache(70)
-                                .compare(1)
-                                .newCas(2_000)
-                                .with(Options.VALUE
-                                        | Options.WIN_STALE
-                                        | Options.TTL_BEFORE
-                                        | Options.RECACHE_BEFORE)));
-        general(
-                "store",
-                out -> value(
-                        "s", out, new ItemCommand().store(Op.SET, 9).touch(500).newCas(3_000)));
-        general(
+                "a",
+                new ItemCommand()
+                        .fetch()
+                        .touch(50)
+                        .vivify(60)
+                        .recache(70)
+                        .compare(1)
+                        .newCas(2_000)
+                        .with(Options.VALUE | Options.WIN_STALE | Options.TTL_BEFORE | Options.RECACHE_BEFORE));
+        value("store", "s", new ItemCommand().store(Op.SET, 9).touch(500).newCas(3_000));
+        value(
                 "store-append",
-                out -> value(
-                        "s",
-                        out,
-                        new ItemCommand().store(Op.APPEND, 9).vivify(70).with(Options.REMOVE_IF_REFUSED)));
-        general(
+                "s",
+                new ItemCommand().store(Op.APPEND, 9).vivify(70).with(Options.REMOVE_IF_REFUSED));
+        value(
                 "store-stale",
-                out -> value(
-                        "s",
-                        out,
-                        new ItemCommand().store(Op.REPLACE, 1).compare(2).with(Options.STALE)));
-        general(
+                "s",
+                new ItemCommand().store(Op.REPLACE, 1).compare(2).with(Options.STALE));
+        item(
                 "arithmetic",
-                out -> item(
-                        "n",
-                        out,
-                        new ItemCommand().arithmetic(4).vivify(0).initial(40).with(Options.TTL_BETWEEN)));
-        general(
-                "arithmetic-subtract",
-                out -> item("n", out, new ItemCommand().arithmetic(4).with(Options.SUBTRACT)));
-        general("remove", out -> item("n", out, new ItemCommand().remove().with(Options.EMPTY | Options.STALE)));
+                "n",
+                new ItemCommand().arithmetic(4).vivify(0).initial(40).with(Options.TTL_BETWEEN));
+        item("arithmetic-subtract", "n", new ItemCommand().arithmetic(4).with(Options.SUBTRACT));
+        item("remove", "n", new ItemCommand().remove().with(Options.EMPTY | Options.STALE));
         general("ring", out -> CommandWriter.ring(out, 2, new byte[] {1, 2, 3}));
         general("digest-begin", CommandWriter::beginDigests);
         general("digest", out -> CommandWriter.digest(out, new StateDigest(4, 5, 6, 5)));
@@ -155,12 +139,12 @@ class KeptEntriesTest {
         return text.getBytes(ISO_8859_1);
     }
 
-    private static void item(String key, ByteWriter out, ItemCommand command) {
-        command.writeTo(out, bytes(key), 0, key.length());
+    private static void item(String name, String key, ItemCommand command) {
+        general(name, out -> command.writeTo(out, bytes(key), 0, key.length()));
     }
 
-    private static void value(String key, ByteWriter out, ItemCommand command) {
-        command.writeTo(out, bytes(key), 0, key.length(), bytes("v"), 0, 1);
+    private static void value(String name, String key, ItemCommand command) {
+        general(name, out -> command.writeTo(out, bytes(key), 0, key.length(), bytes("v"), 0, 1));
     }
 
     private static Part part(String key) {

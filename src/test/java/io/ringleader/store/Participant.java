@@ -96,8 +96,7 @@ final class Participant {
                 CommandBatch.TRANSACTION_SESSIONS + COORDINATOR,
                 1,
                 out -> TransactionCommands.run(out, id(number), 0, PATIENCE_MILLIS, participants, encoded));
-        ResultReader reader = new ResultReader().reset(results.array(), 0, results.length());
-        reader.next();
+        ResultReader reader = firstResult();
         return reader.code() == Result.RAN
                 ? Results.decode(reader.buffer(), reader.valueOffset(), reader.valueLength())
                 : List.of(Vote.name(reader.vote()) + " " + reader.part());
@@ -121,8 +120,7 @@ final class Participant {
 
     private String entry(Consumer<ByteWriter> command) {
         apply(CommandBatch.TRANSACTION_SESSIONS + COORDINATOR, 1, command);
-        ResultReader reader = new ResultReader().reset(results.array(), 0, results.length());
-        reader.next();
+        ResultReader reader = firstResult();
         return Vote.name(reader.vote()) + (reader.part() < 0 ? "" : " " + reader.part());
     }
 
@@ -159,33 +157,21 @@ final class Participant {
 
     long cas(String key) {
         byte[] get = Command.encode(List.of(Command.get(key)));
-        results.clear();
-        store.read(nowMillis, get, 0, get.length, 1, results, Integer.MAX_VALUE);
-        ResultReader reader = new ResultReader().reset(results.array(), 0, results.length());
-        reader.next();
-        return reader.cas();
+        return readOne(get).cas();
     }
 
     /** Whether a client has read the item. This question does not count as a read. */
     boolean wasRead(String key) {
         ByteWriter fetch = new ByteWriter();
         new ItemCommand().fetch().with(Options.UNSEEN).writeTo(fetch, key.getBytes(ISO_8859_1), 0, key.length());
-        results.clear();
-        store.read(nowMillis, fetch.array(), 0, fetch.length(), 1, results, Integer.MAX_VALUE);
-        ResultReader reader = new ResultReader().reset(results.array(), 0, results.length());
-        reader.next();
-        return reader.has(ResultBits.HIT_BEFORE);
+        return readOne(fetch.toByteArray()).has(ResultBits.HIT_BEFORE);
     }
 
     /** The {@link Part#digest} of the item that a LOOK finds. */
     long digest(String key) {
         ByteWriter look = new ByteWriter();
         CommandWriter.look(look, key.getBytes(ISO_8859_1), 0, key.length());
-        results.clear();
-        store.read(nowMillis, look.array(), 0, look.length(), 1, results, Integer.MAX_VALUE);
-        ResultReader reader = new ResultReader().reset(results.array(), 0, results.length());
-        reader.next();
-        return Part.digest(reader);
+        return Part.digest(readOne(look.toByteArray()));
     }
 
     /** Lists all items as {@code key=value}, as a list of keys or a backup would. */
@@ -209,5 +195,15 @@ final class Participant {
             throw new AssertionError("A restored store gives another snapshot.");
         }
         return this;
+    }
+
+    private ResultReader readOne(byte[] command) {
+        results.clear();
+        store.read(nowMillis, command, 0, command.length, 1, results, Integer.MAX_VALUE);
+        return firstResult();
+    }
+
+    private ResultReader firstResult() {
+        return ResultReader.first(results.array(), 0, results.length());
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import static io.ringleader.Failures.assertFails;
 import static io.ringleader.store.Command.flushAll;
 import static io.ringleader.store.Command.set;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -116,9 +117,7 @@ class StoreSnapshotTest {
                     throw new IOException("gone");
                 }))
                 .hasMessage("gone");
-        assertThatThrownBy(() -> StoreSnapshot.restore(7, 1, (bytes, offset, length) -> 0))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("read 0 bytes");
+        assertFails(() -> StoreSnapshot.restore(7, 1, (bytes, offset, length) -> 0), IOException.class, "read 0 bytes");
     }
 
     @Test
@@ -126,11 +125,9 @@ class StoreSnapshotTest {
         byte[] snapshot = Results.snapshot(driver.store);
         refuses(8, with(snapshot, 0, 0), "The snapshot is of partition 7, not of partition 8.");
         refuses(
-                7,
                 with(snapshot, 9, 2),
                 "The snapshot of a partition has format version 2; this release reads version 5.");
         refuses(
-                7,
                 with(with(snapshot, 0, 0), 0, 'X'),
                 "This is not a snapshot of a partition: it begins with 58494e4753544f52 instead of 52494e4753544f52.");
     }
@@ -140,16 +137,13 @@ class StoreSnapshotTest {
         driver.given(set("a", "one"));
         byte[] snapshot = Results.snapshot(driver.store);
         refuses(
-                7,
                 Arrays.copyOf(snapshot, 10),
                 "The snapshot ends at offset 10, in the middle of: header (10 of 58 bytes).");
         refuses(
-                7,
                 Arrays.copyOf(snapshot, snapshot.length - 1),
                 "The snapshot ends at offset " + (snapshot.length - 1)
                         + ", in the middle of: key and value (3 of 4 bytes).");
         refuses(
-                7,
                 Arrays.copyOf(snapshot, snapshot.length + 1),
                 "The snapshot is complete at offset " + snapshot.length + ", but bytes follow.");
     }
@@ -162,9 +156,7 @@ class StoreSnapshotTest {
         byte[] doubled = Arrays.copyOf(snapshot, snapshot.length + itemBytes);
         System.arraycopy(snapshot, snapshot.length - itemBytes, doubled, snapshot.length, itemBytes);
         doubled[HEADER_BYTES - 1] = 2;
-        assertThatThrownBy(() -> Results.restore(7, doubled))
-                .isInstanceOf(MalformedBytesException.class)
-                .hasMessageContaining("equal or in the wrong order");
+        assertFails(() -> Results.restore(7, doubled), MalformedBytesException.class, "equal or in the wrong order");
     }
 
     @Test
@@ -174,7 +166,6 @@ class StoreSnapshotTest {
         byte[] explicitlyNone = Arrays.copyOf(snapshot, snapshot.length + twoCounts);
         explicitlyNone[snapshot.length - 1] = (byte) twoCounts;
         refuses(
-                7,
                 explicitlyNone,
                 "The transactions of a snapshot are not written as a node writes them, for example not in order.");
     }
@@ -187,7 +178,6 @@ class StoreSnapshotTest {
         byte[] lying = snapshot.clone();
         lying[valueLengthAt] = 0x3f;
         refuses(
-                7,
                 lying,
                 "The snapshot ends at offset " + snapshot.length + ", in the middle of: key and value (4 of 1056964612"
                         + " bytes).");
@@ -205,5 +195,9 @@ class StoreSnapshotTest {
         assertThatThrownBy(() -> Results.restore(partition, snapshot))
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessage(message);
+    }
+
+    private static void refuses(byte[] snapshot, String message) {
+        refuses(7, snapshot, message);
     }
 }

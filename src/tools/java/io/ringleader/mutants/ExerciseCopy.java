@@ -23,7 +23,9 @@ final class ExerciseCopy {
     static final Path MAIN = Path.of("src/main/java");
     static final Path TEST = Path.of("src/test/java");
     private static final Path VERIFY = Path.of("src/verify/java");
+    private static final Path TOOLS = Path.of("src/tools/java");
     private static final String RAFT = "io/ringleader/raft";
+    private static final String ANNOTATION = RAFT + "/IfItFails.java";
     static final String SPECIFICATION = "io/ringleader/verify/spec";
     private static final Path PROJECT = Path.of("pom.xml");
     private static final Path TEMPLATE = Path.of("src/test/resources/exercises.pom.xml");
@@ -40,6 +42,7 @@ final class ExerciseCopy {
     static void write(String name, List<Exercise> exercises, Path directory) throws IOException {
         copy(MAIN, RAFT, directory.resolve(MAIN));
         copy(VERIFY, SPECIFICATION, directory.resolve(TEST));
+        write(directory.resolve(TEST).resolve(ANNOTATION), Files.readString(TOOLS.resolve(ANNOTATION)));
         List<Exercise.Check> checks =
                 exercises.stream().flatMap(each -> each.checks().stream()).toList();
         for (Path test : tests(checks)) {
@@ -84,7 +87,7 @@ final class ExerciseCopy {
     /** Returns the files of the tests, and of all classes in their package that they need. */
     private static Iterable<Path> tests(List<Exercise.Check> checks) throws IOException {
         TreeSet<Path> found = new TreeSet<>();
-        Deque<String> names = new ArrayDeque<>(List.of("IfItFails"));
+        Deque<String> names = new ArrayDeque<>();
         checks.forEach(check -> names.add(check.type()));
         while (!names.isEmpty()) {
             Path file = TEST.resolve(RAFT).resolve(names.pop() + ".java");

@@ -1,5 +1,6 @@
 package io.ringleader.node.cluster;
 
+import static io.ringleader.storage.Storage.losesPower;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -113,12 +114,7 @@ class ClusterEntryTest {
         while (crashed) {
             MemoryDisk disk = new MemoryDisk(++change);
             disk.losePowerAfter(change);
-            crashed = false;
-            try {
-                start(disk, CLUSTER);
-            } catch (MemoryDisk.PowerLost e) {
-                crashed = true;
-            }
+            crashed = losesPower(() -> start(disk, CLUSTER));
             disk.powerLoss();
             requireAllReplicas(start(disk, CLUSTER));
             requireAllReplicas(start(disk, CLUSTER));

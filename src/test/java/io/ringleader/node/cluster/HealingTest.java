@@ -1,5 +1,8 @@
 package io.ringleader.node.cluster;
 
+import static io.ringleader.node.OneThreadCluster.setKeys;
+import static io.ringleader.storage.Storage.lastPath;
+import static io.ringleader.storage.Storage.newestSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.OneThreadCluster;
@@ -7,9 +10,7 @@ import io.ringleader.raft.Raft;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.verify.sim.MemoryDisk;
 import io.ringleader.verify.sim.TextClient;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -20,14 +21,9 @@ class HealingTest {
     private static final long WHILE_MILLIS = 4_000;
 
     private static OneThreadCluster filled(long seed, int nodes) {
-        OneThreadCluster cluster = OneThreadCluster.running(seed, options -> {
-            options.partitions = 2;
-            options.nodes = nodes;
-        });
+        OneThreadCluster cluster = OneThreadCluster.ofSize(seed, nodes, 2);
         TextClient client = cluster.client(1);
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(client.ask(TextClient.set("key" + i, 0, i + VALUE))).isEqualTo("STORED");
-        }
+        setKeys(client, KEYS, i -> i + VALUE);
         client.close();
         for (int node : cluster.nodes()) {
             cluster.node(node).takeSnapshot(0);
@@ -38,15 +34,8 @@ class HealingTest {
     }
 
     /** One file of each kind. The last segment and the last snapshot stand for all others. */
-    private static Set<String> files(MemoryDisk disk) {
-        Set<String> files = new LinkedHashSet<>(List.of("cluster", "wal.newest"));
-        for (String ending : List.of(".log", ".snap")) {
-            files.add(disk.paths().stream()
-                    .filter(path -> path.endsWith(ending))
-                    .reduce((one, other) -> other)
-                    .orElseThrow());
-        }
-        return files;
+    private static List<String> files(MemoryDisk disk) {
+        return List.of("cluster", "wal.newest", newestSegment(disk), lastPath(disk, ".*\\.snap"));
     }
 
     private static void flipABit(MemoryDisk disk, String path) {
@@ -83,8 +72,7 @@ class HealingTest {
             OneThreadCluster cluster = filled(1, 3);
             cluster.kill(node);
             flipABit(cluster.disk(node), path);
-            cluster.mayFail(node);
-            assertThat(cluster.start(node)).as(path).isTrue();
+            assertThat(cluster.startDamaged(node)).as(path).isTrue();
             assertThat(isDamageSetAside(cluster, node)).as(path).isTrue();
             assertThat(cluster.toString())
                     .contains("node 2 has set its files aside")
@@ -95,10 +83,7 @@ class HealingTest {
 
     /** Removes the last writes from the log, and leaves no sign of them. */
     private static void cutTheLog(MemoryDisk disk) {
-        String newest = disk.paths().stream()
-                .filter(path -> path.endsWith(".log"))
-                .reduce((one, other) -> other)
-                .orElseThrow();
+        String newest = newestSegment(disk);
         disk.resize(newest, disk.content(newest).length / 2);
     }
 
@@ -113,8 +98,7 @@ class HealingTest {
         cluster.kill(1);
         cluster.kill(3);
         cutTheLog(cluster.disk(3));
-        cluster.mayFail(3);
-        assertThat(cluster.start(3)).isTrue();
+        assertThat(cluster.startDamaged(3)).isTrue();
         cluster.start(2);
         cluster.runMillis(WHILE_MILLIS);
         assertThat(cluster.leaderOf(0) + cluster.leaderOf(1)).isZero();
@@ -125,10 +109,7 @@ class HealingTest {
     }
 
     private static String snapshot(OneThreadCluster cluster, int node, int partition) {
-        return cluster.disk(node).paths().stream()
-                .filter(path -> path.startsWith("snapshots/" + partition + "/"))
-                .reduce((one, other) -> other)
-                .orElseThrow();
+        return lastPath(cluster.disk(node), "snapshots/" + partition + "/.*");
     }
 
     /**
@@ -138,15 +119,12 @@ class HealingTest {
     @Test
     void aNodeWithADamagedSnapshotDeletesOnlyThatReplica() {
         OneThreadCluster cluster = filled(6, 3);
-        long[] servers = {
-            0, cluster.rafts(1).get(0).id(), cluster.rafts(2).get(0).id()
-        };
+        long[] servers = {0, cluster.raft(1).id(), cluster.raft(2).id()};
         cluster.nodes().forEach(cluster::crash);
         flipABit(cluster.disk(1), snapshot(cluster, 1, 0));
         flipABit(cluster.disk(2), snapshot(cluster, 2, 1));
         for (int node : cluster.nodes()) {
-            cluster.mayFail(node);
-            assertThat(cluster.start(node)).isTrue();
+            assertThat(cluster.startDamaged(node)).isTrue();
         }
         requireWhole(cluster, 1);
         for (int node = 1; node <= 2; node++) {
@@ -164,8 +142,7 @@ class HealingTest {
         for (int partition = 0; partition < 2; partition++) {
             flipABit(cluster.disk(node), snapshot(cluster, node, partition));
         }
-        cluster.mayFail(node);
-        assertThat(cluster.start(node)).isTrue();
+        assertThat(cluster.startDamaged(node)).isTrue();
         assertThat(cluster.toString()).contains(".snap, offset ", "does not have the checksum");
         requireWhole(cluster, node);
     }
@@ -178,9 +155,9 @@ class HealingTest {
     @Test
     void givingUpAReplicaSurvivesACrashAtEveryChange() {
         OneThreadCluster cluster = filled(2, 3);
-        long server = cluster.rafts(2).get(0).id();
+        long server = cluster.raft(2).id();
         getOverCrashes(cluster, snapshot(cluster, 2, 0));
-        assertThat(cluster.rafts(2).get(0).id()).isNotEqualTo(server);
+        assertThat(cluster.raft(2).id()).isNotEqualTo(server);
         assertThat(cluster.rafts(2).get(1).id()).isEqualTo(server);
     }
 
@@ -197,8 +174,9 @@ class HealingTest {
             cluster.crashAtChange(node, change);
             crashed = !cluster.start(node);
             if (crashed) {
-                cluster.mayFail(node);
-                assertThat(cluster.start(node)).as("after change %s", change).isTrue();
+                assertThat(cluster.startDamaged(node))
+                        .as("after change %s", change)
+                        .isTrue();
             }
             cluster.runMillis(500);
             cluster.kill(node);
@@ -215,8 +193,7 @@ class HealingTest {
         for (boolean second : new boolean[] {false, true}) {
             cluster.kill(node);
             flipABit(cluster.disk(node), "wal.newest");
-            cluster.mayFail(node);
-            assertThat(cluster.start(node)).isNotEqualTo(second);
+            assertThat(cluster.startDamaged(node)).isNotEqualTo(second);
             cluster.runMillis(WHILE_MILLIS);
         }
         assertThat(cluster.toString())
@@ -225,8 +202,7 @@ class HealingTest {
         cluster.disk(node).paths().stream()
                 .filter(DamagedFiles::isSetAside)
                 .forEach(path -> cluster.disk(node).remove(path));
-        cluster.mayFail(node);
-        assertThat(cluster.start(node)).isTrue();
+        assertThat(cluster.startDamaged(node)).isTrue();
         requireWhole(cluster, node);
     }
 
@@ -236,9 +212,8 @@ class HealingTest {
             OneThreadCluster cluster = filled(4, nodes);
             cluster.kill(1);
             flipABit(cluster.disk(1), "wal.newest");
-            List<String> files = files(cluster.disk(1)).stream().toList();
-            cluster.mayFail(1);
-            assertThat(cluster.start(1)).isFalse();
+            List<String> files = files(cluster.disk(1));
+            assertThat(cluster.startDamaged(1)).isFalse();
             assertThat(cluster.disk(1).paths()).containsAll(files);
             assertThat(cluster.toString()).contains("Nothing was changed").contains("docs/operations.md");
         }
@@ -255,8 +230,7 @@ class HealingTest {
             cluster.nodes().forEach(cluster::kill);
             Consumer<Integer> damage = node -> {
                 flipABit(cluster.disk(node), path);
-                cluster.mayFail(node);
-                assertThat(cluster.start(node)).isTrue();
+                assertThat(cluster.startDamaged(node)).isTrue();
             };
             cluster.nodes().forEach(damage);
             cluster.runMillis(WHILE_MILLIS);

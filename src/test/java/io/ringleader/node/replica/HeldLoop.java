@@ -5,13 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A loop that runs no new tasks while a test holds it, as if it waited for a disk. */
-final class HeldLoop implements Loop {
+public final class HeldLoop implements Loop {
     private final Loop loop;
     private final List<Runnable> waiting = new ArrayList<>();
     private boolean held;
+    private int tasks;
 
-    HeldLoop(Loop loop) {
+    public HeldLoop(Loop loop) {
         this.loop = loop;
+    }
+
+    /** Returns how many tasks the loop has received. */
+    public int tasks() {
+        return tasks;
     }
 
     void hold() {
@@ -26,6 +32,7 @@ final class HeldLoop implements Loop {
 
     @Override
     public void execute(Runnable task) {
+        tasks++;
         if (held) {
             waiting.add(task);
         } else {

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.storage.Storage.openLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,8 +40,7 @@ class LogWriterTest {
 
     @BeforeEach
     void open() throws IOException {
-        WriteAheadLog wal = WriteAheadLog.open(disk, "wal", OPTIONS, new Random(1), group -> 0)
-                .log();
+        WriteAheadLog wal = openLog(disk, OPTIONS, 1).log();
         LoopRef<LogWriter.Listener> raft = new LoopRef<>(loop);
         raft.set(new LogWriter.Listener() {
             @Override
@@ -70,8 +69,7 @@ class LogWriterTest {
             }
         });
         writer = new LogWriter(loop, world, disk, wal, 200 << 10, raft, snapshots);
-        append(new Created(1, Configuration.NONE), new HardState(1, 1));
-        world.runMillis(1);
+        write(new Created(1, Configuration.NONE), new HardState(1, 1));
         events.clear();
     }
 
@@ -80,17 +78,19 @@ class LogWriterTest {
         loop.execute(() -> writer.append(token, List.of(new LogWriter.Append(3, List.of(durables), Long.MAX_VALUE))));
     }
 
+    /** Appends the records, and gives the writer a millisecond for them. */
+    private void write(Durable... durables) {
+        append(durables);
+        world.runMillis(1);
+    }
+
     private Entry entry(int bytes) {
         return new Entry(nextIndex++, 1, EntryType.COMMANDS, new byte[bytes]);
     }
 
     private int recoveredEntries() throws IOException {
         disk.powerLoss();
-        return WriteAheadLog.open(disk, "wal", OPTIONS, new Random(1), group -> 0)
-                .groups()
-                .get(3)
-                .entries()
-                .size();
+        return openLog(disk, OPTIONS, 1).groups().get(3).entries().size();
     }
 
     @Test
@@ -131,17 +131,14 @@ class LogWriterTest {
     @Test
     void aDiskIsNotFullWhileTheLogCanDeleteEntriesOfLaggingFollowers() {
         disk.setCapacityBytes(150_000); // no room for a spare segment
-        append(entry(20_000), entry(20_000), entry(20_000));
-        world.runMillis(1);
-        append(entry(26_000));
-        world.runMillis(1);
+        write(entry(20_000), entry(20_000), entry(20_000));
+        write(entry(26_000));
         loop.execute(() ->
                 writer.append(nextToken++, List.of(new LogWriter.Append(3, List.of(new SnapshotPoint(4, 1)), 0))));
         world.runMillis(1);
         assertThat(segments()).as("the snapshot contains all their entries").isEqualTo(2);
         disk.setCapacityBytes(200 << 10);
-        append(entry(3_000));
-        world.runMillis(1);
+        write(entry(3_000));
         assertThat(segments()).isEqualTo(1);
         loop.execute(writer::look);
         world.runMillis(1_000);
@@ -159,8 +156,7 @@ class LogWriterTest {
         List<Throwable> failures = new ArrayList<>();
         process.onLoopFailure((name, cause) -> failures.add(cause));
         disk.failSyncs(path -> true);
-        append(entry(10));
-        world.runMillis(1);
+        write(entry(10));
         assertThat(failures).singleElement().isInstanceOf(UncheckedIOException.class);
         disk.failSyncs(path -> false);
         loop.execute(() -> assertThatThrownBy(() ->
@@ -173,16 +169,13 @@ class LogWriterTest {
     @Test
     void aLogThatIsTooLongNamesThePartitionThatKeepsIt() {
         for (int i = 0; i < 20; i++) {
-            append(entry(20_000));
-            world.runMillis(1);
+            write(entry(20_000));
         }
         assertThat(events).contains("too long [3]");
-        append(new SnapshotPoint(20, 1));
-        world.runMillis(1);
+        write(new SnapshotPoint(20, 1));
         assertThat(events).contains("snapshot 3=20@1");
         events.clear();
-        append(entry(10));
-        world.runMillis(1);
+        write(entry(10));
         assertThat(events).containsExactly("durable 23");
     }
 
@@ -190,8 +183,7 @@ class LogWriterTest {
     @Test
     void aDeletedReplicaReportsNoSnapshot() {
         append(new SnapshotPoint(5, 1));
-        append(new Deleted());
-        world.runMillis(1);
+        write(new Deleted());
         assertThat(events).containsExactly("durable 3");
     }
 }

@@ -33,9 +33,7 @@ class RaftHostTest extends RaftHostHarness {
 
     private BatchRequest follow() {
         receive("2>1 Heartbeat t5 commit 0 round 0");
-        BatchRequest read = read();
-        ask(read);
-        return read;
+        return ask(read());
     }
 
     @Test
@@ -43,12 +41,10 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest own = follow();
         Message.ReadIndex question = sent(Message.ReadIndex.class).get(0);
         assertThat(question.to()).isEqualTo(2);
-        receive(new Message.ReadIndexReply(2, 1, 5, question.ask(), 0));
-        world.runMillis(1);
+        deliver(new Message.ReadIndexReply(2, 1, 5, question.ask(), 0));
         assertThat(statusOf(own)).isEqualTo(BatchResult.Status.OK);
         assertThat(group.servedFollowing).isEqualTo(1);
-        BatchRequest other = new BatchRequest(3, nextRequest++, PARTITION, false, 1, own.bytes());
-        ask(other);
+        BatchRequest other = ask(new BatchRequest(3, nextRequest++, PARTITION, false, 1, own.bytes()));
         assertThat(statusOf(other)).isEqualTo(BatchResult.Status.NOT_LEADER);
     }
 
@@ -62,9 +58,8 @@ class RaftHostTest extends RaftHostHarness {
         world.runMillis(1_500);
         receive("2>1 Heartbeat t5 commit 1 round 0");
         BatchRequest read = follow();
-        receive(new Message.ReadIndexReply(
+        deliver(new Message.ReadIndexReply(
                 2, 1, 5, sent(Message.ReadIndex.class).get(0).ask(), 1));
-        world.runMillis(1);
         assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(responses.get(responses.size() - 1).leader()).isEqualTo(2);
     }
@@ -76,8 +71,7 @@ class RaftHostTest extends RaftHostHarness {
         world.runMillis(20);
         assertThat(persisted).isEmpty();
 
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
 
         assertThat(persisted).containsExactly(new HardState(5, 0), new HardState(5, 2));
         assertThat(sent(Message.VoteReply.class)).hasSize(1);
@@ -102,13 +96,11 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest read = read();
         ask(write);
         ask(read);
-        receive("3>1 Heartbeat t" + (group.raft.term() + 1) + " commit 0 round 0");
-        world.runMillis(1);
+        deliver("3>1 Heartbeat t" + (group.raft.term() + 1) + " commit 0 round 0");
         assertThat(statusOf(write)).isEqualTo(BatchResult.Status.LOST);
         assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(host.unfinished()).isEmpty();
-        BatchRequest late = write(10);
-        ask(late);
+        BatchRequest late = ask(write(10));
         assertThat(responses).anyMatch(response -> response.requestId() == late.id() && response.leader() == 3);
     }
 
@@ -117,14 +109,12 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(world.runUntil(() -> !sent(Message.PreVote.class).isEmpty(), 1_000))
                 .isTrue();
         long term = group.raft.term() + 1;
-        receive("2>1 PreVoteReply t" + term + " yes");
-        world.runMillis(1);
+        deliver("2>1 PreVoteReply t" + term + " yes");
         BatchRequest write = write(10);
         loop.execute(() -> host.onMessage(PARTITION, MessageText.parse("2>1 VoteReply t" + term + " yes")));
         loop.execute(() -> host.onRequest(write));
-        loop.execute(() ->
+        onLoop(() ->
                 host.onMessage(PARTITION, MessageText.parse("3>1 Heartbeat t" + (term + 1) + " commit 0 round 0")));
-        world.runMillis(1);
         assertThat(statusOf(write)).isEqualTo(BatchResult.Status.NOT_LEADER);
         assertThat(host.unfinished()).isEmpty();
     }
@@ -142,8 +132,7 @@ class RaftHostTest extends RaftHostHarness {
         storeLoop.hold();
         becomeLeader();
         ask(write(10));
-        storeLoop.release();
-        world.runMillis(1);
+        release(storeLoop);
         Entry written = group.raft.entry(group.raft.lastIndex());
         assertThat(written.type()).isEqualTo(EntryType.COMMANDS);
         assertThat(CommandBatch.timeMillis(written.bytes(), written.offset())).isGreaterThanOrEqualTo(lastMillis);
@@ -154,8 +143,7 @@ class RaftHostTest extends RaftHostHarness {
         storeLoop.hold();
         becomeLeader();
         long lastIndex = group.raft.lastIndex();
-        loop.execute(() -> host.onTickNeeded(PARTITION, null, PartitionTimes.BEGIN_MILLIS));
-        world.runMillis(1);
+        onLoop(() -> host.onTickNeeded(PARTITION, null, PartitionTimes.BEGIN_MILLIS));
         assertThat(group.raft.lastIndex()).isEqualTo(lastIndex);
     }
 
@@ -180,8 +168,7 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(reads).extracting(this::statusOf).containsExactly(BatchResult.Status.BUSY, null, null);
 
         acknowledge();
-        receive("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
-        world.runMillis(1);
+        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
 
         assertThat(reads)
                 .extracting(this::statusOf)
@@ -191,37 +178,27 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void aRefusedRequestGetsTheReason() {
         becomeLeader();
-        BatchRequest malformed = new BatchRequest(2, nextRequest++, PARTITION, true, 1, new byte[3]);
-        ask(malformed);
+        BatchRequest malformed = ask(new BatchRequest(2, nextRequest++, PARTITION, true, 1, new byte[3]));
         assertThat(statusOf(malformed)).isEqualTo(BatchResult.Status.REFUSED);
-        BatchRequest elsewhere = new BatchRequest(2, nextRequest++, 99, true, 1, write(1).bytes());
-        ask(elsewhere);
+        BatchRequest elsewhere = ask(new BatchRequest(2, nextRequest++, 99, true, 1, write(1).bytes()));
         assertThat(statusOf(elsewhere)).isEqualTo(BatchResult.Status.NOT_LEADER);
         ask(write(900));
         ask(write(900));
         ask(write(900));
-        BatchRequest tooMuch = write(900);
-        ask(tooMuch);
-        assertThat(statusOf(tooMuch)).isEqualTo(BatchResult.Status.BUSY);
+        assertThat(statusOf(ask(write(900)))).isEqualTo(BatchResult.Status.BUSY);
         loop.execute(() -> host.onDiskSpace(FULL));
-        BatchRequest full = write(1);
-        ask(full);
-        assertThat(statusOf(full))
+        assertThat(statusOf(ask(write(1))))
                 .as("the other nodes have room, and one of them will lead")
                 .isEqualTo(BatchResult.Status.NOT_LEADER);
         loop.execute(() -> host.onHealth(2, new Health(false, true, false, Health.Syncs.FAST)));
-        BatchRequest fuller = write(1);
-        ask(fuller);
-        assertThat(statusOf(fuller)).isEqualTo(BatchResult.Status.DISK_FULL);
+        assertThat(statusOf(ask(write(1)))).isEqualTo(BatchResult.Status.DISK_FULL);
     }
 
     @Test
     void aMalformedReadDoesNotStopTheNode() {
         becomeLeader();
-        BatchRequest malformed = new BatchRequest(2, nextRequest++, PARTITION, false, 5, read().bytes());
-        ask(malformed);
-        receive("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
-        world.runMillis(1);
+        BatchRequest malformed = ask(new BatchRequest(2, nextRequest++, PARTITION, false, 5, read().bytes()));
+        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
         assertThat(statusOf(malformed)).isEqualTo(BatchResult.Status.REFUSED);
     }
 
@@ -230,12 +207,10 @@ class RaftHostTest extends RaftHostHarness {
         becomeLeader();
         ask(write(900));
         ask(write(900));
-        BatchRequest last = write(885);
-        ask(last);
+        BatchRequest last = ask(write(885));
         assertThat(statusOf(last)).as("it fits exactly").isNull();
         BatchRequest read = read();
-        loop.execute(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), Long.MAX_VALUE / 4));
-        world.runMillis(1);
+        onLoop(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), Long.MAX_VALUE / 4));
         assertThat(statusOf(read)).isEqualTo(BatchResult.Status.BUSY);
     }
 
@@ -247,8 +222,7 @@ class RaftHostTest extends RaftHostHarness {
             BatchRequest read = read();
             reads.add(read);
             long timeMillis = Long.MAX_VALUE / 4 + i; // each read needs an entry of its own
-            loop.execute(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), timeMillis));
-            world.runMillis(1);
+            onLoop(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), timeMillis));
         }
         assertThat(reads)
                 .extracting(this::statusOf)
@@ -258,8 +232,7 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void aSnapshotHoldsEntriesCommittedInTheSameBurst() {
         becomeLeader();
-        BatchRequest write = write(10);
-        ask(write);
+        BatchRequest write = ask(write(10));
         long last = group.raft.lastIndex();
         loop.execute(() -> {
             host.onMessage(PARTITION, MessageText.parse("2>1 AppendReply t" + group.raft.term() + " match " + last));
@@ -288,8 +261,7 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     private PartitionGroup addLearner(int partition) {
-        loop.execute(() -> host.create(partition, new Created(1 + FURTHER_SERVER, Configuration.NONE)));
-        world.runMillis(1);
+        onLoop(() -> host.create(partition, new Created(1 + FURTHER_SERVER, Configuration.NONE)));
         return host.group(partition);
     }
 
@@ -334,8 +306,7 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void aSnapshotIsHurriedWhenTheNodesLogIsTooLong() {
         writeFirstPiece();
-        loop.execute(() -> host.onLogTooLong(List.of(PARTITION)));
-        world.runMillis(1);
+        onLoop(() -> host.onLogTooLong(List.of(PARTITION)));
         assertThat(pieces).hasSize(2);
     }
 
@@ -345,15 +316,9 @@ class RaftHostTest extends RaftHostHarness {
         group.snapshotBytes = 8_000;
         progress = Optional.empty();
         writeAndCommit(4);
-        for (int i = 0; i < 40; i++) {
-            world.runMillis(100);
-            acknowledge();
-        }
+        keepLeading(4_000);
         assertThat(pieces).hasSize(1);
-        for (int i = 0; i < 20; i++) {
-            world.runMillis(100);
-            acknowledge();
-        }
+        keepLeading(2_000);
         assertThat(pieces).hasSize(2);
     }
 
@@ -378,8 +343,7 @@ class RaftHostTest extends RaftHostHarness {
         logLoop.hold();
         receive("2>1 AppendEntries t5 after 0@0 [] commit 0");
         receive("2>1 PreVote t6 log 0@0");
-        receive("2>1 RequestVote t6 log 0@0");
-        world.runMillis(1);
+        deliver("2>1 RequestVote t6 log 0@0");
         assertThat(group.raft.term()).isZero();
         assertThat(sent).isEmpty();
         receive("2>1 Heartbeat t5 commit 0 round 1");
@@ -400,12 +364,10 @@ class RaftHostTest extends RaftHostHarness {
                 receive(probe);
             }
         }
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
         assertThat(sent(Message.AppendReply.class)).hasSize(1);
 
-        receive(probe);
-        world.runMillis(1);
+        deliver(probe);
         assertThat(sent(Message.AppendReply.class)).hasSize(2);
     }
 
@@ -415,8 +377,7 @@ class RaftHostTest extends RaftHostHarness {
         receive("2>1 AppendEntries t5 after 0@0 [] commit 0");
         world.runMillis(2_000);
         receive(new Message.InstallSnapshot(2, 1, 5, new SnapshotPoint(0, 0), 0, new byte[100], true));
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
         assertThat(sent(Message.SnapshotReply.class)).isEmpty();
     }
 
@@ -429,8 +390,7 @@ class RaftHostTest extends RaftHostHarness {
             world.runMillis(50);
             receive("2>1 Heartbeat t5 commit 0 round 0");
         }
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
         assertThat(sent(Message.AppendReply.class)).hasSizeLessThan(25);
     }
 
@@ -458,8 +418,7 @@ class RaftHostTest extends RaftHostHarness {
 
     /** Node 3 has no entries, so the leader begins to send its newest snapshot. */
     private void sendTheSnapshotTo3() {
-        receive("3>1 AppendReply t" + group.raft.term() + " refused " + group.raft.lastIndex() + ", log ends before 1");
-        world.runMillis(1);
+        deliver("3>1 AppendReply t" + group.raft.term() + " refused " + group.raft.lastIndex() + ", log ends before 1");
         assertThat(group.raft.followers()).extracting(FollowerStatus::sync).contains(Progress.State.SNAPSHOT);
     }
 
@@ -467,16 +426,12 @@ class RaftHostTest extends RaftHostHarness {
     void ifTheFileOfAnOlderSnapshotIsGoneTheNewestOneIsSent() {
         becomeLeader();
         writeAndCommit(3);
-        loop.execute(() -> host.onPeerUp(3));
-        world.runMillis(1);
+        onLoop(() -> host.onPeerUp(3));
         sendTheSnapshotTo3();
         SnapshotPoint older = group.raft.snapshot();
         writeAndCommit(1);
         loop.execute(() -> host.onLogTooLong(List.of(PARTITION)));
-        for (int i = 0; i < 4; i++) {
-            world.runMillis(100);
-            acknowledge(); // otherwise the leader would step down
-        }
+        keepLeading(400);
         assertThat(group.raft.snapshot()).isNotEqualTo(older);
 
         sendTheSnapshotTo3();
@@ -501,8 +456,7 @@ class RaftHostTest extends RaftHostHarness {
         storeLoop.hold();
         follow(group, 4);
         loop.execute(() -> host.snapshots.onChunkStored(PARTITION, new SnapshotPoint(10, 5), Optional.of(whole)));
-        storeLoop.release();
-        world.runMillis(1);
+        release(storeLoop);
         assertThat(group.raft.snapshot().index()).isEqualTo(10);
         assertThat(pieces).isEmpty();
 
@@ -511,8 +465,7 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     private void remove() {
-        receive("2>1 Removed t9 as of 20@8");
-        world.runMillis(1);
+        deliver("2>1 Removed t9 as of 20@8");
     }
 
     @Test
@@ -522,13 +475,11 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(host.groups()).isEmpty();
         assertThat(deletedFiles).as("its deletion is not durable yet").isEmpty();
         snapshotLoop.hold();
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
         assertThat(host.mayCreate(PARTITION))
                 .as("the files of the old replica still exist")
                 .isFalse();
-        snapshotLoop.release();
-        world.runMillis(1);
+        release(snapshotLoop);
         assertThat(deletedFiles).containsExactly(PARTITION);
         assertThat(host.mayCreate(PARTITION)).isTrue();
     }
@@ -538,17 +489,14 @@ class RaftHostTest extends RaftHostHarness {
         becomeLeader();
         snapshotLoop.hold();
         writeAndCommit(3);
-        BatchRequest waiting = write(10);
-        ask(waiting);
+        BatchRequest waiting = ask(write(10));
         remove();
         assertThat(statusOf(waiting)).isEqualTo(BatchResult.Status.LOST);
         assertThat(host.uncommitted.bytes()).isZero();
-        snapshotLoop.release();
-        world.runMillis(1);
+        release(snapshotLoop);
         assertThat(pieces).hasSize(1);
         long next = 1 + FURTHER_SERVER;
-        loop.execute(() -> host.create(PARTITION, new Created(next, Configuration.NONE)));
-        world.runMillis(1);
+        onLoop(() -> host.create(PARTITION, new Created(next, Configuration.NONE)));
         PartitionGroup created = host.groups().iterator().next();
         assertThat(created.raft.status()).isEqualTo(new ReplicaStatus(next, 0, false, 0, 0));
         receive(created, "2>1 Heartbeat t5 commit 0 round 0");
@@ -562,8 +510,7 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void damageToASnapshotOfADeletedReplicaIsIgnored() {
         remove();
-        loop.execute(() -> host.snapshots.onDamaged(PARTITION, new SnapshotPoint(10, 5)));
-        world.runMillis(1);
+        onLoop(() -> host.snapshots.onDamaged(PARTITION, new SnapshotPoint(10, 5)));
         assertThat(host.damagedSnapshots()).isZero();
     }
 
@@ -584,8 +531,7 @@ class RaftHostTest extends RaftHostHarness {
         ask(write(900));
         assertThat(host.uncommitted.bytes()).isPositive();
         remove();
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
         assertThat(deletedFiles).hasSize(1);
         assertThat(host.uncommitted.bytes()).isZero();
     }
@@ -597,16 +543,14 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(storedChunks)
                 .as("after a crash, the node could not start with a snapshot of term 7 and without the term")
                 .isEmpty();
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
         assertThat(storedChunks).hasSize(1);
     }
 
     @Test
     void onlyTheLastChunkOfASnapshotWaitsForTheLog() {
         logLoop.hold();
-        receive(new Message.InstallSnapshot(2, 1, 7, new SnapshotPoint(10, 7), 0, new byte[100], false));
-        world.runMillis(1);
+        deliver(new Message.InstallSnapshot(2, 1, 7, new SnapshotPoint(10, 7), 0, new byte[100], false));
         assertThat(storedChunks).hasSize(1);
     }
 
@@ -616,8 +560,7 @@ class RaftHostTest extends RaftHostHarness {
         for (int i = 0; i < 3; i++) {
             receiveChunk();
         }
-        snapshotLoop.release();
-        world.runMillis(1);
+        release(snapshotLoop);
         assertThat(storedChunks).as("copies of a chunk that is being stored").hasSize(1);
         receiveChunk();
         assertThat(storedChunks)
@@ -643,7 +586,14 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     private void receiveChunk() {
-        receive(new Message.InstallSnapshot(2, 1, 7, new SnapshotPoint(10, 7), 0, new byte[100], true));
-        world.runMillis(1);
+        deliver(new Message.InstallSnapshot(2, 1, 7, new SnapshotPoint(10, 7), 0, new byte[100], true));
+    }
+
+    /** Lets about this much time pass. A follower answers meanwhile, because otherwise the leader would step down. */
+    private void keepLeading(int millis) {
+        for (int passed = 0; passed < millis; passed += 100) {
+            world.runMillis(100);
+            acknowledge();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.storage.Storage.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotKeeperTest {
     private static final SnapshotPoint POINT = new SnapshotPoint(7, 2);
+    private static final SnapshotPoint NEWER = new SnapshotPoint(9, 2);
     private static final Configuration VOTERS = new Configuration(5, List.of(1L, 2L, 3L));
     private static final int CHUNK_BYTES = 50;
     /** The offset of the format's version in the content of a file. */
@@ -67,9 +69,7 @@ class SnapshotKeeperTest {
     }
 
     private List<String> files() {
-        return disk.paths().stream()
-                .filter(path -> path.startsWith("snapshots/"))
-                .toList();
+        return paths(disk, "snapshots/.*");
     }
 
     /** Sends the file from this offset to its end, and returns the loaded snapshot. */
@@ -161,16 +161,11 @@ class SnapshotKeeperTest {
 
     @Test
     void noSnapshotOfADeletedReplicaStays() throws IOException {
-        writeSource();
-        receiveFrom(0);
-        SnapshotPoint newer = new SnapshotPoint(9, 2);
-        write(source, newer);
-        byte[] bytes = source.read(3, newer, 0, () -> damages++).orElseThrow().data();
-        target.receive(3, new InstallSnapshot(1, 2, 5, newer, 0, bytes, false));
+        byte[] bytes = receiveOneAndBeginTheNewer();
         assertThat(files()).hasSize(2);
         target.deleteAll(3);
         assertThat(files()).isEmpty();
-        assertThat(target.receive(3, new InstallSnapshot(1, 2, 5, newer, bytes.length, bytes, false))
+        assertThat(target.receive(3, new InstallSnapshot(1, 2, 5, NEWER, bytes.length, bytes, false))
                         .orElseThrow()
                         .nextOffset())
                 .as("the transfer for the next replica begins at offset 0")
@@ -179,12 +174,7 @@ class SnapshotKeeperTest {
 
     @Test
     void aNewerSnapshotReplacesOneThatIsBeingReceived() {
-        writeSource();
-        receiveFrom(0);
-        SnapshotPoint newer = new SnapshotPoint(9, 2);
-        write(source, newer);
-        byte[] bytes = source.read(3, newer, 0, () -> damages++).orElseThrow().data();
-        target.receive(3, new InstallSnapshot(1, 2, 5, newer, 0, bytes, false));
+        byte[] bytes = receiveOneAndBeginTheNewer();
         SnapshotPoint newest = new SnapshotPoint(11, 2);
         target.receive(3, new InstallSnapshot(1, 2, 5, newest, 0, Arrays.copyOf(bytes, 10), false));
         assertThat(files())
@@ -199,26 +189,24 @@ class SnapshotKeeperTest {
     void anIncompleteSnapshotIsDeletedWithTheOlderOnes() {
         writeSource();
         target.receive(3, chunk(0));
-        SnapshotPoint newer = new SnapshotPoint(9, 2);
-        write(target, newer);
-        target.deleteOlder(3, newer);
+        write(target, NEWER);
+        target.deleteOlder(3, NEWER);
         assertThat(files()).singleElement().asString().endsWith(".snap");
     }
 
     @Test
     void aSnapshotStaysUntilItIsSent() {
         writeSource();
-        SnapshotPoint newer = new SnapshotPoint(9, 2);
-        write(source, newer);
+        write(source, NEWER);
         source.spare(3, Set.of(POINT));
-        source.deleteOlder(3, newer);
+        source.deleteOlder(3, NEWER);
         receiveFrom(0);
         SnapshotPoint newest = new SnapshotPoint(11, 2);
         write(source, newest);
         source.spare(3, Set.of());
         source.deleteOlder(3, newest);
         assertThat(source.read(3, POINT, 0, () -> damages++)).isEmpty();
-        assertThat(source.read(3, newer, 0, () -> damages++)).isEmpty();
+        assertThat(source.read(3, NEWER, 0, () -> damages++)).isEmpty();
         assertThat(source.read(3, newest, 0, () -> damages++)).isPresent();
     }
 
@@ -240,5 +228,15 @@ class SnapshotKeeperTest {
                         "has format version " + (version + 1) + "; this release reads version " + version + ".")
                 .hasMessageContaining("Start the release that wrote it.")
                 .hasMessageContaining("move this node's data directory away as a whole");
+    }
+
+    /** Lets the target receive a whole snapshot, and the first chunk of a newer snapshot. Returns that chunk. */
+    private byte[] receiveOneAndBeginTheNewer() {
+        writeSource();
+        receiveFrom(0);
+        write(source, NEWER);
+        byte[] bytes = source.read(3, NEWER, 0, () -> damages++).orElseThrow().data();
+        target.receive(3, new InstallSnapshot(1, 2, 5, NEWER, 0, bytes, false));
+        return bytes;
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.storage.Storage.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Configuration;
@@ -43,9 +44,7 @@ class SnapshotWritingTest {
     }
 
     private List<String> files() {
-        return disk.paths().stream()
-                .filter(path -> path.startsWith("snapshots/"))
-                .toList();
+        return paths(disk, "snapshots/.*");
     }
 
     @Test

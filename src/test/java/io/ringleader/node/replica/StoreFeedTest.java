@@ -27,10 +27,8 @@ class StoreFeedTest extends RaftHostHarness {
     private List<BatchRequest> writeAndCommit() {
         List<BatchRequest> writes = new ArrayList<>();
         for (int i = 0; i < WRITES; i++) {
-            BatchRequest write = write(VALUE_BYTES);
-            ask(write);
+            writes.add(ask(write(VALUE_BYTES)));
             acknowledge();
-            writes.add(write);
         }
         return writes;
     }
@@ -55,13 +53,11 @@ class StoreFeedTest extends RaftHostHarness {
     void aReadIsRefusedWhileTheStoreHasNotReceivedEarlierWrites() {
         storeLoop.hold();
         writeAndCommit();
-        BatchRequest read = read();
-        ask(read);
+        BatchRequest read = ask(read());
         world.runMillis(HEARTBEAT_MILLIS);
         List<Message.Heartbeat> heartbeats = sent(Message.Heartbeat.class);
         long round = heartbeats.get(heartbeats.size() - 1).readRound();
-        receive("2>1 HeartbeatReply t" + group.raft.term() + " round " + round);
-        world.runMillis(1);
+        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round " + round);
         assertThat(statusOf(read)).isEqualTo(Status.BUSY);
     }
 
@@ -69,8 +65,7 @@ class StoreFeedTest extends RaftHostHarness {
     void aReplicaThatIsDeletedWhileItsStoreIsBehindMakesRoomForOthers() {
         storeLoop.hold();
         writeAndCommit();
-        receive("2>1 Removed t9 as of 200@8");
-        world.runMillis(1);
+        deliver("2>1 Removed t9 as of 200@8");
         assertThat(host.groups()).isEmpty();
         storeLoop.release();
         world.runMillis(10);

@@ -58,9 +58,7 @@ class UncommittedRoomTest extends RaftHostHarness {
     private void fillBy(PartitionGroup target) {
         Status refused = null;
         while (refused == null) {
-            BatchRequest write = write(target, VALUE_BYTES);
-            ask(write);
-            refused = statusOf(write);
+            refused = statusOfWrite(target, VALUE_BYTES);
         }
         assertThat(refused).isEqualTo(Status.BUSY);
         assertThat(host.uncommitted.refusals())
@@ -69,9 +67,7 @@ class UncommittedRoomTest extends RaftHostHarness {
     }
 
     private Status statusOfWrite(PartitionGroup target, int valueBytes) {
-        BatchRequest write = write(target, valueBytes);
-        ask(write);
-        return statusOf(write);
+        return statusOf(ask(write(target, valueBytes)));
     }
 
     @Test
@@ -94,8 +90,7 @@ class UncommittedRoomTest extends RaftHostHarness {
                 write(group, VALUE_BYTES),
                 write(other, VALUE_BYTES),
                 write(group, VALUE_BYTES));
-        loop.execute(() -> writes.forEach(host::onRequest));
-        world.runMillis(1);
+        onLoop(() -> writes.forEach(host::onRequest));
         assertThat(writes).extracting(this::statusOf).containsExactly(null, null, null, null, Status.BUSY);
     }
 
@@ -104,8 +99,7 @@ class UncommittedRoomTest extends RaftHostHarness {
         leadBoth();
         for (int i = 0; i < 100; i++) {
             long timeMillis = Long.MAX_VALUE / 4 + i;
-            loop.execute(() -> host.onTickNeeded(group.partition, null, timeMillis));
-            world.runMillis(1);
+            onLoop(() -> host.onTickNeeded(group.partition, null, timeMillis));
         }
         assertThat(statusOfWrite(other, 0)).isNull();
     }
@@ -134,11 +128,9 @@ class UncommittedRoomTest extends RaftHostHarness {
     void aWriteThatHasWaitedForTheTimeStillHasItsRoom() {
         storeLoop.hold();
         leadBoth();
-        BatchRequest write = write(group, UNCOMMITTED_MAX_BYTES);
-        ask(write);
+        BatchRequest write = ask(write(group, UNCOMMITTED_MAX_BYTES));
 
-        storeLoop.release();
-        world.runMillis(1);
+        release(storeLoop);
 
         assertThat(statusOf(write)).isNull();
         assertThat(uncommittedBytes()).isPositive().isEqualTo(group.raft.uncommittedBytes());
@@ -161,8 +153,7 @@ class UncommittedRoomTest extends RaftHostHarness {
         assertThat(group.raft.commitIndex()).isEqualTo(group.raft.lastIndex());
         fillTheRest();
 
-        logLoop.release();
-        world.runMillis(1);
+        release(logLoop);
 
         assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
     }
@@ -238,8 +229,7 @@ class UncommittedRoomTest extends RaftHostHarness {
         leadBoth();
         assertThat(statusOfWrite(group, UNCOMMITTED_MAX_BYTES)).isNull();
         BatchRequest read = read();
-        loop.execute(() -> host.onTickNeeded(other.partition, new ReadWork(read, 1), Long.MAX_VALUE / 4));
-        world.runMillis(1);
+        onLoop(() -> host.onTickNeeded(other.partition, new ReadWork(read, 1), Long.MAX_VALUE / 4));
         assertThat(statusOf(read)).isEqualTo(Status.BUSY);
     }
 

@@ -57,13 +57,11 @@ class RouterRoutesTest extends RouterHarness {
         assertThat(sequence(relayed)).isEqualTo(sequence(first));
         side.answer(relayed, Result.STORED);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
-        set(key);
-        Asked next = side.next();
+        Asked next = sendSet();
         assertThat(next.via()).as("the detour is remembered").isEqualTo(teller.node());
         side.answer(next, Result.STORED);
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
-        set(key);
-        assertThat(side.next().via())
+        assertThat(sendSet().via())
                 .as("the router tries the direct link again after a while")
                 .isZero();
     }
@@ -100,8 +98,7 @@ class RouterRoutesTest extends RouterHarness {
         Asked missed = missTheLeader();
         takeADetourTo(missed.node());
         side.loop.execute(() -> side.router.onReach(missed.node(), true));
-        set(key);
-        Asked next = side.next();
+        Asked next = sendSet();
         assertThat(next.node()).isEqualTo(missed.node());
         assertThat(next.via()).isZero();
         side.answer(next, Result.STORED);
@@ -109,8 +106,7 @@ class RouterRoutesTest extends RouterHarness {
 
     @Test
     void theRouterDoesNotWaitForASilentNode() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         side.loop.execute(() -> side.router.onReach(first.node(), false));
         assertThat(awaitNext().node()).isNotEqualTo(first.node());
         assertThat(side.world.wallMillis()).isLessThan(ClientSide.ATTEMPT_MILLIS);
@@ -118,8 +114,7 @@ class RouterRoutesTest extends RouterHarness {
 
     @Test
     void aLostNodeIsNotAskedBeforeItReturns() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         side.loop.execute(() -> side.router.onPeerDown(first.node()));
         long end = side.world.wallMillis() + 3 * ClientSide.ATTEMPT_MILLIS;
         while (side.world.wallMillis() < end) {
@@ -151,8 +146,7 @@ class RouterRoutesTest extends RouterHarness {
 
     @Test
     void aNewLeaderIsNotAskedWhileItIsSilent() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         int leader = first.node() == 2 ? 3 : 2;
         side.loop.execute(() -> side.router.onReach(leader, false));
         side.loop.execute(() -> side.router.onLeaderChanged(0, leader));
@@ -180,20 +174,17 @@ class RouterRoutesTest extends RouterHarness {
     void aDetourSurvivesTheEndOfTheDirectLink() {
         Asked missed = missTheLeader();
         Asked teller = takeADetourTo(missed.node());
-        set(key);
-        Asked relayed = side.next();
+        Asked relayed = sendSet();
         assertThat(relayed.via()).isEqualTo(teller.node());
         side.loop.execute(() -> side.router.onPeerDown(missed.node()));
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS / 2);
         assertThat(side.asked).isEmpty();
         side.answer(relayed, Result.STORED);
-        set(key);
-        assertThat(side.next().via()).as("the detour stays").isEqualTo(teller.node());
+        assertThat(sendSet().via()).as("the detour stays").isEqualTo(teller.node());
     }
 
     private Asked askOneOfTwo() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         assertThat(first.node()).isNotEqualTo(1);
         return first;
     }

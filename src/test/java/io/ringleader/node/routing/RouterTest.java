@@ -17,13 +17,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class RouterTest extends RouterHarness {
     @Test
     void oneBatchIsUnderWayWhileTheNextGathers() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         assertThat(first.request().commandCount()).isEqualTo(1);
         set(key).says("incr " + key + " 1\r\ndelete " + key + "\r\n");
         assertThat(side.asked).isEmpty();
@@ -45,7 +45,6 @@ class RouterTest extends RouterHarness {
         client.says("gat 0 " + key + "\r\n");
         Asked gat = side.next();
         side.respond(BatchResult.ok(gat.request().id(), 1, ClientSide.value(key, 100_000)));
-        side.settle();
         Asked empty = side.next();
         assertThat(empty.request().commandCount()).isZero();
         assertThat(sequence(empty)).isEqualTo(sequence(gat) + 1);
@@ -56,8 +55,7 @@ class RouterTest extends RouterHarness {
     /** Otherwise every write would fail if each sync of the leader's disk takes longer than an attempt. */
     @Test
     void aLateAnswerToAnEarlierAttemptCounts() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         assertThat(side.world.runUntil(() -> !side.asked.isEmpty(), ClientSide.COMMAND_TIMEOUT_MILLIS))
                 .isTrue();
         Asked second = side.next();
@@ -91,8 +89,7 @@ class RouterTest extends RouterHarness {
         ClientSide before = new ClientSide(4);
         before.client().says("set " + key + " 0 0 1\r\n1\r\n");
         Asked old = before.next();
-        set(key);
-        Asked now = side.next();
+        Asked now = sendSet();
         side.answer(old, Result.STORED);
         assertThat(client.heard()).as("nothing was stored for this client").isEmpty();
         side.answer(now, Result.NOT_STORED);
@@ -119,8 +116,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aHintToTheLeaderIsRemembered() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         int leader = first.node() % 3 + 1;
         side.respond(BatchResult.notLeader(first.request().id(), leader));
         Asked second = side.next();
@@ -128,15 +124,13 @@ class RouterTest extends RouterHarness {
         assertThat(sequence(second)).isEqualTo(sequence(first));
         assertThat(second.request().id()).isNotEqualTo(first.request().id());
         side.answer(second, Result.STORED);
-        set(key);
-        assertThat(side.next().node()).isEqualTo(leader);
+        assertThat(sendSet().node()).isEqualTo(leader);
     }
 
     @Test
     void aNewLeaderIsAskedWithoutWaitingForTheFormerOne() {
         side.loop.execute(() -> side.router.onLeaderChanged(0, 2));
-        set(key);
-        Asked former = side.next();
+        Asked former = sendSet();
         assertThat(former.node()).isEqualTo(2);
         side.loop.execute(() -> side.router.onLeaderChanged(0, 3));
         Asked now = side.next();
@@ -158,8 +152,7 @@ class RouterTest extends RouterHarness {
         Asked read = get();
         assertThat(read.node()).isEqualTo(1);
         side.answer(read, Result.MISS);
-        set(key);
-        Asked write = side.next();
+        Asked write = sendSet();
         assertThat(write.node())
                 .as("an answer to a read does not mean that the node leads")
                 .isEqualTo(2);
@@ -201,17 +194,12 @@ class RouterTest extends RouterHarness {
     @Test
     void contradictoryHintsAreFollowedSlowly() {
         set(key);
-        int attempts = 0;
-        long end = side.world.wallMillis() + 1_000;
-        while (side.world.wallMillis() < end) {
-            side.world.runMillis(1);
-            while (!side.asked.isEmpty()) {
-                Asked asked = side.asked.poll();
-                attempts++;
-                side.respond(BatchResult.notLeader(asked.request().id(), asked.node() % 3 + 1));
-            }
-        }
-        assertThat(attempts).isBetween(10, 250);
+        AtomicInteger attempts = new AtomicInteger();
+        answerAttempts(1_000, asked -> {
+            attempts.incrementAndGet();
+            side.respond(BatchResult.notLeader(asked.request().id(), asked.node() % 3 + 1));
+        });
+        assertThat(attempts.get()).isBetween(10, 250);
     }
 
     @Test
@@ -303,29 +291,16 @@ class RouterTest extends RouterHarness {
     @Test
     void aCommandThatNoLeaderTookIsNotApplied() {
         set(key);
-        long end = side.world.wallMillis() + ClientSide.COMMAND_TIMEOUT_MILLIS + 50;
         Status[] refusals = {Status.UNREACHABLE, Status.BUSY, Status.NOT_LEADER};
-        int i = 0;
-        while (side.world.wallMillis() < end) {
-            side.world.runMillis(1);
-            while (!side.asked.isEmpty()) {
-                side.fail(side.asked.poll(), refusals[i++ % 3]);
-            }
-        }
+        int[] attempts = {0};
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS + 50, asked -> side.fail(asked, refusals[attempts[0]++ % 3]));
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied: partition 0 (replicas on nodes [");
     }
 
     @Test
     void oneAttemptThatMayHaveBeenTakenMakesTheOutcomeUnknown() {
-        set(key);
-        side.fail(side.next(), Status.LOST);
-        long end = side.world.wallMillis() + ClientSide.COMMAND_TIMEOUT_MILLIS + 50;
-        while (side.world.wallMillis() < end) {
-            side.world.runMillis(1);
-            while (!side.asked.isEmpty()) {
-                side.fail(side.asked.poll(), Status.UNREACHABLE);
-            }
-        }
+        side.fail(sendSet(), Status.LOST);
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS + 50, asked -> side.fail(asked, Status.UNREACHABLE));
         assertThat(client.heard())
                 .matches("SERVER_ERROR outcome unknown, it may have been applied or be applied yet: partition 0 .*"
                         + " cannot be served, node \\d is unreachable\r\n");
@@ -333,8 +308,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aLostConnectionMakesTheOutcomeUnknownAtOnce() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         side.loop.execute(() -> side.router.onPeerDown(first.node()));
         side.world.runMillis(30);
         Asked second = side.next();
@@ -345,17 +319,13 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aFinalRefusalIsAnsweredAtOnce() {
-        set(key);
-        side.fail(side.next(), Status.DISK_FULL);
+        side.fail(sendSet(), Status.DISK_FULL);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied").contains("disks are full, on nodes [1]");
-        set(key);
-        side.fail(side.next(), Status.STALE);
+        side.fail(sendSet(), Status.STALE);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied").contains("another process");
-        set(key);
-        side.fail(side.next(), Status.REFUSED);
+        side.fail(sendSet(), Status.REFUSED);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied").contains("malformed");
-        set(key);
-        side.fail(side.next(), Status.TOO_LARGE);
+        side.fail(sendSet(), Status.TOO_LARGE);
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown").contains("too large");
     }
 
@@ -368,8 +338,7 @@ class RouterTest extends RouterHarness {
     /** The node has a new disk, and only the partition still knows its last incarnation. */
     @Test
     void aBatchThatWasRefusedAsStaleIsSentWithAHigherIncarnation() {
-        set(key);
-        refuseAsStale(side.next());
+        refuseAsStale(sendSet());
         Asked again = side.next();
         assertThat(CommandBatch.sessionIncarnation(again.request().bytes(), 0)).isEqualTo(9);
         side.answer(again, Result.STORED);
@@ -382,8 +351,7 @@ class RouterTest extends RouterHarness {
      */
     @Test
     void aBatchThatMayHaveBeenAppliedIsNotSentWithAHigherIncarnation() {
-        set(key);
-        side.next();
+        sendSet();
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS + 20);
         refuseAsStale(side.next());
         assertThat(side.asked).isEmpty();
@@ -502,8 +470,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void batchesThatWaitBehindAStuckOneRunOutOfTimeToo() {
-        set(key);
-        side.next();
+        sendSet();
         String large = "x".repeat(7_000);
         for (int i = 0; i < 4; i++) {
             client.says("set " + key + " 0 0 7000\r\n" + large + "\r\n");
@@ -521,8 +488,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aFullQueueHoldsSessionsBack() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         String large = "x".repeat(7_000);
         List<Client> clients = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -553,7 +519,6 @@ class RouterTest extends RouterHarness {
         }
         side.settle();
         side.asked.clear();
-        String other = side.key(1, 0);
         client.says("set " + other + large);
         side.answer(side.next(), Result.STORED);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
@@ -561,8 +526,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aBatchHasNoMoreResultsThanFitIntoOneAnswer() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         client.says("gat 0" + (" " + key).repeat(3) + "\r\n");
         side.answer(first, Result.STORED);
         assertThat(side.next().request().commandCount())
@@ -572,8 +536,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void resultsWithoutValuesNeedRoomInAnAnswerToo() {
-        set(key);
-        Asked first = side.next();
+        Asked first = sendSet();
         client.says("gat 0 " + key + "\r\n" + ("ma " + key + "\r\n").repeat(90));
         side.answer(first, Result.STORED);
         assertThat(side.next().request().commandCount())

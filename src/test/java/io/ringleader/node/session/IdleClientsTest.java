@@ -60,9 +60,8 @@ class IdleClientsTest {
         Client watching = side.client().says("watch\r\n");
         Client waiting = side.client().says("get " + side.key(0, 0) + "\r\n");
         side.world.runMillis(2_000);
-        while (!side.asked.isEmpty()) {
-            side.answer(side.next(), Result.MISS); // the router accepts only the last of several attempts
-        }
+        // The router accepts only the last of several attempts.
+        side.answerAll(asked -> side.answer(asked, Result.MISS));
         assertThat(waiting.heard()).isEqualTo("END\r\n");
         side.world.runMillis(800);
         assertThat(waiting.closing).isFalse();

@@ -6,17 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
-import io.ringleader.node.ClientSide.Client;
+import io.ringleader.node.SessionHarness;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.ResultWriter;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a session checks the answers to a get of several keys. The test answers for the replicas. */
-class MultiKeyGetTest {
+class MultiKeyGetTest extends SessionHarness {
     private static final long HEARD = 10;
 
-    private final ClientSide side = new ClientSide();
-    private final Client client = side.client();
     private final String one = side.key(0, 0);
     private final String two = side.key(1, 0);
 

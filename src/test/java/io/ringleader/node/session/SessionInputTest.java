@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Bank;
 import io.ringleader.node.BatchResult.Status;
-import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
+import io.ringleader.node.SessionHarness;
 import io.ringleader.store.Result;
 import org.junit.jupiter.api.Test;
 
 /** Tests what happens to the commands that a client has sent behind a command that fails or ends the connection. */
-class SessionInputTest {
-    private final ClientSide side = new ClientSide();
-    private final Client client = side.client();
-    private final String key = side.key(0, 0);
-    private final String other = side.key(1, 0);
-
+class SessionInputTest extends SessionHarness {
     /** Lets clients send transactions that nobody answers, until a partition has no room for more. */
     private void fillWithTransactions() {
         String large = "set " + key + " 0 0 7000\r\n" + "x".repeat(7_000);
@@ -72,11 +67,7 @@ class SessionInputTest {
                 + "\r\nnonsense\r\nget " + key + "\r\nset " + key + " 0 0 9000\r\nabcdef";
         for (int cut = 0; cut <= text.length(); cut++) {
             Client stopped = side.client().says(text.substring(0, cut));
-            while (!side.asked.isEmpty()) {
-                ClientSide.Asked asked = side.next();
-                boolean read = !asked.request().write();
-                side.answer(asked, read ? Result.MISS : Result.STORED);
-            }
+            side.answerAll(asked -> side.answer(asked, asked.request().write() ? Result.STORED : Result.MISS));
             assertThat(stopped.closing).isFalse();
             stopped.session.end(false);
             side.settle();

@@ -7,24 +7,17 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
-import io.ringleader.node.ClientSide.Client;
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.node.SessionHarness;
 import io.ringleader.store.Op;
 import io.ringleader.store.Result;
 import io.ringleader.store.ResultBits;
 import io.ringleader.store.Vote;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests where the steps of a connection begin and end. The test answers for the partitions. */
-class StepsTest {
-    private final ClientSide side = new ClientSide();
-    private final Client client = side.client();
-    private final String key = side.key(0, 0);
+class StepsTest extends SessionHarness {
     private final String sibling = side.key(0, 1);
-    private final String other = side.key(1, 0);
 
     private static String set(String key, int valueBytes) {
         return "set " + key + " 0 0 " + valueBytes + "\r\n" + "x".repeat(valueBytes) + "\r\n";
@@ -32,10 +25,6 @@ class StepsTest {
 
     private static String transactionOf(String key) {
         return Bank.transaction("delete " + key) + "\r\n";
-    }
-
-    private static byte firstOp(Asked write) {
-        return write.request().bytes()[CommandBatch.HEADER_BYTES];
     }
 
     @Test
@@ -59,7 +48,7 @@ class StepsTest {
     void aGatOfManyKeysBecomesARun() {
         side.mayRun = true;
         client.says("gat 5" + (" " + key + " " + other).repeat(10) + "\r\n");
-        assertThat(firstOp(side.next())).isEqualTo(Op.RUN);
+        assertThat(side.next().op()).isEqualTo(Op.RUN);
     }
 
     @Test
@@ -111,9 +100,9 @@ class StepsTest {
         side.services.resultRoom().add(ClientSide.ANSWER_ROOM_BYTES);
         client.says("get " + other + "\r\nmg " + key + " h l\r\n");
         Asked first = side.next();
-        side.respond(BatchResult.ok(side.next().request().id(), 1, item(0, 70)));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(key, 0, 1, 70)));
         side.answer(first, Result.MISS);
-        side.respond(BatchResult.ok(side.next().request().id(), 1, item(ResultBits.HIT_BEFORE, 0)));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(key, ResultBits.HIT_BEFORE, 1, 0)));
         assertThat(client.heard()).isEqualTo("END\r\nHD h0 l70\r\n");
     }
 
@@ -131,26 +120,11 @@ class StepsTest {
         assertThat(side.next().request().partition()).isZero();
     }
 
-    /** Returns the result of a fetch of {@link #key}, without a value. */
-    private byte[] item(int facts, int idleSeconds) {
-        ByteWriter item = new ByteWriter();
-        item.putByte(Result.ITEM);
-        item.putByte(facts);
-        item.putByte(key.length());
-        item.putBytes(key.getBytes(StandardCharsets.US_ASCII), 0, key.length());
-        item.putInt(0);
-        item.putLong(1);
-        item.putLong(-1);
-        item.putInt(1);
-        item.putInt(idleSeconds);
-        return item.toByteArray();
-    }
-
     @Test
     void aFlushAtAPastUnixTimeHoldsTransactions() {
         side.world.runMillis(Duration.ofDays(31).toMillis()); // a number of up to 30 days would be a delay
         client.says("flush_all " + (side.world.wallMillis() / 1_000 - 60) + "\r\n");
-        assertThat(firstOp(side.next())).isEqualTo(Op.HOLD);
+        assertThat(side.next().op()).isEqualTo(Op.HOLD);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringleader.node.status;
 
+import static io.ringleader.storage.Storage.openLog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.loop.Loop;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,9 +46,8 @@ class DiskWatchTest {
 
     @BeforeEach
     void start() throws IOException {
-        WriteAheadLog wal = WriteAheadLog.open(
-                        disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), any -> 0)
-                .log();
+        WriteAheadLog.Options options = new WriteAheadLog.Options(64 << 10, 1 << 10);
+        WriteAheadLog wal = openLog(disk, options, 1).log();
         LoopRef<LogWriter.Listener> raft = new LoopRef<>(clientLoop);
         raft.set(new Nobody());
         LoopRef<LogWriter> writer = new LoopRef<>(logLoop);

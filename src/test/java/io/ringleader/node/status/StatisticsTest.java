@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.Environment;
+import io.ringleader.node.replica.HeldLoop;
 import io.ringleader.node.replica.StoreHost;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.PartitionStore;
@@ -24,34 +25,9 @@ class StatisticsTest {
     private final VirtualProcess process = world.process("node1");
     private final Loop clientLoop = process.loop("client", 0);
     private final Loop storeLoop = process.loop("store", 0);
-    private final CountingLoop snapshotLoop = new CountingLoop(process.loop("snapshot", 1_000_000));
+    private final HeldLoop snapshotLoop = new HeldLoop(process.loop("snapshot", 1_000_000));
     /** How often the facts about the process were read. */
     private int factsRead;
-
-    private static final class CountingLoop implements Loop {
-        private final Loop loop;
-        private int tasks;
-
-        CountingLoop(Loop loop) {
-            this.loop = loop;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            tasks++;
-            loop.execute(task);
-        }
-
-        @Override
-        public void schedule(long delayNanos, Runnable task) {
-            loop.schedule(delayNanos, task);
-        }
-
-        @Override
-        public void atEndOfBurst(Runnable hook) {
-            loop.atEndOfBurst(hook);
-        }
-    }
 
     /** Writes only the names of the statistics. The text before each name stands for the protocol of a client. */
     private record Lines(String before) implements StatsWriter {
@@ -125,7 +101,7 @@ class StatisticsTest {
             clientLoop.execute(() -> statistics.stats("sizes", new Lines(""), answers::add));
         }
         assertThat(world.runUntil(() -> answers.size() == 1_000, 10_000)).isTrue();
-        assertThat(snapshotLoop.tasks)
+        assertThat(snapshotLoop.tasks())
                 .as("one task for the first request, and one for all later ones")
                 .isEqualTo(2 * (PARTITIONS + 1));
     }
@@ -142,7 +118,7 @@ class StatisticsTest {
             clientLoop.execute(() -> statistics.stats("digests", protocol, answers::add));
         }
         assertThat(world.runUntil(() -> answers.size() == 1_000, 10_000)).isTrue();
-        assertThat(snapshotLoop.tasks)
+        assertThat(snapshotLoop.tasks())
                 .as("one task for the first request, and one for all later ones")
                 .isEqualTo(2 * (PARTITIONS + 1));
         List<String> beginnings = answers.stream()

@@ -35,14 +35,10 @@ class TransactionAttemptTest {
         List<Asked> asked = new ArrayList<>(List.of(side.next()));
         asked.addAll(side.asked);
         side.asked.clear();
-        assertThat(asked).hasSize(votes.length).allMatch(each -> opOf(each) == op);
+        assertThat(asked).hasSize(votes.length).allMatch(each -> each.op() == op);
         for (Asked each : asked) {
             side.vote(each, votes.length == 1 ? votes[0] : votes[each.request().partition()]);
         }
-    }
-
-    private static byte opOf(Asked asked) {
-        return asked.request().bytes()[CommandBatch.HEADER_BYTES];
     }
 
     @Test
@@ -74,9 +70,9 @@ class TransactionAttemptTest {
         side.fail(first, Status.TOO_LARGE);
         Asked second = side.next();
         Asked third = side.next();
-        assertThat(List.of(opOf(second), opOf(third))).containsExactlyInAnyOrder(Op.PREPARE, Op.WITHDRAW);
+        assertThat(List.of(second.op(), third.op())).containsExactlyInAnyOrder(Op.PREPARE, Op.WITHDRAW);
         assertThat(List.of(second, third))
-                .filteredOn(each -> opOf(each) == Op.WITHDRAW)
+                .filteredOn(each -> each.op() == Op.WITHDRAW)
                 .allMatch(each -> each.request().partition() == first.request().partition());
     }
 
@@ -90,7 +86,7 @@ class TransactionAttemptTest {
         side.asked.clear();
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS + LONGEST_PAUSE_MILLIS);
         for (Asked each : List.of(side.next(), side.next())) {
-            side.vote(each, opOf(each) == Op.WITHDRAW ? Vote.NOTHING : late);
+            side.vote(each, each.op() == Op.WITHDRAW ? Vote.NOTHING : late);
         }
     }
 
@@ -103,7 +99,7 @@ class TransactionAttemptTest {
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS * 3 / 4);
         side.vote(first, Vote.YES);
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS * 5 / 4);
-        assertThat(side.asked).noneMatch(each -> opOf(each) == Op.WITHDRAW);
+        assertThat(side.asked).noneMatch(each -> each.op() == Op.WITHDRAW);
         side.vote(second, Vote.YES);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
@@ -129,7 +125,7 @@ class TransactionAttemptTest {
         answer(Op.PREPARE, Vote.BUSY, Vote.BUSY);
         side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        assertThat(side.asked).noneMatch(each -> opOf(each) == Op.PREPARE);
+        assertThat(side.asked).noneMatch(each -> each.op() == Op.PREPARE);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied");
     }
 

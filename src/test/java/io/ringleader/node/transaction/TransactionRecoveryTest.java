@@ -3,7 +3,6 @@ package io.ringleader.node.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.ClientSide;
-import io.ringleader.store.CommandBatch;
 import io.ringleader.store.Op;
 import io.ringleader.store.TransactionId;
 import io.ringleader.store.Unsettled;
@@ -25,6 +24,6 @@ class TransactionRecoveryTest {
             side.router.onLeads(0, 2);
             recovery.look(0, List.of(abandoned));
         });
-        assertThat(side.next().request().bytes()[CommandBatch.HEADER_BYTES]).isEqualTo(Op.SETTLE);
+        assertThat(side.next().op()).isEqualTo(Op.SETTLE);
     }
 }

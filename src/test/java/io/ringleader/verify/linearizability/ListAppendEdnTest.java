@@ -1,5 +1,6 @@
 package io.ringleader.verify.linearizability;
 
+import static io.ringleader.Failures.assertFails;
 import static io.ringleader.verify.linearizability.Answer.hit;
 import static io.ringleader.verify.linearizability.Answer.miss;
 import static io.ringleader.verify.linearizability.Answer.stored;
@@ -8,7 +9,6 @@ import static io.ringleader.verify.linearizability.Command.append;
 import static io.ringleader.verify.linearizability.Command.get;
 import static io.ringleader.verify.linearizability.Command.incr;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,9 +45,6 @@ class ListAppendEdnTest {
     @Test
     void commandsThatListsLackAreRefused() {
         History counter = new Intervals().done(0, 1, incr(1), Answer.number(1)).history();
-        assertThatThrownBy(() -> ListAppendEdn.write(counter))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("#0")
-                .hasMessageContaining("incr");
+        assertFails(() -> ListAppendEdn.write(counter), IllegalArgumentException.class, "#0", "incr");
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.verify.sim;
 
+import static io.ringleader.Failures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +103,7 @@ class MemoryDiskTest {
         DiskFile file = disk.open(FILE);
         disk.failSyncs(FILE::equals);
         file.write(0, filled(8 * SECTOR, 9));
-        assertThatThrownBy(file::sync).isInstanceOf(IOException.class).hasMessageContaining(FILE);
+        assertFails(file::sync, IOException.class, FILE);
         disk.failSyncs(path -> false);
         file.sync();
         assertThat(disk.content(FILE)).as("what is read is new").containsOnly(9);
