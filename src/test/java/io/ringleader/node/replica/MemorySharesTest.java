@@ -131,6 +131,7 @@ class MemorySharesTest {
         TextClient client = growing.client(2);
         boolean isMoving = true;
         for (int i = 0; isMoving || i < 800; i++) {
+            assertThat(i).as("sets until a partition has left node 1").isLessThan(20_000);
             isMoving = growing.rafts(1).size() == 8;
             client.ask(TextClient.set("key" + i, 0, "v".repeat(20_000)));
             for (int node = 1; node <= 5; node++) {
