@@ -9,8 +9,8 @@ package io.ringleader.config;
  *     chooses it
  * @param itemMaxBytes greatest size of one value
  * @param maxConnections greatest number of clients of one node
- * @param connectionOutputMaxBytes greatest size of the replies that one client has not read yet. Above half of this
- *     size, the node reads no more commands of the client
+ * @param connectionOutputMaxBytes greatest size of the unread replies of one client. If they exceed half of this
+ *     size, the node stops reading the client's commands
  * @param clientBuffersMaxBytes greatest size of the unfinished requests and unread replies of all clients of a node.
  *     Above this limit, the node disconnects the client that needs the most memory
  * @param clientQueueMaxBytes greatest total size of the client commands in a node that wait for a result from their
