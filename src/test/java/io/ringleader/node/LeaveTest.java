@@ -93,7 +93,7 @@ class LeaveTest {
         long beganMillis = cluster.nowMillis();
         cluster.stop(2);
         cluster.runUntil(() -> !cluster.isUp(2), STOP_MILLIS, "node 2 has stopped");
-        assertThat(cluster.nowMillis() - beganMillis).isLessThan(500);
+        assertThat(cluster.nowMillis() - beganMillis).isLessThan(1_000);
         assertThat(cluster.everyPartitionIsLed()).isTrue();
         assertThat(cluster.ledBy(1).size()).isBetween(MANY_PARTITIONS / 2 - 4, MANY_PARTITIONS / 2 + 4);
         cluster.runMillis(1_000);
@@ -106,6 +106,24 @@ class LeaveTest {
             assertThat(counter.worstMillis).as("of %s", counter.key).isLessThan(100);
             assertThat(cluster.client(1).value(counter.key)).isEqualTo(Long.toString(counter.acknowledged));
         }
+    }
+
+    @Test
+    void aStoppingNodeTransfersOnlyAFewPartitionsAtATime() {
+        OneThreadCluster cluster = cluster(11, MANY_PARTITIONS, STOP_MILLIS);
+        leadAll(cluster, 2);
+        cluster.stop(2);
+        cluster.runMillis(250);
+        assertThat(cluster.ledBy(2).size()).isBetween(MANY_PARTITIONS / 2, MANY_PARTITIONS - 1);
+    }
+
+    @Test
+    void aStoppingNodeWithLittleTimeStillTransfersAllPartitions() {
+        OneThreadCluster cluster = cluster(11, MANY_PARTITIONS, 600);
+        leadAll(cluster, 2);
+        cluster.stop(2);
+        cluster.runUntil(() -> !cluster.isUp(2), 600, "node 2 has stopped");
+        assertThat(cluster.everyPartitionIsLed()).isTrue();
     }
 
     @Test
