@@ -26,6 +26,12 @@ final class ScaledCluster extends Candidate {
             of("9 nodes in copysets", 1, 9, Layout.COPYSETS));
 
     private static final int PARTITIONS = 48;
+    /**
+     * The nodes have a lower priority than the load generator. Otherwise nine nodes would leave the generator too little
+     * processor time: most commands would wait in the generator, and the nodes would not get their full load.
+     */
+    private static final String NICENESS = "15";
+
     private static final int CLIENT_PORT = 21_400;
     private static final int PEER_PORT = 22_400;
     private static final int PORTS_PER_PLACE = 10;
@@ -85,6 +91,9 @@ final class ScaledCluster extends Candidate {
                 servers.add(local(port(CLIENT_PORT, id)));
                 launch(
                         directory.resolve("node" + id + ".log"),
+                        "nice",
+                        "-n",
+                        NICENESS,
                         "env",
                         "RINGLEADER_JAVA_OPTS=-Xmx400m",
                         program,
