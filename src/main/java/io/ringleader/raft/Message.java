@@ -125,7 +125,7 @@ public sealed interface Message {
     record ReadIndex(long from, long to, long term, long ask) implements Message {}
 
     /**
-     * Reply to ReadIndex. The sender was still the leader of its term after the ReadIndex had arrived.
+     * Reply to ReadIndex. The sender was still the leader of its term after the reads had arrived at the follower.
      *
      * @param ask the number of the ReadIndex
      * @param readIndex the commit index that the leader had when the ReadIndex arrived, or a later commit index

@@ -12,7 +12,7 @@ import java.util.Optional;
  * newer, and the read index covers everything that was committed.
  *
  * <p>All reads of a burst of events share one round, including the reads of followers ({@link FollowerReads}). A leader
- * with a {@link Lease} needs no round.
+ * with a {@link Lease} needs no round. Neither does a read of a follower, if this follower and the leader are a majority.
  */
 final class Reads {
     /**
@@ -82,8 +82,8 @@ final class Reads {
         // before the no-op with which its term begins. So until the no-op is committed, the index of the no-op is the
         // read index.
         long readIndex = Math.max(state.commitIndex(), replication.termStartIndex());
-        if (readIndex == state.commitIndex() && lease.isValid(nowNanos)) {
-            boolean isQuestion = asked.asker() != state.self;
+        boolean isQuestion = asked.asker() != state.self;
+        if (readIndex == state.commitIndex() && (lease.isValid(nowNanos) || (isQuestion && isMajorityWith(asked)))) {
             // The reply to a follower's ReadIndex is also valid for its earlier ones, so they need no reply any more.
             pending.removeIf(earlier -> isQuestion && covers(asked, earlier.asked()));
             answer(asked, readIndex);
@@ -92,6 +92,15 @@ final class Reads {
             // the leader when the read arrived.
             pending.add(new Pending(asked, readIndex, heartbeats.wantRound()));
         }
+    }
+
+    /**
+     * Returns whether this leader and the asking follower are a majority, as among three voters. Then the
+     * {@link ReadIndex} proves as much as a round of heartbeats: the follower sent it after its reads had arrived, and
+     * both servers were still in this term. So no newer leader had been elected when the reads arrived (§5.2).
+     */
+    private boolean isMajorityWith(Asked question) {
+        return state.configuration().isMajority(voter -> voter == state.self || voter == question.asker());
     }
 
     /** Begins a round of heartbeats for the reads that have arrived since the last flush. */

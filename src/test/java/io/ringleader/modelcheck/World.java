@@ -37,7 +37,7 @@ enum World {
     READS_OF_THREE(Bounds.of(3, 2, 1).with(READS, 1), 155_178, Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED)),
     FOLLOWER_READS_OF_THREE(
             Bounds.of(3, 2, 1).with(FOLLOWER_READS, 1),
-            239_850,
+            194_214,
             Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED_BY_FOLLOWER)),
     CRASHES_OF_THREE(
             Bounds.of(3, 2, 1).with(CRASHES, 1),

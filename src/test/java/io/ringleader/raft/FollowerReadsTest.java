@@ -211,8 +211,8 @@ class FollowerReadsTest {
     // ---- the leader
 
     /** A leader of term 2 with all entries committed. */
-    private static OneNode leader() {
-        OneNode node = OneNode.of(3).log("[1@1]").leaderOf(2);
+    private static OneNode leader(int voters) {
+        OneNode node = OneNode.of(voters).log("[1@1]").leaderOf(2);
         node.matchedBy2And3(2);
         node.sent();
         return node;
@@ -229,61 +229,80 @@ class FollowerReadsTest {
                 .toList();
     }
 
+    /** Nodes 2 and 3 answer a round of heartbeats. With the leader, they are a majority of five voters. */
+    private static void confirm(OneNode leader, long round) {
+        leader.receive("2>1 HeartbeatReply t2 round " + round);
+        leader.receive("3>1 HeartbeatReply t2 round " + round);
+    }
+
     @Test
-    void aLeaderRepliesAfterARoundThatBeganAfterTheQuestion() {
-        OneNode node = leader();
+    void aLeaderOfThreeRepliesWithoutARound() {
+        OneNode node = leader(3);
         ask(node, 2, 100);
-        assertThat(node.sent())
-                .containsExactly("1>2 Heartbeat t2 commit 2 round 1", "1>3 Heartbeat t2 commit 2 round 1");
+        assertThat(node.sent()).containsExactly("1>2 ReadIndexReply t2 index 2");
+    }
+
+    @Test
+    void aQuestionFromAnEarlierTermGetsNoReply() {
+        OneNode node = leader(3);
+        node.receive(new ReadIndex(2, OneNode.ID, 1, 100));
+        assertThat(answers(node)).isEmpty();
+    }
+
+    @Test
+    void aLeaderOfFiveRepliesAfterARoundThatBeganAfterTheQuestion() {
+        OneNode node = leader(5);
+        ask(node, 2, 100);
+        assertThat(node.sent()).hasSize(4).allMatch(text -> text.endsWith("round 1"));
         node.propose("x");
-        node.matched(3, 3);
+        node.matchedBy2And3(3);
         assertThat(node.raft().commitIndex()).isEqualTo(3);
-        node.sent();
-        node.receive("3>1 HeartbeatReply t2 round 1");
+        confirm(node, 1);
         assertThat(answers(node)).containsExactly(new ReadIndexReply(1, 2, 2, 100, 2));
     }
 
     @Test
     void aQuestionDuringARoundWaitsForTheNextRound() {
-        OneNode node = leader();
+        OneNode node = leader(5);
         node.read(7);
         ask(node, 2, 100);
         node.sent();
-        node.receive("3>1 HeartbeatReply t2 round 1");
+        confirm(node, 1);
         assertThat(answers(node)).isEmpty();
-        node.receive("3>1 HeartbeatReply t2 round 2");
+        confirm(node, 2);
         assertThat(answers(node)).hasSize(1);
     }
 
     @Test
     void questionsAreAnsweredInTheirOrder() {
-        OneNode node = OneNode.of(3).log("[1@1]").leaderOf(2);
+        OneNode node = OneNode.of(5).log("[1@1]").leaderOf(2);
+        node.matched(2, 2);
         ask(node, 2, 100);
         node.raft().receive(AppendReply.matched(3, 1, 2, 2), node.now()); // in one burst with the next question
         ask(node, 2, 101);
-        node.receive("3>1 HeartbeatReply t2 round 9");
+        confirm(node, 9);
         assertThat(answers(node)).extracting(ReadIndexReply::ask).containsExactly(100L, 101L);
     }
 
     @Test
     void aDuplicatedQuestionIsAnsweredOnce() {
-        OneNode node = leader();
+        OneNode node = leader(5);
         ask(node, 2, 101);
         ask(node, 2, 101);
         ask(node, 2, 100);
-        node.receive("3>1 HeartbeatReply t2 round 9");
+        confirm(node, 9);
         assertThat(answers(node)).extracting(ReadIndexReply::ask).containsExactly(101L);
     }
 
     /** A leader that can commit nothing for an hour gets a question from each follower after each heartbeat interval. */
     @Test
     void onlyTheOldestAndTheNewestQuestionOfAFollowerWait() {
-        OneNode node = leader();
+        OneNode node = leader(5);
         for (int question = 100; question < 110; question++) {
             ask(node, 2, question);
             ask(node, 3, question);
         }
-        node.receive("3>1 HeartbeatReply t2 round 99");
+        confirm(node, 99);
         assertThat(answers(node)).extracting(ReadIndexReply::ask).containsExactly(100L, 100L, 109L, 109L);
     }
 }

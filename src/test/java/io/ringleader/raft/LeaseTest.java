@@ -174,7 +174,11 @@ class LeaseTest {
 
     @Test
     void aLeaderWithALeaseAnswersAFollowerAtOnce() {
-        OneNode node = leaderWithLease();
+        OneNode node = OneNode.of(5).settings(SETTINGS).log("[1@1]").leaderOf(2);
+        node.matchedBy2And3(2);
+        long round = heartbeat(node);
+        answer(node, 2, round);
+        answer(node, 3, round);
         node.receive("2>1 ReadIndex t2");
         assertThat(node.sent()).containsExactly("1>2 ReadIndexReply t2 index 2");
     }

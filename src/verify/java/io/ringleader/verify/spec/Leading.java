@@ -48,7 +48,8 @@ record Leading(
      *
      * @param commitIndex the leader's commit index when the read arrived
      * @param round the last round of heartbeats that had begun when the read arrived
-     * @param mustSee the highest index that any server had committed when the read arrived
+     * @param mustSee the highest index that any server had committed when the read arrived; 0 for a
+     *     {@code ReadIndex}, because the reads arrived earlier, and {@link Following} has this index
      * @param leased whether it was possible that the leader had a lease when the read arrived
      */
     record Read(long commitIndex, long round, long mustSee, boolean leased) {}

@@ -44,12 +44,12 @@ final class Reading {
 
     private static Server waiting(Server server, Leading.Asker asker, Moment now) {
         Leading leading = server.leading();
+        long mustSee = asker.server() == server.id() ? now.committed() : 0;
         return leading.reads().containsKey(asker)
                 ? server
                 : server.with(leading.withRead(
                         asker,
-                        new Leading.Read(
-                                server.commitIndex(), leading.round(), now.committed(), now.mayHaveLease(server))));
+                        new Leading.Read(server.commitIndex(), leading.round(), mustSee, now.mayHaveLease(server))));
     }
 
     /** The server serves a read. Before that, it must have committed everything that the read must see. */
@@ -82,7 +82,8 @@ final class Reading {
     /**
      * Returns why the leader must not answer {@code asker} yet; null if it may answer. {@code asker} is a read of the
      * leader itself, or a {@code ReadIndex} of a follower. Before the leader answers, it must know what is committed.
-     * It must also know that no newer leader had been elected when the read or the {@code ReadIndex} arrived.
+     * It must also know that no newer leader had been elected when the read arrived. A follower sends its
+     * {@code ReadIndex} after its reads have arrived, so this message counts like the answer to a later round.
      */
     private static String whyNotProven(Server server, Leading.Asker asker, long readIndex) {
         Leading leading = server.leading();
@@ -92,7 +93,9 @@ final class Reading {
         }
         boolean isConfirmed = Membership.isMajority(
                 server.configuration(),
-                voter -> voter == server.id() || leading.answered().getOrDefault(voter, 0L) > read.round());
+                voter -> voter == server.id()
+                        || voter == asker.server()
+                        || leading.answered().getOrDefault(voter, 0L) > read.round());
         if (!read.leased() && !isConfirmed) {
             return "no majority has answered a round after round " + read.round() + ": " + leading.answered();
         } else if (readIndex < read.commitIndex() || readIndex > server.commitIndex()) {
