@@ -12,7 +12,8 @@ import java.util.Optional;
  * newer, and the read index covers everything that was committed.
  *
  * <p>All reads of a burst of events share one round, including the reads of followers ({@link FollowerReads}). A leader
- * with a {@link Lease} needs no round. Neither does a read of a follower, if this follower and the leader are a majority.
+ * with a {@link Lease} needs no round. A read of a follower needs no round if this follower and the leader are a
+ * majority.
  */
 final class Reads {
     /**

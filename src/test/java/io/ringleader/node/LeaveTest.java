@@ -58,19 +58,20 @@ class LeaveTest {
     }
 
     /**
-     * Lets the node lead all partitions. A leader refuses the transfer while the node is not caught up, for example
-     * after an election. So the test asks again.
+     * Returns a cluster in which the node leads all partitions. A leader refuses the transfer while the node is not
+     * caught up, for example after an election. So the test asks again.
      */
-    private static void leadAll(OneThreadCluster cluster, int node) {
-        int partitions = cluster.config().partitions();
-        for (int tries = 0; tries < 50 && cluster.ledBy(node).size() < partitions; tries++) {
-            IntStream.range(0, partitions)
+    private static OneThreadCluster allLedBy(int node, long stopMillis) {
+        OneThreadCluster cluster = cluster(11, MANY_PARTITIONS, stopMillis);
+        for (int tries = 0; tries < 50 && cluster.ledBy(node).size() < MANY_PARTITIONS; tries++) {
+            IntStream.range(0, MANY_PARTITIONS)
                     .filter(partition -> cluster.leaderOf(partition) != node && cluster.leaderOf(partition) != 0)
                     .forEach(partition ->
                             cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, node));
             cluster.runMillis(100);
         }
-        assertThat(cluster.ledBy(node)).hasSize(partitions);
+        assertThat(cluster.ledBy(node)).hasSize(MANY_PARTITIONS);
+        return cluster;
     }
 
     private static List<Counter> counters(OneThreadCluster cluster, List<Integer> nodes) {
@@ -86,8 +87,7 @@ class LeaveTest {
 
     @Test
     void clientsHardlyNoticeThatTheLeaderOfEverythingStops() {
-        OneThreadCluster cluster = cluster(11, MANY_PARTITIONS, STOP_MILLIS);
-        leadAll(cluster, 2);
+        OneThreadCluster cluster = allLedBy(2, STOP_MILLIS);
         List<Counter> counters = counters(cluster, List.of(1, 3));
         cluster.runMillis(100);
         long beganMillis = cluster.nowMillis();
@@ -110,8 +110,7 @@ class LeaveTest {
 
     @Test
     void aStoppingNodeTransfersOnlyAFewPartitionsAtATime() {
-        OneThreadCluster cluster = cluster(11, MANY_PARTITIONS, STOP_MILLIS);
-        leadAll(cluster, 2);
+        OneThreadCluster cluster = allLedBy(2, STOP_MILLIS);
         cluster.stop(2);
         cluster.runMillis(250);
         assertThat(cluster.ledBy(2).size()).isBetween(MANY_PARTITIONS / 2, MANY_PARTITIONS - 1);
@@ -119,8 +118,7 @@ class LeaveTest {
 
     @Test
     void aStoppingNodeWithLittleTimeStillTransfersAllPartitions() {
-        OneThreadCluster cluster = cluster(11, MANY_PARTITIONS, 600);
-        leadAll(cluster, 2);
+        OneThreadCluster cluster = allLedBy(2, 600);
         cluster.stop(2);
         cluster.runUntil(() -> !cluster.isUp(2), 600, "node 2 has stopped");
         assertThat(cluster.everyPartitionIsLed()).isTrue();
