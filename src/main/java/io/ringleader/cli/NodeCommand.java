@@ -15,6 +15,8 @@ final class NodeCommand {
     /** bin/ringleader writes its own path into this environment variable. */
     private static final String LAUNCHER = "RINGLEADER_LAUNCHER";
 
+    private static final String MAIN = "io.ringleader.cli.Main";
+
     private NodeCommand() {}
 
     /** @param nodes how many nodes share the memory */
@@ -32,7 +34,7 @@ final class NodeCommand {
         command.addAll(heapFlags(flags, Runtime.getRuntime().maxMemory() >> 20, nodes));
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
-        command.add(Main.class.getName());
+        command.add(MAIN);
         command.add("serve");
         command.add("--config");
         command.add(configFile.toString());

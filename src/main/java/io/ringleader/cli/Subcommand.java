@@ -7,22 +7,24 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command of {@code ringleader} that returns an exit code. */
-abstract class Subcommand implements Callable<Integer> {
+public abstract class Subcommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    protected Subcommand() {}
+
     /** Standard output. {@code println} and {@code printf} flush it, {@code print} does not. */
-    final PrintWriter out() {
+    protected final PrintWriter out() {
         return spec.commandLine().getOut();
     }
 
     /** Standard error. It is flushed like {@link #out}. */
-    final PrintWriter err() {
+    protected final PrintWriter err() {
         return spec.commandLine().getErr();
     }
 
     /** Returns an exception for the caller to throw. The command then prints its usage and ends with exit code 2. */
-    final ParameterException wrongArguments(String message) {
+    protected final ParameterException wrongArguments(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 }

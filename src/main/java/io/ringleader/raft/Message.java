@@ -92,11 +92,11 @@ public sealed interface Message {
             long conflictTerm,
             long conflictIndex)
             implements Message {
-        static AppendReply matched(long from, long to, long term, long matchIndex) {
+        public static AppendReply matched(long from, long to, long term, long matchIndex) {
             return new AppendReply(from, to, term, true, matchIndex, 0, 0, 0);
         }
 
-        static AppendReply refused(
+        public static AppendReply refused(
                 long from, long to, long term, long rejectedIndex, long conflictTerm, long conflictIndex) {
             return new AppendReply(from, to, term, false, 0, rejectedIndex, conflictTerm, conflictIndex);
         }

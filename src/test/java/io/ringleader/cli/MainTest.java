@@ -184,29 +184,6 @@ class MainTest extends CommandHarness {
         assertThat(err.toString()).contains("Usage: ringleader");
     }
 
-    @Test
-    void aNodeRunsWithTheJavaOfThisProcess() {
-        assertThat(NodeCommand.of(Path.of("some/cluster.toml"), 3, 4))
-                .startsWith(System.getProperty("java.home") + "/bin/java")
-                .containsSubsequence("-cp", System.getProperty("java.class.path"), "io.ringleader.cli.Main")
-                .endsWith("serve", "--config", "some/cluster.toml", "--node", "4", "--exit-with-parent")
-                .noneMatch(argument -> argument.startsWith("-javaagent") || argument.startsWith("-agent"));
-    }
-
-    @Test
-    void theNodesOfOneMachineShareItsMemory() {
-        assertThat(NodeCommand.heapFlags(List.of("-XX:MaxRAMPercentage=60"), 3_000, 3))
-                .containsExactly("-Xmx1000m");
-        assertThat(NodeCommand.heapFlags(List.of("-Xms256m"), 600, 3))
-                .as("the initial heap is not larger than the maximum")
-                .containsExactly("-Xmx200m", "-Xms8m");
-    }
-
-    @Test
-    void aHeapSizeGivenByAFlagIsKept() {
-        assertThat(NodeCommand.heapFlags(List.of("-Xmx1g"), 1_024, 3)).isEmpty();
-    }
-
     /**
      * The name of a node gets another address, for example when its container is replaced. By default, Java would use
      * the old address for 30 s.

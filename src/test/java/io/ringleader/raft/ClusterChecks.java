@@ -69,7 +69,7 @@ final class ClusterChecks implements NodeEvents {
         while (durableIndex < properties.committedIndex()) {
             Entry entry = properties.committed(++durableIndex);
             boolean isDurable = cluster.up().stream()
-                    .map(other -> other.state().log)
+                    .map(RaftNode::raft)
                     .flatMap(other -> configurationsThatCount(other, entry.index()))
                     .filter(configuration -> !configuration.equals(Configuration.NONE))
                     .anyMatch(configuration -> configuration.isMajority(holder -> holds(holder, entry)));
@@ -82,10 +82,10 @@ final class ClusterChecks implements NodeEvents {
      * the index of the entry, and the newest one. This log may lack the configuration that the leader used, so the
      * caller looks at the logs of all nodes.
      */
-    private static Stream<Configuration> configurationsThatCount(RaftLog log, long index) {
-        return log.covers(index) && index >= log.snapshot().index()
-                ? Stream.of(log.configurationAt(index), log.configuration())
-                : Stream.of(log.configuration());
+    private static Stream<Configuration> configurationsThatCount(Raft raft, long index) {
+        return index >= raft.snapshot().index() && index <= raft.lastIndex()
+                ? Stream.of(raft.configurationAt(index), raft.configuration())
+                : Stream.of(raft.configuration());
     }
 
     /**

@@ -141,7 +141,7 @@ final class OneNode implements NodeEvents {
     }
 
     RaftState state() {
-        return node.state();
+        return node.raft().state();
     }
 
     Progress progress(long voter) {

@@ -238,7 +238,10 @@ final class RaftCluster implements NodeEvents {
 
     /** Moves the clock to the election timeout of one node. Only this node notices it. */
     void timeout(int id) {
-        nowNanos = Math.max(nowNanos, node(id).state().electionDeadlineNanos());
+        long waitNanos = node(id).raft().untilElectionNanos(nowNanos);
+        if (waitNanos > 0 && waitNanos < Long.MAX_VALUE) {
+            nowNanos += waitNanos;
+        }
         tick(id);
     }
 

@@ -73,7 +73,12 @@ public final class RandomSchedule {
     /** Null in schedules that do not cut off a leader on purpose. */
     private final StrandedLeader stranded;
 
-    public RandomSchedule(long seed) {
+    /** Runs the schedule of this seed, for {@code make mutants}. */
+    public static void run(long seed) {
+        new RandomSchedule(seed).runEvents(2_000);
+    }
+
+    RandomSchedule(long seed) {
         random = new Random(seed);
         int size = 1 + random.nextInt(5);
         Settings settings = new Settings()
@@ -112,7 +117,7 @@ public final class RandomSchedule {
         return cluster.validator;
     }
 
-    public void run(int events) {
+    void runEvents(int events) {
         for (int i = 0; i < events; i++) {
             step();
             if (cluster.leaders().size() > 1) {

@@ -81,7 +81,7 @@ class RandomScheduleTest {
     private static RandomSchedule run(long seed) {
         RandomSchedule schedule = new RandomSchedule(seed);
         try {
-            schedule.run(EVENTS);
+            schedule.runEvents(EVENTS);
         } catch (RuntimeException e) {
             throw new AssertionError(
                     "Seed " + seed + " failed (replay with -Draft.seed=" + seed + "): " + e.getMessage(), e);

@@ -173,25 +173,20 @@ final class SafetyProperties implements NodeEvents {
     private void appendOnly(RaftNode node) {
         if (node.isLeader()) {
             leader(node).ifPresent(leader -> {
-                RaftLog log = node.state().log;
-                if (leader.last.index() > log.base().index() && !has(log, leader.last)) {
+                LogView log = node.log();
+                if (leader.last.index() > log.base().index() && !log.has(leader.last.index(), leader.last.term())) {
                     breaks(
                             Property.LEADER_APPEND_ONLY,
                             "node " + node.id + " leads term " + node.raft().term() + " and has deleted its entry "
                                     + text(leader.last));
                 }
-                leader.last = new Position(log.lastIndex(), log.lastTerm());
+                leader.last = new Position(log.lastIndex(), log.term(log.lastIndex()));
             });
         }
     }
 
-    /** Like {@link RaftLog#matches}, but this copy is correct even if a {@link Variant} changes that method. */
-    private static boolean has(RaftLog log, Position position) {
-        return log.covers(position.index()) && log.term(position.index()) == position.term();
-    }
-
     private void recordCommits(RaftNode node) {
-        RaftLog log = node.state().log;
+        LogView log = node.log();
         long last = Math.min(node.raft().commitIndex(), log.lastIndex());
         if (last > committedIndex()
                 && log.base().index() <= committedIndex()
@@ -204,13 +199,13 @@ final class SafetyProperties implements NodeEvents {
 
     private void leaderCompleteness(RaftNode node) {
         leader(node).ifPresent(leader -> {
-            RaftLog log = node.state().log;
+            LogView log = node.log();
             for (long index = committedIndex();
                     index > Math.max(leader.completeIndex, log.base().index());
                     index--) {
                 Committed known = committed.get((int) index - 1);
                 if (known.inTerm() < node.raft().term()
-                        && !has(log, new Position(index, known.entry().term()))) {
+                        && !log.has(index, known.entry().term())) {
                     breaks(
                             Property.LEADER_COMPLETENESS,
                             "node " + node.id + " leads term " + node.raft().term() + " without the entry "
@@ -233,7 +228,7 @@ final class SafetyProperties implements NodeEvents {
             }
             applied(node, entry);
         }
-        changedFrom.put(node.id, node.state().log.firstIndex());
+        changedFrom.put(node.id, node.log().firstIndex());
     }
 
     @Override
@@ -249,7 +244,7 @@ final class SafetyProperties implements NodeEvents {
      */
     private void logMatching(RaftNode node) {
         Long from = changedFrom.remove(node.id);
-        RaftLog log = node.state().log;
+        LogView log = node.log();
         if (from != null) {
             for (long index = Math.max(from, log.firstIndex()); index <= log.lastIndex(); index++) {
                 matching(log.entry(index), new Position(index - 1, log.term(index - 1)));

@@ -13,7 +13,7 @@ class SafetyPropertiesTest {
         cluster.elect(1);
         cluster.propose(1, "hello");
 
-        cluster.node(1).state().log.truncateFrom(2);
+        cluster.node(1).raft().state().log.truncateFrom(2);
         cluster.properties.check();
 
         assertThat(cluster.properties.broken())

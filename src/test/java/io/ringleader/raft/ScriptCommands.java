@@ -445,8 +445,8 @@ final class ScriptCommands {
     // ---- what a script shows
 
     private void log(int id) {
-        RaftLog log = cluster.node(id).state().log;
-        List<Entry> entries = log.slice(log.firstIndex(), log.lastIndex(), Long.MAX_VALUE);
+        LogView log = cluster.node(id).log();
+        List<Entry> entries = log.from(0);
         trace.add(id + " log " + (log.base().index() > 0 ? "after " + log.base() + " " : "")
                 + MessageText.entries(entries));
     }
@@ -459,10 +459,7 @@ final class ScriptCommands {
     }
 
     private void progress(int id) {
-        for (Progress voter : cluster.node(id).state().progress) {
-            trace.add(id + " knows of " + voter.server + ": " + voter.state() + " match " + voter.matchIndex()
-                    + " next " + voter.nextIndex());
-        }
+        cluster.node(id).raft().describeProgress().forEach(line -> trace.add(id + " knows of " + line));
     }
 
     private void inFlight() {

@@ -81,7 +81,7 @@ final class StrandedLeader {
     private static boolean conflict(RaftNode node, RaftNode other) {
         long index = other.appliedIndex();
         return index > node.raft().commitIndex()
-                && !node.state().log.matches(index, other.state().log.term(index));
+                && !node.log().has(index, other.log().term(index));
     }
 
     /**

@@ -1,11 +1,7 @@
 package io.ringleader.mutants;
 
-import io.ringleader.node.replica.RaftLoopSchedule;
-import io.ringleader.node.replica.StoreHostSchedule;
-import io.ringleader.raft.RandomSchedule;
-import io.ringleader.store.StoreBesideModel;
-import io.ringleader.store.TransactionsBesideModel;
 import io.ringleader.verify.sim.Simulation;
+import java.lang.reflect.InvocationTargetException;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
@@ -15,19 +11,19 @@ import java.util.function.LongConsumer;
  */
 enum Harness {
     /** Raft alone, on networks that lose, duplicate and reorder messages. */
-    SCHEDULES("random schedules", 300, Set.of("raft"), seed -> new RandomSchedule(seed).run(2_000)),
+    SCHEDULES("random schedules", 300, Set.of("raft"), test("raft.RandomSchedule")),
 
     /** The state machine of a partition, compared with a simple model. */
-    STORE("store beside its model", 200, Set.of("store"), StoreBesideModel::run),
+    STORE("store beside its model", 200, Set.of("store"), test("store.StoreBesideModel")),
 
     /** Locks and votes of one participant, compared with a simple model. */
-    TRANSACTIONS("transactions beside their model", 300, Set.of("store"), TransactionsBesideModel::run),
+    TRANSACTIONS("transactions beside their model", 300, Set.of("store"), test("store.TransactionsBesideModel")),
 
     /** The store loop alone: entries, reads, captures and snapshots to load, in any order. */
-    STORE_LOOP("store loop", 100, Set.of("node", "store"), StoreHostSchedule::run),
+    STORE_LOOP("store loop", 100, Set.of("node", "store"), test("node.replica.StoreHostSchedule")),
 
     /** The raft loops of three nodes, which pause and then receive many messages at once, with slow logs. */
-    RAFT_LOOPS("raft loops", 200, Set.of("node", "raft"), RaftLoopSchedule::run),
+    RAFT_LOOPS("raft loops", 200, Set.of("node", "raft"), test("node.replica.RaftLoopSchedule")),
 
     /** Whole nodes, on simulated networks, disks and clocks. */
     SIMULATION(
@@ -48,6 +44,21 @@ enum Harness {
         this.seeds = seeds;
         this.packages = packages;
         this.run = run;
+    }
+
+    /** Calls the static method {@code run(long seed)} of this class of {@code src/test}, below {@code io.ringleader}. */
+    private static LongConsumer test(String name) {
+        return seed -> {
+            try {
+                Class.forName("io.ringleader." + name)
+                        .getMethod("run", long.class)
+                        .invoke(null, seed);
+            } catch (InvocationTargetException e) {
+                throw new AssertionError(e.getCause());
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError("There is no random test " + name + ".", e);
+            }
+        };
     }
 
     /** The most seeds to try, beginning at 1. */

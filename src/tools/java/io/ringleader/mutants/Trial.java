@@ -42,6 +42,8 @@ final class Trial {
         for (int seed = 1; seed <= seeds; seed++) {
             try {
                 test.accept(seed);
+            } catch (LinkageError missing) {
+                throw missing;
             } catch (Throwable failure) {
                 double seconds = (System.nanoTime() - begunNanos) / 1e9;
                 System.out.printf("%s\t%s\t%d\t%.1f\t%s%n", CAUGHT, name, seed, seconds, reason(failure));

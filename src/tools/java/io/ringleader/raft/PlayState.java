@@ -67,7 +67,8 @@ final class PlayState {
         json.name("term").value(base.term()).end('}');
         json.name("last").value(node.isUp() ? node.raft().lastIndex() : node.disk.lastIndex());
         json.name("log").begin('[');
-        for (Entry entry : node.isUp() ? endOf(node.state().log) : endOf(node.disk.entries())) {
+        for (Entry entry :
+                node.isUp() ? node.log().from(node.log().lastIndex() - SHOWN + 1) : endOf(node.disk.entries())) {
             entry(node.disk.withPayload(entry), json);
         }
         json.end(']').end('}');
@@ -81,11 +82,7 @@ final class PlayState {
         if (node.isLeader()) {
             return (nowNanos / Settings.HEARTBEAT + 1) * Settings.HEARTBEAT;
         }
-        return node.state().isVoter() ? node.state().electionDeadlineNanos() : 0;
-    }
-
-    private static List<Entry> endOf(RaftLog log) {
-        return log.slice(Math.max(log.firstIndex(), log.lastIndex() - SHOWN + 1), log.lastIndex(), Long.MAX_VALUE);
+        return node.raft().isVoter() ? nowNanos + node.raft().untilElectionNanos(nowNanos) : 0;
     }
 
     private static List<Entry> endOf(List<Entry> log) {

@@ -60,7 +60,7 @@ class ShowScriptTest {
             }
         }
         for (RaftNode node : recorder.cluster().up()) {
-            RaftLog log = node.state().log;
+            LogView log = node.log();
             SortedMap<Long, Long> terms = new TreeMap<>();
             for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
                 terms.put(index, log.term(index));

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
                 "Simulates a whole cluster with random faults. The same seed always does the same. With --minutes, runs"
                         + " random seeds on all cores and goes on when one fails.",
         mixinStandardHelpOptions = true)
-final class SimulateCommand extends Subcommand {
+public final class SimulateCommand extends Subcommand {
     private static final long TRACE_BYTES = 64L << 20;
 
     @Option(names = "--seed", paramLabel = "N", description = "The first seed; without it, a random one.")
@@ -74,6 +74,9 @@ final class SimulateCommand extends Subcommand {
             defaultValue = "" + TRACE_BYTES,
             description = "Memory for the latest events, in bytes. Default: ${DEFAULT-VALUE}.")
     private long traceBytes;
+
+    /** For {@link java.util.ServiceLoader}. */
+    public SimulateCommand() {}
 
     @Override
     public Integer call() throws InterruptedException {

@@ -22,7 +22,7 @@ import java.util.List;
  *
  * Each method says on which loop it runs.
  */
-public final class ReplicaComparison {
+public final class ReplicaComparison implements Digester {
     /**
      * After this time, a node begins to compare the replicas of the next partition that it leads. If the last
      * comparison took long, the node waits for {@link #REST_SHARE} times the duration of that comparison.
@@ -38,12 +38,6 @@ public final class ReplicaComparison {
     private static final long SLICE_BYTES = 1 << 20;
 
     private static final long PAUSE_NANOS = 10_000_000L;
-    /**
-     * A replica computes no digest for an entry that is at least this much older than the newest entry that is applied
-     * with it. Suppose a replica has just started: it applies many old entries at once, and old digests would only cost
-     * time.
-     */
-    private static final long RECENT_MILLIS = 10_000;
 
     /**
      * A captured state keeps memory occupied until its digest is computed. If this many captured states wait, the next
@@ -73,7 +67,7 @@ public final class ReplicaComparison {
     }
 
     /** From now on, regularly begins a comparison. May be called before the loops run, or on any of them. */
-    void start() {
+    public void start() {
         env.clientLoop().schedule(Math.max(PERIOD_NANOS, REST_SHARE * lastTookNanos), () -> {
             beginNext();
             start();
@@ -92,20 +86,8 @@ public final class ReplicaComparison {
         }
     }
 
-    /**
-     * Returns whether an entry that asks for digests is so recent that this replica computes a digest.
-     *
-     * @param newestMillis the newest time stamp among the entries that are applied together with this entry
-     */
-    static boolean isRecent(long entryMillis, long newestMillis) {
-        return newestMillis - entryMillis < RECENT_MILLIS;
-    }
-
-    /**
-     * Computes the digest of a captured state in the background, and writes the digest into the log. Called on the
-     * store loop.
-     */
-    void digest(SnapshotCapture capture) {
+    @Override
+    public void digest(SnapshotCapture capture) {
         env.snapshotLoop().execute(() -> {
             if (waiting.size() == WAITING_MAX) {
                 capture.release();
@@ -119,8 +101,8 @@ public final class ReplicaComparison {
         });
     }
 
-    /** Gives up the digest of a captured state, because there is no memory for it. Called on the store loop. */
-    void drop(SnapshotCapture capture) {
+    @Override
+    public void drop(SnapshotCapture capture) {
         env.snapshotLoop().execute(() -> {
             capture.release();
             Task first = waiting.peek(); // readSlice() removes this one
@@ -170,8 +152,8 @@ public final class ReplicaComparison {
         });
     }
 
-    /** Compares digests that replicas have written into the log of the partition. Called on the store loop. */
-    void onDigests(int partition, List<StateDigest> digests) {
+    @Override
+    public void onDigests(int partition, List<StateDigest> digests) {
         env.raftLoop().execute(() -> {
             PartitionGroup group = raft.group(partition);
             if (group != null) {
