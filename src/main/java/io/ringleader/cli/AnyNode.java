@@ -9,7 +9,7 @@ import java.util.Optional;
  * A connection to any node of a cluster. If a call fails, this class pauses, connects again and repeats the call. So a
  * command continues if a node dies, or if a partition has no leader for a moment. This class is not thread-safe.
  */
-final class AnyNode implements Closeable {
+public final class AnyNode implements Closeable {
     private static final long PAUSE_MILLIS = 500;
 
     /** Chooses the node for each new connection. */
@@ -19,7 +19,7 @@ final class AnyNode implements Closeable {
     }
 
     /** Sends commands and reads their replies. It must be safe to repeat a call. */
-    interface Call<T> {
+    public interface Call<T> {
         T ask(NodeConnection node) throws IOException;
     }
 
@@ -35,13 +35,13 @@ final class AnyNode implements Closeable {
 
     private NodeTarget target;
 
-    AnyNode(Choice choice, Optional<String> login) {
+    public AnyNode(Choice choice, Optional<String> login) {
         this.choice = choice;
         this.login = login;
     }
 
     /** @throws IOException with the last problem, if the patience has ended */
-    <T> T ask(Call<T> call, Patience patience) throws IOException, InterruptedException {
+    public <T> T ask(Call<T> call, Patience patience) throws IOException, InterruptedException {
         for (int attempts = 1; true; attempts++) {
             try {
                 if (connection == null) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "with a higher version."
         },
         mixinStandardHelpOptions = true)
-final class ApplyCommand extends Subcommand {
+public final class ApplyCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "The new configuration file, with a higher version under [ring].")
     private Path file;
 

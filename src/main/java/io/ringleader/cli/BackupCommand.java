@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                     + " moment, and either all writes of a transaction or none."
         },
         mixinStandardHelpOptions = true)
-final class BackupCommand extends Subcommand {
+public final class BackupCommand extends Subcommand {
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
 

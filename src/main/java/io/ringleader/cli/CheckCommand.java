@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         name = "check",
         description = "Checks a configuration file and shows how it spreads the partitions over the nodes.",
         mixinStandardHelpOptions = true)
-final class CheckCommand extends Subcommand {
+public final class CheckCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "The configuration file of a cluster.")
     private Path file;
 

@@ -11,7 +11,7 @@ import java.util.List;
  * @param moving the partitions whose replicas are not yet on the nodes that the ring names
  * @param fileDiffers whether the configuration file describes another ring, and its version is not lower
  */
-record ClusterFacts(
+public record ClusterFacts(
         boolean well,
         List<Node> nodes,
         List<Partition> partitions,
@@ -47,7 +47,7 @@ record ClusterFacts(
      * @param whole whether all replicas vote and have caught up
      * @param electedMillis when the leader was elected, by the leader's clock; 0 if the leader does not know it
      */
-    record Partition(
+    public record Partition(
             int partition,
             int leader,
             boolean writable,

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * Combines the reports of all nodes of a cluster: which nodes are up, which node leads each partition, and which
  * replicas lag behind.
  */
-final class ClusterReport {
+public final class ClusterReport {
     private static final String NONE = "-";
     private static final int NUMBERS_SHOWN = 10;
 
@@ -33,7 +33,7 @@ final class ClusterReport {
     private final String adviceForFile;
 
     /** @param file the ring in the configuration file; empty if there is no file */
-    ClusterReport(List<NodeReport> asked, Optional<RingRecord> file) {
+    public ClusterReport(List<NodeReport> asked, Optional<RingRecord> file) {
         Optional<RingRecord> inForce = NodeReport.ringOf(asked);
         // A node that is down and not in the ring has left the cluster, so the report does not list it.
         nodes = asked.stream()
@@ -189,7 +189,7 @@ final class ClusterReport {
      *
      * @param only the only partition to show; empty for all partitions
      */
-    ClusterFacts facts(Optional<Integer> only) {
+    public ClusterFacts facts(Optional<Integer> only) {
         return new ClusterFacts(isWell(), nodeFacts(), shown(only), ring, moving, !adviceForFile.isEmpty());
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Exit code: 0 if the cluster now has an item for each key of memcached, otherwise 1."
         },
         mixinStandardHelpOptions = true)
-final class ImportCommand extends Subcommand {
+public final class ImportCommand extends Subcommand {
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int WORKERS = 8;
     private static final int PAUSE_MILLIS = 500;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "If you give another number of nodes, replicas or zones, the cluster moves its replicas while it serves clients."
         },
         mixinStandardHelpOptions = true)
-final class LocalCommand implements Callable<Integer> {
+public final class LocalCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (3).")
     private Integer nodes;
 

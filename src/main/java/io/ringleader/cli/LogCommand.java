@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Exit code: 0, or 1 if something is damaged."
         },
         mixinStandardHelpOptions = true)
-final class LogCommand extends Subcommand {
+public final class LogCommand extends Subcommand {
     private static final int COMMANDS_SHOWN = 4;
     private static final int KEY_SHOWN = 40;
 

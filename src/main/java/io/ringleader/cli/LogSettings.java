@@ -9,8 +9,8 @@ import java.util.Map;
  * Checks the environment variables for the log, and replaces unknown values. The logger itself would print nothing for
  * an unknown format, and everything for an unknown level.
  */
-final class LogSettings {
-    static final String LEVEL = "RINGLEADER_LOG_LEVEL";
+public final class LogSettings {
+    public static final String LEVEL = "RINGLEADER_LOG_LEVEL";
     static final String FORMAT = "RINGLEADER_LOG_FORMAT";
 
     private static final List<String> FORMATS = List.of("text", "json");
@@ -23,7 +23,7 @@ final class LogSettings {
      * Checks the variables and copies their values into system properties, because the logger prefers system properties
      * to environment variables. Returns a message for each wrong value.
      */
-    static List<String> apply(Map<String, String> environment) {
+    public static List<String> apply(Map<String, String> environment) {
         List<String> problems = new ArrayList<>();
         apply(FORMAT, FORMATS, environment, problems);
         apply(LEVEL, LEVELS, environment, problems);

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * @param leftBytes total size of the replicas that are missing. Some of their data may be copied already
  * @param silent the nodes of the ring that do not answer
  */
-record Moves(int partitions, List<Integer> unsettled, int learners, long leftBytes, List<Integer> silent) {
+public record Moves(int partitions, List<Integer> unsettled, int learners, long leftBytes, List<Integer> silent) {
     private static final long LOOK_MILLIS = 500;
     private static final int BAR_CELLS = 30;
 
@@ -59,7 +59,7 @@ record Moves(int partitions, List<Integer> unsettled, int learners, long leftByt
     }
 
     /** Waits until every replica is on a node that the ring names, and shows the progress. */
-    static void await(RingClient client, RingRecord before, RingRecord ring, Consumer<String> show)
+    public static void await(RingClient client, RingRecord before, RingRecord ring, Consumer<String> show)
             throws InterruptedException {
         String last = "";
         while (true) {

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 /**
  * A connection from a command of this program to a node, with the protocol of memcached. This class is not thread-safe.
  */
-final class NodeConnection implements Closeable {
+public final class NodeConnection implements Closeable {
     /** Timeout for commands that move data. */
-    static final int PATIENT_MILLIS = 30_000;
+    public static final int PATIENT_MILLIS = 30_000;
 
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int LINE_MAX_BYTES = 4 << 20;
@@ -36,7 +36,7 @@ final class NodeConnection implements Closeable {
      * @param login user and password with a space between them; empty if clients need not log in
      * @param timeoutMillis how long to wait for the connection, and later for each part of a reply
      */
-    NodeConnection(NodeTarget target, Optional<String> login, int timeoutMillis) throws IOException {
+    public NodeConnection(NodeTarget target, Optional<String> login, int timeoutMillis) throws IOException {
         InetSocketAddress address = target.resolved();
         if (address.isUnresolved()) {
             throw new IOException("the host name is unknown");
@@ -67,13 +67,13 @@ final class NodeConnection implements Closeable {
     }
 
     /** Sends a command and returns the first line of the reply. */
-    String ask(String command) throws IOException {
+    public String ask(String command) throws IOException {
         send(command + "\r\n");
         return line();
     }
 
     /** Sends a command such as {@code stats settings}, and returns the values of the reply by their names. */
-    Map<String, String> stats(String command) throws IOException {
+    public Map<String, String> stats(String command) throws IOException {
         Map<String, String> stats = new TreeMap<>();
         for (String line = ask(command); !line.equals("END"); line = line()) {
             String[] words = line.split(" ", 3);
@@ -87,17 +87,17 @@ final class NodeConnection implements Closeable {
         return stats;
     }
 
-    void send(String text) throws IOException {
+    public void send(String text) throws IOException {
         send(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Puts the bytes into a buffer, which is sent when it is full or when {@link #line} is called. */
-    void send(byte[] bytes) throws IOException {
+    public void send(byte[] bytes) throws IOException {
         out.write(bytes);
     }
 
     /** Sends the buffered bytes, and returns the next line of the reply, without its line end. */
-    String line() throws IOException {
+    public String line() throws IOException {
         out.flush();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = in.read(); b != '\n'; b = in.read()) {
@@ -112,7 +112,7 @@ final class NodeConnection implements Closeable {
     }
 
     /** Sends the buffered bytes, and returns whether no byte of a reply arrives within this time. */
-    boolean isQuiet(int millis) throws IOException {
+    public boolean isQuiet(int millis) throws IOException {
         out.flush();
         int usualMillis = socket.getSoTimeout();
         socket.setSoTimeout(millis);
@@ -129,14 +129,14 @@ final class NodeConnection implements Closeable {
     }
 
     /** Returns the next bytes of the reply, and skips the line end after them. */
-    byte[] bytes(int length) throws IOException {
+    public byte[] bytes(int length) throws IOException {
         byte[] bytes = exactly(length);
         exactly(2);
         return bytes;
     }
 
     /** Sends the buffered bytes, and returns the next bytes of the reply. */
-    byte[] exactly(int length) throws IOException {
+    public byte[] exactly(int length) throws IOException {
         out.flush();
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
@@ -146,7 +146,7 @@ final class NodeConnection implements Closeable {
     }
 
     /** @param connection may be null */
-    static void closeQuietly(NodeConnection connection) {
+    public static void closeQuietly(NodeConnection connection) {
         try {
             if (connection != null) {
                 connection.close();

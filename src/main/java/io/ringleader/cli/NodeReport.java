@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param general the node's reply to {@code stats}
  * @param ring the ring that the node uses; empty if the node did not answer or has not joined a cluster yet
  */
-record NodeReport(
+public record NodeReport(
         int id,
         String address,
         Optional<String> problem,
@@ -50,36 +50,36 @@ record NodeReport(
         }
     }
 
-    static NodeReport silent(int id, String address, String problem) {
+    public static NodeReport silent(int id, String address, String problem) {
         return new NodeReport(id, address, Optional.of(problem), Map.of(), Map.of(), Map.of(), Optional.empty());
     }
 
     /** Returns the newest ring that any of the nodes knows. */
-    static Optional<RingRecord> ringOf(List<NodeReport> nodes) {
+    public static Optional<RingRecord> ringOf(List<NodeReport> nodes) {
         return nodes.stream().flatMap(node -> node.ring().stream()).max(Comparator.comparingLong(RingRecord::version));
     }
 
     /** Whether the node has no replicas and is not in the ring. */
-    boolean mayBeStopped() {
+    public boolean mayBeStopped() {
         return general("may_be_stopped", 0) > 0;
     }
 
-    boolean isUp() {
+    public boolean isUp() {
         return problem.isEmpty();
     }
 
     /** Returns the release that the node runs; empty if the node is down. */
-    String version() {
+    public String version() {
         return general.getOrDefault("version", "").replaceFirst(".*-", "");
     }
 
     /** Returns the commit from which the node's program was built; empty if the node does not tell it. */
-    String commit() {
+    public String commit() {
         return general.getOrDefault("commit", "");
     }
 
     /** Returns the problem with the node's disk; empty if the node reports none. */
-    Optional<String> diskTrouble() {
+    public Optional<String> diskTrouble() {
         long usableBytes = general("disk_usable_bytes", Long.MAX_VALUE);
         long wantedBytes = general("disk_wanted_bytes", 0);
         if (general("disk_hangs_millis", 0) > 0) {
@@ -97,29 +97,29 @@ record NodeReport(
     }
 
     /** Returns the time at which the node found damaged files and set them aside; empty if it has no such files. */
-    Optional<Instant> damage() {
+    public Optional<Instant> damage() {
         return Optional.of(general("damage_set_aside_millis", 0))
                 .filter(millis -> millis > 0)
                 .map(Instant::ofEpochMilli);
     }
 
     /** Whether the disk of the node works, so that the node can take part in writes. */
-    boolean canWrite() {
+    public boolean canWrite() {
         return isUp() && general("disk_hangs_millis", 0) == 0 && general("disk_full", 0) == 0;
     }
 
     /** Whether the node asks clients to use another node. */
-    boolean sendsClientsAway() {
+    public boolean sendsClientsAway() {
         return isUp() && general("accepting_conns", 1) == 0;
     }
 
     /** Whether another process with the same node id was started later. */
-    boolean isReplaced() {
+    public boolean isReplaced() {
         return general("replaced", 0) == 1;
     }
 
     /** Returns the limit for the memory of the node's items in its configuration; 0 if unknown. */
-    long memoryBytes() {
+    public long memoryBytes() {
         return Long.parseLong(settings.getOrDefault("memory_bytes", "0"));
     }
 
@@ -128,7 +128,7 @@ record NodeReport(
      * Large values need more memory than their size: if each value takes twice its size, the share is 0.5. If the node
      * has few items, the share is 1.
      */
-    double usableShare() {
+    public double usableShare() {
         return memoryBytes() == 0 ? 1 : (double) general("fitting_bytes", memoryBytes()) / memoryBytes();
     }
 
@@ -138,16 +138,16 @@ record NodeReport(
     }
 
     /** Returns a number that the node reports about a partition, or {@code fallback} if the node does not report it. */
-    long number(int partition, String name, long fallback) {
+    public long number(int partition, String name, long fallback) {
         String value = raft.get(partition + ":" + name);
         return value == null ? fallback : Long.parseLong(value);
     }
 
-    boolean hasReplica(int partition) {
+    public boolean hasReplica(int partition) {
         return !text(partition, "role").isEmpty();
     }
 
-    boolean leads(int partition) {
+    public boolean leads(int partition) {
         return text(partition, "role").equals("leader");
     }
 
@@ -155,7 +155,7 @@ record NodeReport(
      * Returns the other nodes that have a replica of the partition. Only the leader reports them, so the list is empty
      * if this node does not lead the partition.
      */
-    List<Integer> followers(int partition) {
+    public List<Integer> followers(int partition) {
         String prefix = partition + ":lag_";
         return raft.keySet().stream()
                 .filter(name -> name.startsWith(prefix))
@@ -164,7 +164,7 @@ record NodeReport(
                 .toList();
     }
 
-    String text(int partition, String name) {
+    public String text(int partition, String name) {
         return raft.getOrDefault(partition + ":" + name, "");
     }
 }

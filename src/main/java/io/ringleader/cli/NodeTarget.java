@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  * @param id id of the node; 0 if unknown
  * @param name the client address as it is written in the configuration or on the command line
  */
-record NodeTarget(int id, String name, InetSocketAddress address) {
+public record NodeTarget(int id, String name, InetSocketAddress address) {
     /**
      * {@link #ask} waits for its timeout plus this time, because looking up a host name takes time, and this machine
      * may be busy.
@@ -28,7 +28,7 @@ record NodeTarget(int id, String name, InetSocketAddress address) {
     private static final long SLACK_MILLIS = 200;
 
     /** All nodes of a configuration file. */
-    static List<NodeTarget> of(ClusterConfig config) {
+    public static List<NodeTarget> of(ClusterConfig config) {
         return of(config.ringRecord());
     }
 
@@ -46,7 +46,7 @@ record NodeTarget(int id, String name, InetSocketAddress address) {
      * Returns the name of the cluster's first user and the user's password, with a space between them. Empty if clients
      * need not log in.
      */
-    static Optional<String> login(ClusterConfig config) {
+    public static Optional<String> login(ClusterConfig config) {
         return config.clientAccess().passwords().entrySet().stream()
                 .findFirst()
                 .map(user -> user.getKey() + " " + user.getValue());
@@ -56,7 +56,7 @@ record NodeTarget(int id, String name, InetSocketAddress address) {
      * Asks these nodes for their statistics, which contain the ring in force. Then asks the other nodes of this ring,
      * too.
      */
-    static List<NodeReport> askCluster(List<NodeTarget> targets, Optional<String> login, int timeoutMillis)
+    public static List<NodeReport> askCluster(List<NodeTarget> targets, Optional<String> login, int timeoutMillis)
             throws InterruptedException {
         List<NodeReport> reports = new ArrayList<>(ask(targets, login, timeoutMillis));
         List<NodeTarget> others = NodeReport.ringOf(reports).stream()
@@ -68,7 +68,7 @@ record NodeTarget(int id, String name, InetSocketAddress address) {
     }
 
     /** Asks all these nodes at once for their statistics. A node that does not answer in time counts as down. */
-    static List<NodeReport> ask(List<NodeTarget> targets, Optional<String> login, int timeoutMillis)
+    public static List<NodeReport> ask(List<NodeTarget> targets, Optional<String> login, int timeoutMillis)
             throws InterruptedException {
         Map<NodeTarget, CompletableFuture<NodeReport>> asked = new LinkedHashMap<>();
         for (NodeTarget target : targets) {
@@ -92,7 +92,7 @@ record NodeTarget(int id, String name, InetSocketAddress address) {
     }
 
     /** The nodes that accept clients. */
-    static List<NodeTarget> serving(List<NodeTarget> targets, List<NodeReport> reports) {
+    public static List<NodeTarget> serving(List<NodeTarget> targets, List<NodeReport> reports) {
         return targets.stream()
                 .filter(target -> reports.stream()
                         .anyMatch(report -> report.id() == target.id() && report.isUp() && !report.sendsClientsAway()))

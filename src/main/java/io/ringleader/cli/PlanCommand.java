@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
             "Changes nothing. Exit code: 0 if apply would accept the file, otherwise 1."
         },
         mixinStandardHelpOptions = true)
-final class PlanCommand extends Subcommand {
+public final class PlanCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "The new configuration file, with a higher version under [ring].")
     private Path file;
 

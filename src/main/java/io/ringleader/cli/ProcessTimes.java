@@ -10,7 +10,7 @@ import java.util.Locale;
  * Processor time that a process has used. Java tells only the sum of user and system time. Linux tells them separately,
  * in {@code /proc/self/stat} (see proc(5)).
  */
-record ProcessTimes(double user, double system) {
+public record ProcessTimes(double user, double system) {
     private static final Path STAT = Path.of("/proc/self/stat");
     /** The constant USER_HZ of Linux, which has this value on every platform that Java runs on. */
     private static final double TICKS_PER_SECOND = 100;
@@ -20,7 +20,7 @@ record ProcessTimes(double user, double system) {
      */
     private static final int USER_FIELD = 11;
 
-    static ProcessTimes read() {
+    public static ProcessTimes read() {
         try {
             return parse(Files.readString(STAT));
         } catch (IOException | RuntimeException e) {
@@ -29,18 +29,18 @@ record ProcessTimes(double user, double system) {
         }
     }
 
-    static ProcessTimes parse(String stat) {
+    public static ProcessTimes parse(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return new ProcessTimes(
                 Long.parseLong(fields[USER_FIELD]) / TICKS_PER_SECOND,
                 Long.parseLong(fields[USER_FIELD + 1]) / TICKS_PER_SECOND);
     }
 
-    String userSeconds() {
+    public String userSeconds() {
         return String.format(Locale.ROOT, "%.6f", user);
     }
 
-    String systemSeconds() {
+    public String systemSeconds() {
         return String.format(Locale.ROOT, "%.6f", system);
     }
 }

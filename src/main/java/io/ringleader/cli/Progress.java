@@ -7,7 +7,7 @@ import java.util.Locale;
  * Shows a progress bar if standard input and standard output are a terminal. Otherwise it shows nothing, so that logs
  * stay short.
  */
-final class Progress {
+public final class Progress {
     private static final int WIDTH = 30;
     private static final long PAUSE_NANOS = 100_000_000L;
 
@@ -15,12 +15,12 @@ final class Progress {
     private final String what;
     private long shownNanos = System.nanoTime() - PAUSE_NANOS;
 
-    Progress(PrintWriter out, String what) {
+    public Progress(PrintWriter out, String what) {
         this.out = System.console() == null ? null : out;
         this.what = what;
     }
 
-    void show(long done, long of, long items) {
+    public void show(long done, long of, long items) {
         long nowNanos = System.nanoTime();
         if (out == null || nowNanos - shownNanos < PAUSE_NANOS && done < of) {
             return;

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "The backup is verified first."
         },
         mixinStandardHelpOptions = true)
-final class RestoreCommand extends Subcommand {
+public final class RestoreCommand extends Subcommand {
     private static final int TIMEOUT_MILLIS = 2_000;
     /** How long to keep trying while no node accepts the items. An election takes a second or two. */
     private static final long PATIENCE_NANOS = 60_000_000_000L;

@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
  *
  * @param plan which replicas would move; empty if the number of partitions differs, which makes the change impossible
  */
-record RingChange(
+public record RingChange(
         RingRecord before, RingRecord after, Optional<RingPlan> plan, List<NodeReport> reports, List<String> problems) {
     private static final double MIB = 1L << 20;
     private static final double GIB = 1L << 30;
 
-    static RingChange of(RingRecord after, RingClient client) throws InterruptedException {
+    public static RingChange of(RingRecord after, RingClient client) throws InterruptedException {
         RingRecord before = client.inForce();
         return of(before, after, client.reports(before, after));
     }
@@ -128,7 +128,7 @@ record RingChange(
         return text.append('.').toString();
     }
 
-    String summary() {
+    public String summary() {
         return "Ring " + after.version() + " is in force" + differences();
     }
 

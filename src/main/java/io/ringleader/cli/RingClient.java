@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Reads and changes the ring of a cluster (see {@link RingRecord}), through any node that is up. */
-final class RingClient {
+public final class RingClient {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int REPORT_MILLIS = 2_000;
 
@@ -21,13 +21,13 @@ final class RingClient {
     private final Optional<String> login;
 
     /** @param config has the addresses of the nodes */
-    RingClient(ClusterConfig config) {
+    public RingClient(ClusterConfig config) {
         this.config = config;
         login = NodeTarget.login(config);
     }
 
     /** Returns the ring in force, which is the newest ring that any node of the configuration file knows. */
-    RingRecord inForce() throws InterruptedException {
+    public RingRecord inForce() throws InterruptedException {
         List<NodeReport> reports = NodeTarget.ask(NodeTarget.of(config), login, REPORT_MILLIS);
         return NodeReport.ringOf(reports)
                 .orElseThrow(() -> new CommandFailedException("no node of the file knows the ring: "
@@ -38,7 +38,7 @@ final class RingClient {
     }
 
     /** Puts the ring into force. The replicas move after this method has returned. */
-    void apply(RingRecord ring) {
+    public void apply(RingRecord ring) {
         byte[] order = RingOrder.of(ring, config.name(), config.peerSecret());
         List<NodeTarget> targets = NodeTarget.of(config);
         List<String> refusals = new ArrayList<>();
@@ -67,7 +67,7 @@ final class RingClient {
     }
 
     /** Returns all nodes of these rings and of the configuration file. */
-    List<NodeTarget> nodes(RingRecord... rings) {
+    public List<NodeTarget> nodes(RingRecord... rings) {
         Map<Integer, NodeTarget> targets = new TreeMap<>();
         for (RingRecord ring : rings) {
             NodeTarget.of(ring).forEach(target -> targets.put(target.id(), target));
@@ -77,7 +77,7 @@ final class RingClient {
     }
 
     /** Asks all nodes of these rings and of the configuration file for their statistics. */
-    List<NodeReport> reports(RingRecord... rings) throws InterruptedException {
+    public List<NodeReport> reports(RingRecord... rings) throws InterruptedException {
         return NodeTarget.ask(nodes(rings), login, REPORT_MILLIS);
     }
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "Asks any node of FILE that is up."
         },
         mixinStandardHelpOptions = true)
-final class RingCommand extends Subcommand {
+public final class RingCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "A configuration file of the cluster; it may be an older one.")
     private Path file;
 

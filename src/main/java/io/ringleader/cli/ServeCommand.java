@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "serve",
         description = "Runs one node of a cluster, until SIGTERM or Ctrl-C.",
         mixinStandardHelpOptions = true)
-final class ServeCommand implements Callable<Integer> {
+public final class ServeCommand implements Callable<Integer> {
     /** After a signal, the exit code is this plus the number of the signal, as in shells. */
     private static final int EXIT_BY_SIGNAL = 128;
 

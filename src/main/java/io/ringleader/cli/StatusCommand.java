@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "It is also 1 if FILE describes another ring than the ring in force, unless FILE has a lower version."
         },
         mixinStandardHelpOptions = true)
-final class StatusCommand extends Subcommand {
+public final class StatusCommand extends Subcommand {
     private static final long WATCH_MILLIS = 1_000;
 
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")

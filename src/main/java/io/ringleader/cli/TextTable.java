@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /** Prints rows of cells. Each column is as wide as its longest cell. */
-final class TextTable {
+public final class TextTable {
     private final List<String[]> rows = new ArrayList<>();
     private final Set<Integer> leftColumns;
 
@@ -15,16 +15,16 @@ final class TextTable {
      * @param leftColumns indexes of the columns with text, which are aligned to the left. All other columns are aligned
      *     to the right, because they contain numbers
      */
-    TextTable(Set<Integer> leftColumns, String... titles) {
+    public TextTable(Set<Integer> leftColumns, String... titles) {
         this.leftColumns = leftColumns;
         row(titles);
     }
 
-    void row(String... cells) {
+    public void row(String... cells) {
         rows.add(cells);
     }
 
-    void print(PrintWriter out) {
+    public void print(PrintWriter out) {
         int columns = rows.get(0).length;
         int[] widths = new int[columns];
         for (String[] row : rows) {

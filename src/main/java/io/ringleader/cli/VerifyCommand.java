@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = "Reads a backup from its beginning to its end, and says whether it is whole and undamaged.",
         mixinStandardHelpOptions = true)
-final class VerifyCommand extends Subcommand {
+public final class VerifyCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "The backup.")
     private Path file;
 

@@ -6,7 +6,7 @@ import java.util.jar.Manifest;
 import picocli.CommandLine.IVersionProvider;
 
 /** The version of the program, from its jar. */
-final class Version implements IVersionProvider {
+public final class Version implements IVersionProvider {
     private static final String UNKNOWN = "unknown";
     private static final String COMMIT = readCommit();
     /**
@@ -16,7 +16,7 @@ final class Version implements IVersionProvider {
     private static final int CLIENTS_MAX_LENGTH = 23;
 
     /** Returns three numbers with dots between them, because clients of memcached expect such a version. */
-    static String number() {
+    public static String number() {
         String version = Version.class.getPackage().getImplementationVersion();
         return version == null ? "0.0.0" : version;
     }
@@ -25,7 +25,7 @@ final class Version implements IVersionProvider {
      * Returns the commit from which the jar was built; {@code unknown} if the jar does not tell it. The commit
      * distinguishes two builds of the same version.
      */
-    static String commit() {
+    public static String commit() {
         return COMMIT;
     }
 
@@ -44,7 +44,7 @@ final class Version implements IVersionProvider {
      * because client libraries use this number to decide which features they may use. Some libraries refuse a version
      * that begins with 0. The text ends with Ringleader's own version, because other libraries read only the end.
      */
-    static String forClients() {
+    public static String forClients() {
         return forClients(number());
     }
 
@@ -57,7 +57,7 @@ final class Version implements IVersionProvider {
         return text.length() <= CLIENTS_MAX_LENGTH ? text : "1.6.45-%.16s".formatted(number);
     }
 
-    static String text() {
+    public static String text() {
         return "ringleader " + number() + " (" + commit() + ")";
     }
 

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * it grows. A single sync at the end would take long, and the syncs of the log on the same disk would have to wait for
  * it. This class is not thread-safe.
  */
-abstract class TemporarySnapshot implements Closeable {
+public abstract class TemporarySnapshot implements Closeable {
     private static final int SYNC_BYTES = 1 << 20;
 
     final SnapshotId id;

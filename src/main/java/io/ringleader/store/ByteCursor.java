@@ -1,7 +1,7 @@
 package io.ringleader.store;
 
 /** Reads encoded commands or results from an array, one after the other. Checks that it never reads beyond the end. */
-abstract class ByteCursor {
+public abstract class ByteCursor {
     private final String what;
     byte[] buffer;
     int position;

@@ -14,12 +14,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
 /** A server whose answers the test decides. */
-final class ScriptedServer implements Closeable {
+public final class ScriptedServer implements Closeable {
     /** The first byte of a request in the binary protocol. */
-    static final char BINARY = 0x80;
+    public static final char BINARY = 0x80;
 
     /** All requests. A request with a value has the command, a space and the value. */
-    final List<String> requests = new CopyOnWriteArrayList<>();
+    public final List<String> requests = new CopyOnWriteArrayList<>();
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final UnaryOperator<String> answers;
@@ -27,12 +27,12 @@ final class ScriptedServer implements Closeable {
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
 
     /** @param answers returns the answer to each request, or null to close the connection */
-    ScriptedServer(UnaryOperator<String> answers) throws IOException {
+    public ScriptedServer(UnaryOperator<String> answers) throws IOException {
         this(answers, "\r\n");
     }
 
     /** @param lineEnd what the server sends after each answer */
-    ScriptedServer(UnaryOperator<String> answers, String lineEnd) throws IOException {
+    public ScriptedServer(UnaryOperator<String> answers, String lineEnd) throws IOException {
         this.answers = answers;
         this.lineEnd = lineEnd;
         Thread thread = new Thread(this::serve, "scripted server");
@@ -40,13 +40,13 @@ final class ScriptedServer implements Closeable {
         thread.start();
     }
 
-    NodeTarget target() {
+    public NodeTarget target() {
         String name = "127.0.0.1:" + server.getLocalPort();
         return new NodeTarget(0, name, new InetSocketAddress("127.0.0.1", server.getLocalPort()));
     }
 
     /** The configuration file of a cluster with one partition, whose nodes are these servers. */
-    static String configOf(String cluster, ScriptedServer... nodes) {
+    public static String configOf(String cluster, ScriptedServer... nodes) {
         StringBuilder text = new StringBuilder("[cluster]\nname = \"" + cluster + "\"\npartitions = 1\nreplicas = 1\n");
         for (int id = 1; id <= nodes.length; id++) {
             text.append("[[node]]\nid = %d\nclient = \"%s\"\npeer = \"127.0.0.1:%d\"\n"
@@ -101,7 +101,7 @@ final class ScriptedServer implements Closeable {
     }
 
     /** Closes the open connections, as a server does with idle connections. */
-    void disconnect() throws IOException {
+    public void disconnect() throws IOException {
         for (Socket connection : connections) {
             connection.close();
         }

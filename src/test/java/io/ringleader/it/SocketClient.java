@@ -28,7 +28,7 @@ public final class SocketClient implements Closeable {
     private final InputStream in;
     private final OutputStream out;
 
-    SocketClient(int port) throws IOException {
+    public SocketClient(int port) throws IOException {
         this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), USUAL_PATIENCE);
     }
 

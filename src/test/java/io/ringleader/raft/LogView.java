@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /** Reads the log of a replica through the public methods of {@link Raft}. */
-record LogView(Raft raft) {
+public record LogView(Raft raft) {
     SnapshotPoint base() {
         return raft.logBase();
     }
 
-    long firstIndex() {
+    public long firstIndex() {
         return base().index() + 1;
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return raft.lastIndex();
     }
 
@@ -26,16 +26,16 @@ record LogView(Raft raft) {
         return index >= base().index() && index <= lastIndex();
     }
 
-    long term(long index) {
+    public long term(long index) {
         return index == base().index() ? base().term() : entry(index).term();
     }
 
-    boolean has(long index, long term) {
+    public boolean has(long index, long term) {
         return covers(index) && term(index) == term;
     }
 
     /** Returns the entries from this index on, as far as the log has them. */
-    List<Entry> from(long index) {
+    public List<Entry> from(long index) {
         return LongStream.rangeClosed(Math.max(index, firstIndex()), lastIndex())
                 .mapToObj(this::entry)
                 .toList();

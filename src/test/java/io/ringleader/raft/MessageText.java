@@ -47,7 +47,7 @@ public final class MessageText {
 
     private MessageText() {}
 
-    static String of(Message message) {
+    public static String of(Message message) {
         return message.from() + ">" + message.to() + " " + message.getClass().getSimpleName() + " t" + message.term()
                 + details(message);
     }
@@ -123,7 +123,7 @@ public final class MessageText {
     }
 
     /** Returns the text of the message without its sender, receiver, type and term. */
-    static String details(Message message) {
+    public static String details(Message message) {
         if (message instanceof PreVote m) {
             return " log " + m.lastLogIndex() + "@" + m.lastLogTerm();
         } else if (message instanceof PreVoteReply m) {
@@ -168,7 +168,7 @@ public final class MessageText {
                         : "log ends before " + m.conflictIndex());
     }
 
-    static String entries(List<Entry> entries) {
+    public static String entries(List<Entry> entries) {
         return entries.stream().map(MessageText::entry).collect(Collectors.joining(" ", "[", "]"));
     }
 
@@ -181,7 +181,7 @@ public final class MessageText {
     }
 
     /** The voters of an entry that is a configuration. */
-    static String voters(Entry entry) {
+    public static String voters(Entry entry) {
         Configuration configuration = Configuration.decode(entry.bytes(), entry.offset(), entry.length());
         return voters(configuration.voters())
                 + (configuration.isJoint() ? "+" + voters(configuration.nextVoters()) : "");

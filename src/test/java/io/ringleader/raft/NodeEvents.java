@@ -1,7 +1,7 @@
 package io.ringleader.raft;
 
 /** Receives the events of the nodes under test, for example to write a trace or to check the nodes. */
-interface NodeEvents {
+public interface NodeEvents {
     /** The node has started with the state on its disk. */
     default void started(RaftNode node) {}
 

@@ -20,12 +20,12 @@ import java.util.stream.LongStream;
  * <p>A {@link Variant} with a mistake does not stop the cluster. The cluster goes on even after one of the safety
  * {@link #properties} is broken. If the code of a node throws an exception, only this node crashes.
  */
-final class RaftCluster implements NodeEvents {
-    final TestNetwork network = new TestNetwork();
-    final SafetyProperties properties = new SafetyProperties(this);
+public final class RaftCluster implements NodeEvents {
+    public final TestNetwork network = new TestNetwork();
+    public final SafetyProperties properties = new SafetyProperties(this);
     private final Map<Integer, RaftNode> nodes = new TreeMap<>();
     /** Compares every step with the specification. */
-    final TraceValidator validator = new TraceValidator();
+    public final TraceValidator validator = new TraceValidator();
 
     private final boolean isReal = Variant.is(Variant.REAL);
     private final ClusterChecks checks = new ClusterChecks(this, properties);
@@ -39,7 +39,7 @@ final class RaftCluster implements NodeEvents {
     private long nowNanos;
     private long reads;
 
-    RaftCluster(int size, Settings settings) {
+    public RaftCluster(int size, Settings settings) {
         this.settings = settings;
         Configuration first =
                 new Configuration(0, LongStream.rangeClosed(1, size).boxed().toList());
@@ -52,14 +52,14 @@ final class RaftCluster implements NodeEvents {
         return isReal ? validator : StepObserver.NONE;
     }
 
-    static RaftCluster of(int size) {
+    public static RaftCluster of(int size) {
         RaftCluster cluster = new RaftCluster(size, new Settings());
         cluster.startAll();
         return cluster;
     }
 
     /** Returns three nodes that have elected this node. */
-    static RaftCluster threeLedBy(int leader) {
+    public static RaftCluster threeLedBy(int leader) {
         RaftCluster cluster = of(3);
         cluster.elect(leader);
         return cluster;
@@ -96,46 +96,46 @@ final class RaftCluster implements NodeEvents {
         return result;
     }
 
-    void watch(NodeEvents watcher) {
+    public void watch(NodeEvents watcher) {
         watchers.add(watcher);
     }
 
     /** Returns the node, or null if there is no such node or its replica is gone for good. */
-    RaftNode node(long id) {
+    public RaftNode node(long id) {
         return nodes.get((int) id);
     }
 
-    Collection<RaftNode> nodes() {
+    public Collection<RaftNode> nodes() {
         return nodes.values();
     }
 
-    List<RaftNode> up() {
+    public List<RaftNode> up() {
         return nodes.values().stream().filter(RaftNode::isUp).toList();
     }
 
-    List<RaftNode> leaders() {
+    public List<RaftNode> leaders() {
         return nodes.values().stream().filter(RaftNode::isLeader).toList();
     }
 
-    long now() {
+    public long now() {
         return nowNanos;
     }
 
-    void startAll() {
+    public void startAll() {
         nodes.values().stream().filter(node -> !node.isUp()).forEach(node -> start(node.id));
     }
 
-    void start(int id) {
+    public void start(int id) {
         nodes.get(id).start(nowNanos);
         started(nodes.get(id));
         check();
     }
 
-    void crash(int id) {
+    public void crash(int id) {
         crash(id, 0);
     }
 
-    void crash(int id, int writesThatMadeIt) {
+    public void crash(int id, int writesThatMadeIt) {
         nodes.get(id).crash(writesThatMadeIt);
         crashed(nodes.get(id));
         network.lose(id);
@@ -146,7 +146,7 @@ final class RaftCluster implements NodeEvents {
      * Like {@link #crash}, but the node also loses its disk and never returns. Messages that it has sent before may
      * still arrive.
      */
-    void destroy(int id) {
+    public void destroy(int id) {
         RaftNode node = nodes.remove(id);
         lost.add(id);
         if (node.isUp()) {
@@ -166,13 +166,13 @@ final class RaftCluster implements NodeEvents {
     }
 
     /** Creates a replica on a new node, and starts it. No configuration names this replica yet. */
-    void create(int id) {
+    public void create(int id) {
         nodes.put(id, new RaftNode(id, Configuration.NONE, settings, this, observer()));
         start(id);
     }
 
     /** Asks the node to change the voters. Returns whether it is the leader and accepts the change. */
-    boolean changeVoters(int id, List<Integer> voters) {
+    public boolean changeVoters(int id, List<Integer> voters) {
         List<Long> wanted = voters.stream().map(Integer::longValue).toList();
         Configuration next = new Configuration(++changes, wanted);
         return at(node(id), false, () -> node(id).changeVoters(next, nowNanos));
@@ -182,11 +182,11 @@ final class RaftCluster implements NodeEvents {
      * Gives the node {@code id} the report of another replica. Returns whether this node is the leader and may make
      * that replica a voter.
      */
-    boolean report(int id, ReplicaStatus replica) {
+    public boolean report(int id, ReplicaStatus replica) {
         return report(id, replica, true);
     }
 
-    boolean report(int id, ReplicaStatus replica, boolean isWanted) {
+    public boolean report(int id, ReplicaStatus replica, boolean isWanted) {
         return at(node(id), false, () -> node(id).report(replica, isWanted));
     }
 
@@ -194,7 +194,7 @@ final class RaftCluster implements NodeEvents {
      * Replaces the connection between two nodes, and both nodes notice it. The messages in flight between them are
      * lost.
      */
-    void reconnect(int a, int b) {
+    public void reconnect(int a, int b) {
         network.inFlight().removeIf(m -> (m.from() == a && m.to() == b) || (m.from() == b && m.to() == a));
         if (node(a).isUp() && node(b).isUp()) {
             node(a).reconnected(b);
@@ -203,7 +203,7 @@ final class RaftCluster implements NodeEvents {
         check();
     }
 
-    void isolate(int id) {
+    public void isolate(int id) {
         for (int other : nodes.keySet()) {
             if (other != id) {
                 network.cut(id, other);
@@ -215,21 +215,21 @@ final class RaftCluster implements NodeEvents {
     // ---- time
 
     /** Moves the clock. Each node notices this only at its next {@link #tick}. */
-    void advance(long nanos) {
+    public void advance(long nanos) {
         nowNanos += nanos;
     }
 
-    void tick(int id) {
+    public void tick(int id) {
         at(node(id), () -> node(id).tick(nowNanos));
     }
 
-    void tickAll(long nanos) {
+    public void tickAll(long nanos) {
         advance(nanos);
         up().forEach(node -> tick(node.id));
     }
 
     /** Moves the clock in small steps. After each step, all nodes notice the time, and all messages arrive. */
-    void pass(long millis) {
+    public void pass(long millis) {
         for (long passed = 0; passed < millis; passed += 50) {
             tickAll(50 * Settings.MILLI);
             settle();
@@ -237,7 +237,7 @@ final class RaftCluster implements NodeEvents {
     }
 
     /** Moves the clock to the election timeout of one node. Only this node notices it. */
-    void timeout(int id) {
+    public void timeout(int id) {
         long waitNanos = node(id).raft().untilElectionNanos(nowNanos);
         if (waitNanos > 0 && waitNanos < Long.MAX_VALUE) {
             nowNanos += waitNanos;
@@ -246,7 +246,7 @@ final class RaftCluster implements NodeEvents {
     }
 
     /** The node sends its next heartbeat. */
-    void heartbeat(int id) {
+    public void heartbeat(int id) {
         nowNanos = (nowNanos / Settings.HEARTBEAT + 1) * Settings.HEARTBEAT;
         tick(id);
     }
@@ -259,7 +259,7 @@ final class RaftCluster implements NodeEvents {
         network.send(message);
     }
 
-    void deliver(Message message) {
+    public void deliver(Message message) {
         network.take(message);
         RaftNode target = node(message.to());
         if (target != null && target.isUp()) {
@@ -272,7 +272,7 @@ final class RaftCluster implements NodeEvents {
      * Delivers the messages that are in flight now and satisfy the condition, and returns their number. Messages that
      * the nodes send in reply stay in flight.
      */
-    int deliverOnce(Predicate<Message> which) {
+    public int deliverOnce(Predicate<Message> which) {
         List<Message> now = network.inFlight().stream().filter(which).toList();
         now.forEach(this::deliverIfInFlight);
         return now.size();
@@ -282,7 +282,7 @@ final class RaftCluster implements NodeEvents {
      * Delivers messages that satisfy the condition {@code which}, until {@code isTrue} returns true. The clock stands
      * still.
      */
-    void deliverUntil(Predicate<Message> which, BooleanSupplier isTrue) {
+    public void deliverUntil(Predicate<Message> which, BooleanSupplier isTrue) {
         for (int rounds = 0; !isTrue.getAsBoolean(); rounds++) {
             if (rounds > 20) {
                 throw new IllegalStateException("This does not happen after 20 rounds of messages.");
@@ -292,7 +292,7 @@ final class RaftCluster implements NodeEvents {
     }
 
     /** Delivers all messages, and also the replies to them, until nothing is in flight. The clock stands still. */
-    void settle() {
+    public void settle() {
         for (int rounds = 0; deliverOnce(message -> true) > 0; rounds++) {
             if (rounds > 10_000) {
                 throw new InvariantViolation("Messages without end, for instance "
@@ -302,7 +302,7 @@ final class RaftCluster implements NodeEvents {
     }
 
     /** Like {@link #settle}, but messages on clogged links stay in flight. */
-    void settleWhatIsDeliverable() {
+    public void settleWhatIsDeliverable() {
         for (int rounds = 0; rounds < 10_000; rounds++) {
             List<Message> now = List.copyOf(network.deliverable());
             if (now.isEmpty()) {
@@ -315,7 +315,7 @@ final class RaftCluster implements NodeEvents {
 
     // ---- commands
 
-    void elect(int id) {
+    public void elect(int id) {
         timeout(id);
         settle();
         if (!node(id).isLeader()) {
@@ -323,32 +323,32 @@ final class RaftCluster implements NodeEvents {
         }
     }
 
-    Raft.Proposed propose(int id, String text) {
+    public Raft.Proposed propose(int id, String text) {
         Raft.Proposed proposed = at(node(id), Raft.Proposed.NOT_LEADER, () -> node(id).propose(RaftNode.payload(text)));
         proposed(node(id), text, proposed);
         return proposed;
     }
 
-    long read(int id) {
+    public long read(int id) {
         reads++;
         readAsked(node(id), reads);
         at(node(id), () -> node(id).read(reads, nowNanos));
         return reads;
     }
 
-    boolean transfer(int id, int target) {
+    public boolean transfer(int id, int target) {
         return at(node(id), false, () -> node(id).transfer(target, nowNanos));
     }
 
-    void snapshot(int id) {
+    public void snapshot(int id) {
         at(node(id), node(id)::snapshot);
     }
 
-    void completeDisk(int id, int writes) {
+    public void completeDisk(int id, int writes) {
         at(node(id), () -> node(id).completeDisk(writes));
     }
 
-    void storeWaitingChunk(int id) {
+    public void storeWaitingChunk(int id) {
         node(id).storeWaitingChunk();
         check();
     }

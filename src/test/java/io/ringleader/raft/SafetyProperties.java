@@ -17,7 +17,7 @@ import java.util.Optional;
  * <p>This class throws no exception, so a cluster with a broken property can go on. {@link ClusterChecks} throws at the
  * first mistake.
  */
-final class SafetyProperties implements NodeEvents {
+public final class SafetyProperties implements NodeEvents {
     private enum Property {
         ELECTION_SAFETY("Election Safety", "§5.2", "at most one leader can be elected in a given term"),
         LEADER_APPEND_ONLY(
@@ -54,10 +54,10 @@ final class SafetyProperties implements NodeEvents {
     }
 
     /** @param says the property in the words of the paper */
-    record State(String name, String section, String says, boolean holds) {}
+    public record State(String name, String section, String says, boolean holds) {}
 
     /** @param text what has happened, for example {@code nodes 1 and 3 lead term 2} */
-    record Broken(String property, String section, String text) {}
+    public record Broken(String property, String section, String text) {}
 
     private record Position(long index, long term) {}
 
@@ -101,14 +101,14 @@ final class SafetyProperties implements NodeEvents {
     }
 
     /** Returns all properties, in the order of Figure 3. */
-    List<State> all() {
+    public List<State> all() {
         return Arrays.stream(Property.values())
                 .map(each -> new State(each.title, each.section, each.says, !broken.containsKey(each)))
                 .toList();
     }
 
     /** Returns the property that broke first. */
-    Optional<Broken> broken() {
+    public Optional<Broken> broken() {
         return broken.entrySet().stream()
                 .findFirst()
                 .map(first -> new Broken(first.getKey().title, first.getKey().section, first.getValue()));
@@ -139,7 +139,7 @@ final class SafetyProperties implements NodeEvents {
     }
 
     /** Checks what has changed since the last call. */
-    void check() {
+    public void check() {
         for (RaftNode node : cluster.up()) {
             appendOnly(node);
             logMatching(node);

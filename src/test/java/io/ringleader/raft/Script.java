@@ -16,14 +16,14 @@ import java.util.stream.Stream;
  *
  * @param prose the text at the beginning
  */
-record Script(String prose, List<Block> blocks) {
+public record Script(String prose, List<Block> blocks) {
     private static final Path DIRECTORY = Path.of("src", "test", "resources", "raft");
     private static final String SEPARATOR = "----";
 
     /** @param comment the lines that start with {@code #} */
-    record Block(List<String> comment, List<String> commands, List<String> expected) {
+    public record Block(List<String> comment, List<String> commands, List<String> expected) {
         /** The comment as one paragraph. */
-        String explanation() {
+        public String explanation() {
             return comment.stream().map(line -> line.substring(1).strip()).collect(Collectors.joining(" "));
         }
 
@@ -37,7 +37,7 @@ record Script(String prose, List<Block> blocks) {
     }
 
     /** The names of all scripts, without {@code .txt}. */
-    static List<String> names() {
+    public static List<String> names() {
         try (Stream<Path> files = Files.list(DIRECTORY)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".txt"))
@@ -49,11 +49,11 @@ record Script(String prose, List<Block> blocks) {
         }
     }
 
-    static Path file(String name) {
+    public static Path file(String name) {
         return DIRECTORY.resolve(name + ".txt");
     }
 
-    static Script parse(String text) {
+    public static Script parse(String text) {
         String[] paragraphs = text.strip().split("\n\\s*\n");
         List<Block> blocks = new ArrayList<>();
         for (int i = 1; i < paragraphs.length; i++) {
@@ -83,7 +83,7 @@ record Script(String prose, List<Block> blocks) {
     }
 
     /** Returns the text of the script file with these traces instead of the old traces. */
-    String rewritten(List<List<String>> traces) {
+    public String rewritten(List<List<String>> traces) {
         StringBuilder text = new StringBuilder(prose).append("\n");
         for (int i = 0; i < blocks.size(); i++) {
             text.append("\n").append(blocks.get(i).text(traces.get(i))).append("\n");

@@ -67,7 +67,7 @@ import java.util.stream.IntStream;
  * quiet COMMAND             carries out a command, but does not show its trace
  * </pre>
  */
-final class ScriptCommands {
+public final class ScriptCommands {
     private static final int MAX_NODES = 9;
     private static final long MAX_MILLIS = 600_000;
     private static final long MAX_TERM = 1_000_000;
@@ -84,12 +84,12 @@ final class ScriptCommands {
     private final Set<Integer> startedBefore = new HashSet<>();
     private RaftCluster cluster;
 
-    ScriptCommands() {
+    public ScriptCommands() {
         this(cluster -> {});
     }
 
     /** @param onCluster called with the cluster as soon as the command {@code nodes} has created it */
-    ScriptCommands(Consumer<RaftCluster> onCluster) {
+    public ScriptCommands(Consumer<RaftCluster> onCluster) {
         this.onCluster = onCluster;
         commands.put("nodes", this::nodes);
         commands.put("disk-of", this::diskOf);
@@ -127,7 +127,7 @@ final class ScriptCommands {
     }
 
     /** Runs the commands of one block, and returns their trace. */
-    List<String> run(List<String> lines) {
+    public List<String> run(List<String> lines) {
         for (String line : lines) {
             run(line);
         }

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
  * The words of one line of a script. Each method takes the next words. If they are not what the command needs, it
  * throws {@link ScriptError}.
  */
-final class ScriptWords {
+public final class ScriptWords {
     /** Thrown before a command has changed anything. The message says what is wrong, and what would be right. */
-    static final class ScriptError extends IllegalArgumentException {
+    public static final class ScriptError extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
         ScriptError(String message) {

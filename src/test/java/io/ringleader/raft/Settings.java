@@ -6,9 +6,9 @@ package io.ringleader.raft;
  */
 public final class Settings {
     public static final long MILLI = 1_000_000;
-    static final long HEARTBEAT = 100 * MILLI;
-    static final long TIMEOUT_MIN = 1_000 * MILLI;
-    static final long TIMEOUT_MAX = 2_000 * MILLI;
+    public static final long HEARTBEAT = 100 * MILLI;
+    public static final long TIMEOUT_MIN = 1_000 * MILLI;
+    public static final long TIMEOUT_MAX = 2_000 * MILLI;
 
     private long heartbeatNanos = HEARTBEAT;
     private long timeoutMinNanos = TIMEOUT_MIN;
@@ -66,7 +66,7 @@ public final class Settings {
     }
 
     /** Sets how many bytes of entries a node keeps in its log although its snapshot contains them. */
-    Settings retainBytes(long bytes) {
+    public Settings retainBytes(long bytes) {
         retainBytes = bytes;
         return this;
     }
@@ -85,18 +85,18 @@ public final class Settings {
      * Switches on leases. They are as long as the shortest election timeout, which is safe only if all clocks run at
      * the same speed.
      */
-    Settings leases() {
+    public Settings leases() {
         leaseNanos = timeoutMinNanos;
         return this;
     }
 
     /** Sets the seed of the random election timeouts. */
-    Settings seed(long newSeed) {
+    public Settings seed(long newSeed) {
         seed = newSeed;
         return this;
     }
 
-    long seed() {
+    public long seed() {
         return seed;
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * The disk of one node under test. Writes become durable in their order, when the test says so. A message that waits
  * for the disk is released as soon as all earlier writes are durable. A crash loses what is not durable.
  */
-final class TestDisk {
+public final class TestDisk {
     private sealed interface Step {}
 
     private record Write(Durable durable) implements Step {}
@@ -48,7 +48,7 @@ final class TestDisk {
     }
 
     /** Reads the payload back if Raft has released it from memory. */
-    Entry withPayload(Entry entry) {
+    public Entry withPayload(Entry entry) {
         return entry.isInMemory() ? entry : written.get(new SnapshotPoint(entry.index(), entry.term()));
     }
 
@@ -64,11 +64,11 @@ final class TestDisk {
         return steps.isEmpty();
     }
 
-    boolean hasPendingWrites() {
+    public boolean hasPendingWrites() {
         return waitingWrites() > 0;
     }
 
-    long waitingWrites() {
+    public long waitingWrites() {
         return steps.stream().filter(Write.class::isInstance).count();
     }
 
@@ -123,28 +123,28 @@ final class TestDisk {
         }
     }
 
-    Created created() {
+    public Created created() {
         return created;
     }
 
-    HardState hardState() {
+    public HardState hardState() {
         return hardState;
     }
 
-    SnapshotPoint snapshot() {
+    public SnapshotPoint snapshot() {
         return snapshot;
     }
 
-    List<Entry> entries() {
+    public List<Entry> entries() {
         return new ArrayList<>(entries.values());
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return entries.isEmpty() ? snapshot.index() : entries.lastKey();
     }
 
     /** Whether a restart now would find this entry, in the log or in the snapshot. */
-    boolean has(long index, long term) {
+    public boolean has(long index, long term) {
         Entry entry = entries.get(index);
         return index <= snapshot.index() || (entry != null && entry.term() == term);
     }

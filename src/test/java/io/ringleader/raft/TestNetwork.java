@@ -9,7 +9,7 @@ import java.util.Set;
  * The network between the nodes under test. It has the messages in flight, in the order in which they were sent. Each
  * link has one direction. A link that is cut loses messages, and a link that is clogged delays them.
  */
-final class TestNetwork {
+public final class TestNetwork {
     private record Link(long from, long to) {}
 
     private final List<Message> inFlight = new ArrayList<>();
@@ -17,7 +17,7 @@ final class TestNetwork {
     private final Set<Link> clogged = new HashSet<>();
 
     /** Puts the message in flight. If its link is cut, the message is lost. */
-    void send(Message message) {
+    public void send(Message message) {
         if (!isCut(message.from(), message.to())) {
             inFlight.add(message);
         }
@@ -33,27 +33,27 @@ final class TestNetwork {
         }
     }
 
-    List<Message> inFlight() {
+    public List<Message> inFlight() {
         return inFlight;
     }
 
-    boolean isCut(long from, long to) {
+    public boolean isCut(long from, long to) {
         return cut.contains(new Link(from, to));
     }
 
     /** Cuts the link, and loses its messages in flight. */
-    void cut(long from, long to) {
+    public void cut(long from, long to) {
         cut.add(new Link(from, to));
         inFlight.removeIf(message -> message.from() == from && message.to() == to);
     }
 
     /** Delays the messages on the link until it is healed. They arrive late, but are not lost. */
-    void clog(long from, long to) {
+    public void clog(long from, long to) {
         clogged.add(new Link(from, to));
     }
 
     /** The messages that are not on a clogged link. */
-    List<Message> deliverable() {
+    public List<Message> deliverable() {
         return clogged.isEmpty()
                 ? inFlight
                 : inFlight.stream()
@@ -66,7 +66,7 @@ final class TestNetwork {
         clogged.remove(new Link(from, to));
     }
 
-    void healAll() {
+    public void healAll() {
         cut.clear();
         clogged.clear();
     }
@@ -77,7 +77,7 @@ final class TestNetwork {
     }
 
     /** Loses the messages in flight from and to this node. */
-    void lose(long node) {
+    public void lose(long node) {
         inFlight.removeIf(message -> message.from() == node || message.to() == node);
     }
 }

@@ -12,9 +12,9 @@ import java.util.List;
  * Runs tests with changed classes, in this process. Loads the classes of Ringleader from the given directories, and the
  * libraries from the class path.
  */
-final class ChangedClasses extends URLClassLoader {
+public final class ChangedClasses extends URLClassLoader {
     /** The class path of this process. */
-    static final String CLASS_PATH =
+    public static final String CLASS_PATH =
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
 
     private static final String PACKAGE = "io.ringleader.";
@@ -24,12 +24,12 @@ final class ChangedClasses extends URLClassLoader {
     }
 
     /** Uses only the classes in this directory. */
-    static ChangedClasses only(Path directory) throws MalformedURLException {
+    public static ChangedClasses only(Path directory) throws MalformedURLException {
         return new ChangedClasses(List.of(url(directory)));
     }
 
     /** Uses the classes in this directory instead of the original ones. */
-    static ChangedClasses of(Path directory) throws MalformedURLException {
+    public static ChangedClasses of(Path directory) throws MalformedURLException {
         List<URL> directories = new ArrayList<>(List.of(url(directory)));
         for (String each : CLASS_PATH.split(File.pathSeparator)) {
             if (!each.endsWith(".jar")) {
@@ -49,7 +49,7 @@ final class ChangedClasses extends URLClassLoader {
      * @param test the class below {@code io.ringleader} and the method, such as {@code raft.RaftTest#aLeader...}
      * @throws AssertionError if the test fails
      */
-    void run(String test) {
+    public void run(String test) {
         NamedTests.run(this, test);
     }
 

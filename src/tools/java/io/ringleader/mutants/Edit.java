@@ -10,14 +10,14 @@ import java.nio.file.Path;
  * @param from text that occurs once in the file
  * @param to the text that replaces it
  */
-record Edit(String mutant, String file, String from, String to) {
+public record Edit(String mutant, String file, String from, String to) {
     private static final Path SOURCES = Path.of("src/main/java/io/ringleader");
 
-    Path source() {
+    public Path source() {
         return SOURCES.resolve(file);
     }
 
-    String apply(String source) {
+    public String apply(String source) {
         int at = position(source);
         return source.substring(0, at) + to + source.substring(at + from.length());
     }
@@ -26,7 +26,7 @@ record Edit(String mutant, String file, String from, String to) {
      * Returns where the text that this edit replaces is in the source. Fails if the source does not contain the text
      * exactly once, because the source was changed since.
      */
-    int position(String source) {
+    public int position(String source) {
         int at = source.indexOf(from);
         if (at < 0 || source.indexOf(from, at + 1) >= 0) {
             throw new IllegalStateException("The mutant " + mutant + " replaces a text that is "

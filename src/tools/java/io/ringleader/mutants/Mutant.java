@@ -25,7 +25,7 @@ import org.tomlj.TomlTable;
  * @param edits one or more, in one or more files
  * @param tests the tests that know a fault, such as {@code raft.RaftTest#aLeader...}; empty for possible faults
  */
-record Mutant(String name, String breaks, List<Edit> edits, List<String> tests) {
+public record Mutant(String name, String breaks, List<Edit> edits, List<String> tests) {
     private static final Path MUTANTS = Path.of("src/test/resources/mutants/mutants.toml");
     private static final Path FAULTS = Path.of("src/test/resources/mutants/faults.toml");
 
@@ -57,7 +57,7 @@ record Mutant(String name, String breaks, List<Edit> edits, List<String> tests) 
     }
 
     /** @throws IllegalArgumentException if there is no such mutant; the message lists the existing ones */
-    static Mutant named(String name) throws IOException {
+    public static Mutant named(String name) throws IOException {
         List<Mutant> all = Stream.concat(all().stream(), faults().stream()).toList();
         return all.stream()
                 .filter(each -> each.name().equals(name))
@@ -109,7 +109,7 @@ record Mutant(String name, String breaks, List<Edit> edits, List<String> tests) 
     }
 
     /** Returns the only edit, for programs that show or weave a single change. */
-    Edit edit() {
+    public Edit edit() {
         if (edits.size() > 1) {
             throw new IllegalArgumentException("The mutant " + name + " changes more than one text.");
         }

@@ -9,11 +9,11 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /** Compiles changed source files. All other classes come from the class path. */
-final class MutantCompiler {
+public final class MutantCompiler {
     private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     private final String classPath;
 
-    MutantCompiler(String classPath) {
+    public MutantCompiler(String classPath) {
         this.classPath = classPath;
     }
 
@@ -23,7 +23,7 @@ final class MutantCompiler {
     }
 
     /** @param what the subject of the error message if the sources do not compile */
-    void compile(String what, List<SourceText> sources, Path directory) throws IOException {
+    public void compile(String what, List<SourceText> sources, Path directory) throws IOException {
         Files.createDirectories(directory);
         StringWriter messages = new StringWriter();
         List<String> options = List.of("-proc:none", "--release", "17", "-cp", classPath, "-d", directory.toString());

@@ -23,7 +23,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Finds and runs single tests. The name of a test is its class below {@code io.ringleader}, "#", and its method. */
-final class NamedTests {
+public final class NamedTests {
     private static final String PACKAGE = "io.ringleader.";
     private static final Launcher LAUNCHER = LauncherFactory.create();
 
@@ -64,7 +64,7 @@ final class NamedTests {
     }
 
     /** Runs the test with this name, like {@link #run(Method)}. */
-    static void run(ClassLoader classes, String test) {
+    public static void run(ClassLoader classes, String test) {
         run(find(classes, test).orElseThrow(() -> new IllegalStateException("There is no test " + test + ".")));
     }
 

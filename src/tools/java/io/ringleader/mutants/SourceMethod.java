@@ -28,9 +28,9 @@ import javax.tools.ToolProvider;
  * @param bodyEnd the position after the closing brace
  * @param callsConstructor whether the body begins with {@code this(...)} or {@code super(...)}
  */
-record SourceMethod(String type, String name, int start, int bodyStart, int bodyEnd, boolean callsConstructor) {
+public record SourceMethod(String type, String name, int start, int bodyStart, int bodyEnd, boolean callsConstructor) {
     /** Returns the methods of a source in their order, without the methods inside of other methods. */
-    static List<SourceMethod> all(String source) {
+    public static List<SourceMethod> all(String source) {
         JavacTask task = (JavacTask) ToolProvider.getSystemJavaCompiler()
                 .getTask(null, null, null, List.of("-proc:none"), null, List.of(new SourceText("Source.java", source)));
         SourcePositions positions = Trees.instance(task).getSourcePositions();

@@ -4,11 +4,11 @@ import java.net.URI;
 import javax.tools.SimpleJavaFileObject;
 
 /** Gives the compiler a source text that is not in a file. */
-final class SourceText extends SimpleJavaFileObject {
+public final class SourceText extends SimpleJavaFileObject {
     private final String text;
 
     /** @param file below {@code src/main/java/io/ringleader} */
-    SourceText(String file, String text) {
+    public SourceText(String file, String text) {
         super(URI.create("mutant:///" + file), Kind.SOURCE);
         this.text = text;
     }

@@ -87,7 +87,7 @@ public final class Weaver {
         return woven.append(original.substring(copied)).toString();
     }
 
-    static SourceMethod methodAround(Edit edit, String original, int at) {
+    public static SourceMethod methodAround(Edit edit, String original, int at) {
         SourceMethod method = SourceMethod.around(original, at, at + edit.from().length())
                 .orElseThrow(() -> new IllegalArgumentException("The mutant " + edit.mutant()
                         + " cannot be woven, because it changes a text outside of the methods in " + edit.file()

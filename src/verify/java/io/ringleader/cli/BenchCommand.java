@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         sortOptions = false)
-final class BenchCommand extends Subcommand {
+public final class BenchCommand extends Subcommand {
     private static final Pattern LENGTHS = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
 
     @Option(

@@ -77,7 +77,7 @@ public final class LogWriter implements Closeable {
          * Creates an {@code Append} with one record. The log need not keep any entry that the group's snapshot
          * contains.
          */
-        static Append of(int partition, Durable durable) {
+        public static Append of(int partition, Durable durable) {
             return new Append(partition, List.of(durable), Long.MAX_VALUE);
         }
     }
@@ -334,12 +334,12 @@ public final class LogWriter implements Closeable {
     }
 
     /** See {@link WriteAheadLog#moveToNextSegment}. */
-    void moveToNextSegment(List<Integer> partitions) {
+    public void moveToNextSegment(List<Integer> partitions) {
         wal.moveToNextSegment(partitions);
     }
 
     /** Finds consecutive entries of a partition on the disk, see {@link WriteAheadLog#locate}. */
-    Optional<EntryReader> locate(int partition, long first, Entry last) {
+    public Optional<EntryReader> locate(int partition, long first, Entry last) {
         return wal.locate(partition, first, last);
     }
 

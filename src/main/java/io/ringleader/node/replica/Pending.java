@@ -12,26 +12,26 @@ import java.util.List;
  */
 public final class Pending {
     /** About how much heap a leader needs for each entry that waits, in addition to what Raft counts for the entry. */
-    static final int BYTES = 512;
+    public static final int BYTES = 512;
     /** So many entries of a partition may wait without any trouble. */
-    static final int USUAL_MAX = 16;
+    public static final int USUAL_MAX = 16;
 
     private static final byte[] NO_BYTES = {};
 
     /** Index of the entry. */
-    final long index;
+    public final long index;
 
-    final long term;
+    public final long term;
     /** Time stamp of the entry. */
-    final long timeMillis;
+    public final long timeMillis;
     /** The write that the entry contains, without its bytes; null if the entry contains only the time. */
-    final BatchRequest write;
+    public final BatchRequest write;
     /** When the write was proposed; 0 if the entry contains no write. */
-    long proposedNanos;
+    public long proposedNanos;
     /** Reads to serve once the entry is applied. */
-    final List<ReadWork> reads = new ArrayList<>(0);
+    public final List<ReadWork> reads = new ArrayList<>(0);
 
-    Pending(long index, long term, long timeMillis, BatchRequest write) {
+    public Pending(long index, long term, long timeMillis, BatchRequest write) {
         this.index = index;
         this.term = term;
         this.timeMillis = timeMillis;
@@ -41,7 +41,7 @@ public final class Pending {
     }
 
     /** Returns all requests that wait for this entry. */
-    List<BatchRequest> requests() {
+    public List<BatchRequest> requests() {
         List<BatchRequest> requests = new ArrayList<>();
         if (write != null) {
             requests.add(write);

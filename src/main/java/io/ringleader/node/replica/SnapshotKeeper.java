@@ -57,7 +57,7 @@ public class SnapshotKeeper {
      * @param configuration the configuration of the group at the snapshot
      * @param store the state that the file holds
      */
-    record Loaded(long fileBytes, Configuration configuration, PartitionStore store) {}
+    public record Loaded(long fileBytes, Configuration configuration, PartitionStore store) {}
 
     private final SnapshotFiles files;
     private final int chunkBytes;
@@ -133,7 +133,7 @@ public class SnapshotKeeper {
         files.deleteAll(partition);
     }
 
-    long fileBytes(int partition, SnapshotPoint point) throws IOException {
+    public long fileBytes(int partition, SnapshotPoint point) throws IOException {
         return files.fileBytes(new SnapshotId(partition, point));
     }
 
@@ -144,7 +144,7 @@ public class SnapshotKeeper {
      * @throws IOException if the file is undamaged but this release cannot read it; the message names the file and says
      *     what to do
      */
-    PartitionStore load(int partition, SnapshotPoint point) throws IOException {
+    public PartitionStore load(int partition, SnapshotPoint point) throws IOException {
         try (SnapshotReader reader = files.open(new SnapshotId(partition, point))) {
             try {
                 return StoreSnapshot.restore(partition, partitions, reader::read);

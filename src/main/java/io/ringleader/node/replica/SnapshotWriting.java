@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * due. Only the snapshot loop uses this class, except where a method says otherwise.
  */
 public final class SnapshotWriting {
-    static final int PIECE_BYTES = 1 << 20;
+    public static final int PIECE_BYTES = 1 << 20;
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriting.class);
 
@@ -30,15 +30,15 @@ public final class SnapshotWriting {
      */
     public record Progress(long bytes, boolean whole) {}
 
-    final int partition;
-    final SnapshotPoint point;
+    public final int partition;
+    public final SnapshotPoint point;
     private final SnapshotCapture capture;
     private final SnapshotEncoder encoder;
     private final Configuration configuration;
     /** Null before the first piece, and after the snapshot is complete or given up. */
     private SnapshotWriter writer;
 
-    SnapshotWriting(int partition, SnapshotPoint point, Configuration configuration, SnapshotCapture capture) {
+    public SnapshotWriting(int partition, SnapshotPoint point, Configuration configuration, SnapshotCapture capture) {
         this.partition = partition;
         this.point = point;
         this.configuration = configuration;
@@ -74,7 +74,7 @@ public final class SnapshotWriting {
     }
 
     /** Releases the capture, so that the store can reuse the memory. Any thread may call this. */
-    void release() {
+    public void release() {
         capture.release();
     }
 
