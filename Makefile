@@ -14,7 +14,7 @@ help: ## Show this list
 
 build: $(JAR) ## Make target/ringleader.jar, without tests
 
-$(JAR): pom.xml $(shell find src/main src/verify -type f)
+$(JAR): pom.xml $(shell find src/main src/lab/java src/lab/resources -type f)
 	$(MVN) -Dmaven.test.skip=true package
 
 package: build ## Make a tarball and a Debian package with a Java of their own, in target/package
@@ -25,7 +25,7 @@ run: build ## Run a cluster on this machine until Ctrl-C (ARGS="--nodes 5")
 	@exec bin/ringleader local $(ARGS)
 
 release-files: build ## Keep what this release writes to disk, for the tests of later ones: once, at its tag
-	@src/test/releases/keep.sh
+	@src/lab/bin/release-files.sh
 
 test: ## Build, run the tests that find most for their time, and check the format
 	$(MVN) verify
@@ -41,13 +41,13 @@ model-check: ## Visit all states of small clusters
 
 SECONDS_LONG ?= 300
 test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCACHED=path), installing it if that is possible
-	@src/test/clients/install-memcached.sh
+	@src/lab/bin/install-memcached.sh
 	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='*DifferentialIT' \
 		-Dringleader.differential.seconds=$(SECONDS_LONG) -Dringleader.differential.seed=$$(date +%s) verify
 
 ONLY ?=
 test-clients: build ## Let client libraries loose on a cluster, and kill a node under them (ARGS=--write: tables into docs, ONLY=regex: kill only, ONLY=locks: lock libraries)
-	@ONLY='$(ONLY)' src/test/clients/run.sh $(ARGS)
+	@ONLY='$(ONLY)' src/lab/clients/run.sh $(ARGS)
 
 mutants: ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
 	$(MVN) -Dtest=$(if $(TABLE),MutantTableGate,MutantGate) -Dringleader.mutants.only="$(ONLY)" -Dringleader.mutants.seconds=$(or $(SECONDS),0.5) test
@@ -65,7 +65,7 @@ MUTANT ?=
 jepsen: MINUTES = 60
 jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
 	$(MVN) test-compile
-	@java -cp target/test-classes:$(JAR) io.ringleader.jepsen.Jepsen --minutes $(MINUTES) \
+	@java -cp target/classes:$(JAR) io.ringleader.lab.faults.jepsen.Jepsen --minutes $(MINUTES) \
 		--workload '$(WORKLOAD)' --nemesis '$(NEMESIS)' --mutant '$(MUTANT)' $(ARGS)
 
 SEED ?= 1
@@ -73,9 +73,9 @@ sim: build ## Run one simulated cluster, with everything that goes wrong in it (
 	@bin/ringleader simulate --seed $(SEED) $(ARGS)
 
 SCRIPT ?= election
-show: ## Run a narrated script of src/test/resources/raft and make a page for a browser of it (SCRIPT=election, figure-7, lost-leader, ...)
+show: ## Run a narrated script of src/lab/course/lessons and make a page for a browser of it (SCRIPT=election, figure-7, lost-leader, ...)
 	$(MVN) test-compile
-	@java -cp target/test-classes:target/classes io.ringleader.raft.ShowScript $(SCRIPT) target/show/$(SCRIPT).html
+	@java -cp target/classes io.ringleader.lab.learn.ShowScript $(SCRIPT) target/show/$(SCRIPT).html
 
 PLAY := target/play/index.html
 # where the files of this project are on the web, such as https://example.org/ringleader/blob/main/. The page then links to the code
@@ -89,9 +89,9 @@ play-copy: $(PLAY) ## Renew docs/play.html, the copy of that page which needs no
 # The order of TeaVM's output depends on the identity hashes of objects. hashCode=2 makes them constant, so that each build gives
 # the same bytes.
 $(PLAY): pom.xml target/play/repository $(shell find src -type f ! -name '*.md')
-	$(MVN) -Pplay test-compile
+	$(MVN) -Pplay compile
 	@java -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 \
-		-cp target/play-classes:target/classes:$$(cat target/play.classpath) io.ringleader.play.PlayPage $(PLAY) '$(REPOSITORY)'
+		-cp target/classes:$$(cat target/play.classpath) io.ringleader.lab.play.PlayPage $(PLAY) '$(REPOSITORY)'
 
 # This file changes only if REPOSITORY does, and then make builds the page again.
 target/play/repository: always
@@ -101,33 +101,33 @@ target/play/repository: always
 RULE ?=
 exercise: ## Write a rule of Raft yourself, without it in a copy of the code (RULE=name; without a name, lists the exercises)
 	@mkdir -p target/exercise
-	@javac -d target/exercise -sourcepath src/tools/java src/tools/java/io/ringleader/mutants/MakeExercise.java
-	@java -cp target/exercise io.ringleader.mutants.MakeExercise '$(RULE)'
+	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/MakeExercise.java
+	@java -cp target/exercise io.ringleader.lab.learn.MakeExercise '$(RULE)'
 
 handout: ## Make the folder "handout" for students: all exercises, and no solutions
 	@mkdir -p target/exercise
-	@javac -encoding UTF-8 -d target/exercise -sourcepath src/tools/java src/tools/java/io/ringleader/mutants/Handout.java
-	@java -cp target/exercise io.ringleader.mutants.Handout
+	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/Handout.java
+	@java -cp target/exercise io.ringleader.lab.learn.Handout
 
 FROM ?= exercise
 POINTS ?= target/points.json
 grade: ## Run the tests of all exercises in a folder, and write the points as JSON (FROM=exercise, POINTS=target/points.json)
 	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile=target/grade.classpath
-	@java -cp target/test-classes:target/classes:$$(cat target/grade.classpath) io.ringleader.mutants.Grade '$(FROM)' '$(POINTS)'
+	@java -cp target/test-classes:target/classes:$$(cat target/grade.classpath) io.ringleader.lab.learn.Grade '$(FROM)' '$(POINTS)'
 
 picture: SCRIPT = lost-leader
 picture: PLAYED = free//nodes+3;start+1+2+3;timeout+1;stabilize;propose+1+a;stabilize;propose+1+b;drop+1+3;deliver+1+2;drop;crash+1;timeout+2;deliver;deliver;deliver;deliver
 picture: show $(PLAY) ## Take the pictures in the README anew, with Chromium
-	@src/tools/browser/install-chromium.sh
-	@java -cp target/test-classes:target/classes io.ringleader.verify.trace.Screenshot target/show/$(SCRIPT).html docs/trace.png -nnnnnn
-	@java -cp target/test-classes:target/classes io.ringleader.verify.trace.Screenshot '$(PLAY)#$(PLAYED)' docs/play.png ''
+	@src/lab/bin/install-chromium.sh
+	@java -cp target/classes io.ringleader.lab.browser.Screenshot target/show/$(SCRIPT).html docs/trace.png -nnnnnn
+	@java -cp target/classes io.ringleader.lab.browser.Screenshot '$(PLAY)#$(PLAYED)' docs/play.png ''
 
 MINUTES ?= 10
 soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
 	@bin/ringleader simulate --minutes $(MINUTES)
 
 ROUNDS ?= 5
-MEASURE = java -cp target/test-classes:$(JAR) io.ringleader.comparison
+MEASURE = java -cp target/classes:$(JAR) io.ringleader.lab.compare
 # the value of a variable as it was typed, as one word for the shell. Otherwise, make would replace the "$|" in ROWS="p50$|p99$"
 typed = '$(subst ','\'',$(value $1))'
 bench: build ## Measure beside memcached, Redis and etcd for more than 90 minutes, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
@@ -137,13 +137,13 @@ bench: build ## Measure beside memcached, Redis and etcd for more than 90 minute
 
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)
-	@src/tools/comparison/install.sh
+	@src/lab/bin/install-databases.sh
 	$(MVN) test-compile
 	@$(MEASURE).MemoryComparison --items $(ITEMS)
 	@$(MEASURE).Capacity
 	@$(MEASURE).FullNodes
 	@java -Xmx4g -XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:G1HeapRegionSize=1m -XX:MaxNewSize=32m \
-		-cp target/test-classes:$(JAR) io.ringleader.store.StoreStalls # the heap as in bin/ringleader
+		-cp target/classes:$(JAR) io.ringleader.lab.compare.StoreStalls # the heap as in bin/ringleader
 
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
 	$(MVN) test-compile

@@ -113,7 +113,8 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
+      <!-- "make mutants" and "make grade" run tests -->
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.assertj</groupId>
@@ -183,7 +184,6 @@
         <version>3.14.1</version>
         <configuration>
           <showWarnings>true</showWarnings>
-          <failOnWarning>true</failOnWarning>
           <compilerArgs>
             <arg>-Xlint:all</arg>
             <arg>-Xlint:-processing</arg>
@@ -191,21 +191,28 @@
             <arg>-parameters</arg>
             <!-- otherwise Java generates code when a line first joins strings, for example during the first election -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <!-- its errors only: javac has the warnings -->
-            <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>${project.basedir}/src/main/java</compileSourceRoots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lab</id>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>${project.basedir}/src/lab/java</compileSourceRoots>
+              <!-- needs TeaVM, see the profile "play" -->
+              <excludes>io/ringleader/lab/play/**</excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
-      <!-- the simulator, the specification and the checkers: beside the product, and in the same jar -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -246,7 +253,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>verification</id>
+            <id>lab</id>
             <phase>generate-sources</phase>
             <goals>
               <goal>add-source</goal>
@@ -254,26 +261,13 @@
             </goals>
             <configuration>
               <sources>
-                <source>src/verify/java</source>
+                <source>src/lab/java</source>
               </sources>
               <resources>
                 <resource>
-                  <directory>src/verify/resources</directory>
+                  <directory>src/lab/resources</directory>
                 </resource>
               </resources>
-            </configuration>
-          </execution>
-          <!-- programs that measure or attack a cluster: compiled with the tests, and not in the jar -->
-          <execution>
-            <id>tools</id>
-            <phase>generate-test-sources</phase>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>src/tools/java</source>
-              </sources>
             </configuration>
           </execution>
         </executions>
@@ -307,6 +301,8 @@
           <includes>
             <include>${integration.tests}</include>
           </includes>
+          <!-- the jar lacks most of src/lab -->
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <!-- the processes under test run the packaged jar -->
           <systemPropertyVariables>
             <ringleader.jar>${project.build.directory}/${project.build.finalName}.jar</ringleader.jar>
@@ -350,6 +346,11 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
         <configuration>
+          <!-- Of src/lab, the jar has only what "ringleader simulate" needs. -->
+          <excludes>
+            <exclude>%regex[io/ringleader/lab/(?!(simulate|sim|spec|linearizability|trace)\b).+]</exclude>
+            <exclude>META-INF/services/org.teavm.*</exclude>
+          </excludes>
           <archive>
             <manifest>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
@@ -398,6 +399,37 @@
   </build>
 
   <profiles>
+    <!-- Error Prone, and warnings as errors. A newer JDK builds without them, because Error Prone uses the internals of
+         javac, and each javac brings new warnings -->
+    <profile>
+      <id>strict</id>
+      <activation>
+        <jdk>[17,26)</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <failOnWarning>true</failOnWarning>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!-- its errors only: javac has the warnings -->
+                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- "make test-long": the tests that "make test" leaves out -->
     <profile>
       <id>long</id>
@@ -419,7 +451,7 @@
         <test.excluded.groups/>
       </properties>
     </profile>
-    <!-- "make bench-micro": generates what runs the benchmarks in src/tools, beside the classes of the tests -->
+    <!-- "make bench-micro": generates what runs the benchmarks of JMH, beside the classes of the tests -->
     <profile>
       <id>bench-micro</id>
       <properties>
@@ -471,52 +503,40 @@
     <!-- "make play": compiles Raft to JavaScript, and makes a page for a browser -->
     <profile>
       <id>play</id>
-      <properties>
-        <test.classes.directory>play-classes</test.classes.directory>
-      </properties>
       <dependencies>
         <dependency>
           <groupId>org.teavm</groupId>
           <artifactId>teavm-tooling</artifactId>
           <version>${teavm.version}</version>
-          <scope>test</scope>
+          <scope>provided</scope>
         </dependency>
         <dependency>
           <groupId>org.teavm</groupId>
           <artifactId>teavm-classlib</artifactId>
           <version>${teavm.version}</version>
-          <scope>test</scope>
+          <scope>provided</scope>
         </dependency>
         <!-- TeaVM uses it, but does not name it as a dependency. Without it, javac warns -->
         <dependency>
           <groupId>org.jetbrains</groupId>
           <artifactId>annotations</artifactId>
           <version>26.0.2</version>
-          <scope>test</scope>
+          <scope>provided</scope>
         </dependency>
       </dependencies>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>build-helper-maven-plugin</artifactId>
+            <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
                 <id>play</id>
-                <phase>generate-test-sources</phase>
                 <goals>
-                  <goal>add-test-source</goal>
-                  <goal>add-test-resource</goal>
+                  <goal>compile</goal>
                 </goals>
                 <configuration>
-                  <sources>
-                    <source>src/play/java</source>
-                  </sources>
-                  <resources>
-                    <resource>
-                      <directory>src/play/resources</directory>
-                    </resource>
-                  </resources>
+                  <compileSourceRoots>${project.basedir}/src/lab/java</compileSourceRoots>
+                  <includes>io/ringleader/lab/play/**</includes>
                 </configuration>
               </execution>
             </executions>
@@ -526,7 +546,7 @@
             <version>3.9.0</version>
             <executions>
               <execution>
-                <phase>test-compile</phase>
+                <phase>compile</phase>
                 <goals>
                   <goal>build-classpath</goal>
                 </goals>

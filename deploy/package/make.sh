@@ -25,7 +25,7 @@ chmod -R u+w "$root/runtime"
 if command -v strip >/dev/null; then
     find "$root/runtime" -type f \( -name '*.so' -o -perm -u+x \) -exec strip --strip-unneeded {} +
 fi
-java -cp "$jar" io.ringleader.cli.ManPages "$root/share/man/man1"
+java -cp "target/classes:$jar" io.ringleader.lab.manual.ManPages "$root/share/man/man1"
 java -jar "$jar" generate-completion | tail -n +2 >"$root/share/bash-completion/completions/ringleader"
 chmod -R a+rX "$root" # the clone may be readable only for its owner
 tar -C "$out" --owner=0 --group=0 -czf "$out/ringleader-$version-$machine.tar.gz" "ringleader-$version"

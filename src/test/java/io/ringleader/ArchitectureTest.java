@@ -64,7 +64,6 @@ class ArchitectureTest {
         arrows.put("ring", List.of());
         arrows.put("raft", List.of());
         arrows.put("store", List.of("ring"));
-        arrows.put("backup", List.of("store"));
         arrows.put("memcached", List.of("store"));
         arrows.put("storage", List.of("loop", "raft"));
         arrows.put("net", List.of("loop"));
@@ -72,39 +71,48 @@ class ArchitectureTest {
         List<String> belowNode = List.of("loop", "ring", "raft", "store", "memcached", "storage", "net", "config");
         arrows.put("node.cluster", belowNode);
         arrows.put("node.routing", belowNode);
-        arrows.put("node.replica", and(belowNode, "node.routing"));
-        arrows.put("node.transaction", and(belowNode, "node.routing", "node.replica"));
-        arrows.put("node.peer", and(belowNode, "node.cluster", "node.routing", "node.replica"));
-        List<String> belowSession = and(belowNode, "node.cluster", "node.routing", "node.replica", "node.transaction");
+        arrows.put("node.apply", and(belowNode, "node.routing"));
+        arrows.put("node.persist", belowNode);
+        List<String> belowReplica = and(belowNode, "node.routing", "node.apply", "node.persist");
+        arrows.put("node.replica", belowReplica);
+        arrows.put("node.transaction", and(belowReplica, "node.replica"));
+        arrows.put("node.peer", and(belowReplica, "node.cluster", "node.replica"));
+        List<String> belowSession = and(belowReplica, "node.cluster", "node.replica", "node.transaction");
         arrows.put("node.session", belowSession);
         arrows.put("node.status", and(belowSession, "node.session"));
         arrows.put("node", belowNode);
+        arrows.put("backup", List.of("loop", "raft", "store", "storage", "config", "node.persist"));
         arrows.put("page", List.of());
         arrows.put("http", List.of("loop", "net", "config", "node", "page"));
-        List<String> product = List.copyOf(arrows.keySet());
-        arrows.put("verify.linearizability", List.of());
-        arrows.put("verify.spec", List.of("raft"));
-        arrows.put("verify.trace", List.of("raft", "page"));
-        arrows.put(
-                "verify.sim",
-                Stream.concat(product.stream(), Stream.of("verify.linearizability", "verify.spec", "verify.trace"))
-                        .toList());
         arrows.put("bench", List.of("ring"));
-        arrows.put(
-                "cli",
-                List.of(
-                        "loop",
-                        "ring",
-                        "store",
-                        "backup",
-                        "memcached",
-                        "storage",
-                        "net",
-                        "config",
-                        "node",
-                        "http",
-                        "bench",
-                        "verify"));
+        List<String> belowCli =
+                List.of("loop", "ring", "store", "memcached", "storage", "net", "config", "node", "backup", "http");
+        arrows.put("cli.common", List.of("loop"));
+        arrows.put("cli.client", and(belowCli, "cli.common"));
+        arrows.put("cli.serve", and(belowCli, "cli.common"));
+        arrows.put("cli.admin", and(belowCli, "cli.common", "cli.client"));
+        arrows.put("cli.backup", and(belowCli, "cli.common", "cli.client", "cli.admin"));
+        arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
+        arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
+        arrows.put("cli.bench", List.of("loop", "config", "bench", "cli.common"));
+        arrows.put("cli", and(belowCli, "bench"));
+        List<String> product = List.copyOf(arrows.keySet());
+        arrows.put("lab.linearizability", List.of());
+        arrows.put("lab.spec", List.of("raft"));
+        arrows.put("lab.trace", List.of("raft", "page"));
+        arrows.put("lab.sim", and(product, "lab.linearizability", "lab.spec", "lab.trace"));
+        arrows.put("lab.simulate", and(product, "lab.sim", "lab.trace"));
+        List<String> inTheJar = List.copyOf(arrows.keySet());
+        arrows.put("lab.script", List.of("raft", "config", "lab.spec"));
+        arrows.put("lab.modelcheck", List.of("raft", "lab.spec", "lab.script"));
+        arrows.put("lab.mutants", and(inTheJar, "lab.script"));
+        arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants"));
+        arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
+        arrows.put("lab.common", List.of());
+        arrows.put("lab.browser", List.of());
+        arrows.put("lab.manual", List.of("cli"));
+        arrows.put("lab.faults", and(inTheJar, "lab.common", "lab.mutants"));
+        arrows.put("lab.compare", and(inTheJar, "lab.common", "lab.faults"));
         return arrows;
     }
 
@@ -129,16 +137,13 @@ class ArchitectureTest {
     private static final List<String> LIBRARIES = List.of("org.slf4j..", "org.jctools..");
 
     private static final Map<String, List<String>> MORE_LIBRARIES = Map.of(
-            "net",
-            List.of("javax.crypto.."),
-            "config",
-            List.of("org.tomlj..", "javax.crypto.."),
-            "cli",
-            List.of("picocli.."),
-            "bench",
-            List.of("org.HdrHistogram.."),
-            "http",
-            List.of("io.prometheus..", "com.sun.net.httpserver.."));
+            "net", List.of("javax.crypto.."),
+            "config", List.of("org.tomlj..", "javax.crypto.."),
+            "cli", List.of("picocli.."),
+            "bench", List.of("org.HdrHistogram.."),
+            "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),
+            "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
+            "lab.mutants", List.of("org.junit.platform.."));
 
     @TestFactory
     Stream<DynamicTest> aPackageKnowsOnlyThoseBelowIt() {
@@ -148,7 +153,11 @@ class ArchitectureTest {
                     known.add("java..");
                     known.add(ROOT + arrow.getKey() + "..");
                     arrow.getValue().forEach(name -> known.add(ROOT + name + ".."));
-                    known.addAll(MORE_LIBRARIES.getOrDefault(arrow.getKey(), List.of()));
+                    MORE_LIBRARIES.forEach((name, libraries) -> {
+                        if ((arrow.getKey() + ".").startsWith(name + ".")) {
+                            known.addAll(libraries);
+                        }
+                    });
                     check(classes()
                             .that(resideInAPackage(ROOT + arrow.getKey() + ".."))
                             .should()
@@ -174,8 +183,8 @@ class ArchitectureTest {
                 .map(JavaClass::getPackageName)
                 .filter(name -> name.startsWith(ROOT))
                 .map(name -> name.substring(ROOT.length()))
-                .filter(name -> !name.equals("verify"))
-                .map(name -> name.replaceFirst("^(((verify|node)\\.)?[^.]+).*", "$1"))
+                .filter(name -> !name.equals("lab"))
+                .map(name -> name.replaceFirst("^(((cli|lab|node)\\.)?[^.]+).*", "$1"))
                 .collect(Collectors.toSet());
         assertThat(ARROWS.keySet()).containsAll(packages);
     }
@@ -207,10 +216,10 @@ class ArchitectureTest {
     @Test
     void theCheckerOfHistoriesIsAPureFunction() {
         check(classes()
-                .that(resideInAPackage(ROOT + "verify.linearizability.."))
+                .that(resideInAPackage(ROOT + "lab.linearizability.."))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                                ROOT + "verify.linearizability..",
+                                ROOT + "lab.linearizability..",
                                 "java.lang..",
                                 "java.util",
                                 "java.math",
@@ -218,7 +227,7 @@ class ArchitectureTest {
                                 "java.util.stream..")
                         .or(describe("are primitive", ArchitectureTest::isPrimitive))));
         check(noClasses()
-                .that(resideInAPackage(ROOT + "verify.linearizability.."))
+                .that(resideInAPackage(ROOT + "lab.linearizability.."))
                 .should()
                 .dependOnClassesThat(THREADS.or(named("java.util.Random"))));
     }
@@ -314,9 +323,8 @@ class ArchitectureTest {
 
     @Test
     void everyMethodFitsOnAScreen() throws IOException {
-        List<Path> productSources = sources().stream()
-                .filter(file -> !file.startsWith("src/test") && !file.startsWith("src/tools"))
-                .toList();
+        List<Path> productSources =
+                sources().stream().filter(file -> !file.startsWith("src/test")).toList();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
         JavacTask task = (JavacTask) compiler.getTask(
@@ -385,14 +393,23 @@ class ArchitectureTest {
         return describe("are " + List.of(names), type -> List.of(names).contains(type.getName()));
     }
 
-    /** All classes except these and the classes nested in them. A name that ends with a dot stands for a package. */
+    /** The product and the simulator, in contrast to the programs around them. */
+    private static final Pattern DETERMINISTIC =
+            Pattern.compile("io\\.ringleader\\.(?!lab\\.(?!(sim|spec|linearizability|trace)\\.)).*");
+
+    /**
+     * The classes of the product and of the simulator, except these and the classes nested in them. A name that ends
+     * with a dot stands for a package.
+     */
     private static DescribedPredicate<JavaClass> notAllowed(String... names) {
         return describe(
                 "are not " + List.of(names),
-                type -> Stream.of(names)
-                        .noneMatch(name -> name.endsWith(".")
-                                ? type.getName().startsWith(name)
-                                : type.getName().equals(name) || type.getName().startsWith(name + "$")));
+                type -> DETERMINISTIC.matcher(type.getName()).matches()
+                        && Stream.of(names)
+                                .noneMatch(name -> name.endsWith(".")
+                                        ? type.getName().startsWith(name)
+                                        : type.getName().equals(name)
+                                                || type.getName().startsWith(name + "$")));
     }
 
     private static void check(ArchRule rule) {

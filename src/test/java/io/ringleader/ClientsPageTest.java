@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that docs/clients.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
 class ClientsPageTest {
-    private static final Path SCRIPTS = Path.of("src/test/clients/failover");
+    private static final Path SCRIPTS = Path.of("src/lab/clients/failover");
     private static final Pattern BLOCK =
             Pattern.compile("<!-- settings: (\\S+) -->\n```\\w*\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern MARKED =
@@ -58,7 +58,7 @@ class ClientsPageTest {
                 .map(m -> m.group(1))
                 .orElse(script);
         assertThat(shown.strip())
-                .as("%s; src/test/clients/failover/page.py puts it right", file)
+                .as("%s; src/lab/clients/failover/page.py puts it right", file)
                 .isEqualTo(tried.stripTrailing().stripIndent());
     }
 }

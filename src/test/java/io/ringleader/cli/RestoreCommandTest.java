@@ -3,6 +3,7 @@ package io.ringleader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.backup.BackupWriter;
+import io.ringleader.cli.client.ScriptedServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.browser.JsonReader;
+import io.ringleader.lab.browser.JsonReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.ringleader.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.NodeConfig;
-import io.ringleader.it.Await;
 import io.ringleader.it.Ports;
+import io.ringleader.lab.common.Await;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.SystemClock;
 import io.ringleader.node.status.NodeFacts;

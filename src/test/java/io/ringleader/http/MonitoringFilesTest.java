@@ -2,8 +2,8 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.browser.JsonReader;
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.browser.JsonReader;
+import io.ringleader.lab.sim.TextClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.node.status.NodeFacts;
-import io.ringleader.verify.sim.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,6 +3,8 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.backup.BackupReader;
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.SocketClient;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

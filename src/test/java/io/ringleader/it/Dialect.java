@@ -1,5 +1,6 @@
 package io.ringleader.it;
 
+import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.ringleader.it;
 
 import io.ringleader.it.CommandScript.Packet;
+import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;

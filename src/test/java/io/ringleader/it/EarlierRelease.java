@@ -19,7 +19,7 @@ final class EarlierRelease {
      * the test is skipped.
      */
     static Path jar(String commit) throws IOException, InterruptedException {
-        Process script = new ProcessBuilder("src/test/releases/jar.sh", commit)
+        Process script = new ProcessBuilder("src/lab/bin/release-jar.sh", commit)
                 .redirectError(Redirect.INHERIT)
                 .start();
         String path = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
@@ -29,7 +29,7 @@ final class EarlierRelease {
             abort("The git history does not have commit " + commit + ".");
         }
         if (exitCode != 0) {
-            throw new IOException("src/test/releases/jar.sh " + commit + " ended with " + exitCode + ".");
+            throw new IOException("src/lab/bin/release-jar.sh " + commit + " ended with " + exitCode + ".");
         }
         return Path.of(path);
     }

@@ -2,6 +2,7 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

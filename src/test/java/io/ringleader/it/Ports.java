@@ -1,5 +1,6 @@
 package io.ringleader.it;
 
+import io.ringleader.lab.common.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,6 +3,7 @@ package io.ringleader.it;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.lab.common.Await;
 import io.ringleader.ring.Ring;
 import java.io.IOException;
 import java.net.InetAddress;

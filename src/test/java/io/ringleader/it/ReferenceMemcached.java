@@ -1,5 +1,7 @@
 package io.ringleader.it;
 
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.SocketClient;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

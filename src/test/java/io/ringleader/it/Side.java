@@ -2,6 +2,7 @@ package io.ringleader.it;
 
 import io.ringleader.it.CommandScript.Ending;
 import io.ringleader.it.CommandScript.Packet;
+import io.ringleader.lab.common.SocketClient;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;

@@ -2,7 +2,8 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.browser.Chromium;
+import io.ringleader.lab.browser.Chromium;
+import io.ringleader.lab.common.Await;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;

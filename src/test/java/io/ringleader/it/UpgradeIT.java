@@ -2,7 +2,9 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.jepsen.ClientLoad;
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.SocketClient;
+import io.ringleader.lab.faults.jepsen.ClientLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

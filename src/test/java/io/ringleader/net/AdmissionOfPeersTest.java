@@ -2,9 +2,9 @@ package io.ringleader.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.VirtualProcess;
+import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
-import io.ringleader.verify.sim.VirtualProcess;
-import io.ringleader.verify.sim.VirtualWorld;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.ringleader.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.VirtualProcess;
+import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
-import io.ringleader.verify.sim.VirtualProcess;
-import io.ringleader.verify.sim.VirtualWorld;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

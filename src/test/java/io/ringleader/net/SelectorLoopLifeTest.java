@@ -6,7 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.it.Await;
+import io.ringleader.lab.common.Await;
 import io.ringleader.loop.LoopFailure;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.ClientAccess;
 import io.ringleader.config.RingRecord;
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

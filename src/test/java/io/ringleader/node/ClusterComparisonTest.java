@@ -2,11 +2,11 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.ReplicaComparison;
-import io.ringleader.node.replica.StoreHost;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.Item;
-import io.ringleader.verify.sim.TextClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

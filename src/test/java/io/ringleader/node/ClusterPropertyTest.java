@@ -1,6 +1,6 @@
 package io.ringleader.node;
 
-import io.ringleader.verify.sim.CountsAndVersions;
+import io.ringleader.lab.sim.CountsAndVersions;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.EdgeCasesMode;

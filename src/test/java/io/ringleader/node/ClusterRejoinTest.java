@@ -3,9 +3,9 @@ package io.ringleader.node;
 import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
-import io.ringleader.verify.sim.MemoryDisk;
-import io.ringleader.verify.sim.TextClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
-import io.ringleader.verify.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.ringleader.node.OneThreadCluster.onePartition;
 import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

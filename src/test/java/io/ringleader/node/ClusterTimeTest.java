@@ -2,7 +2,7 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.ringleader.node;
 import static io.ringleader.node.OneThreadCluster.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

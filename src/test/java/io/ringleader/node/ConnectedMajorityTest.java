@@ -3,9 +3,9 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.verify.sim.ClusterOptions;
-import io.ringleader.verify.sim.SimCluster;
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -6,10 +6,10 @@ import static io.ringleader.storage.Storage.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.DiskFaults.Target;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.storage.DamagedFiles;
-import io.ringleader.verify.sim.DiskFaults.Target;
-import io.ringleader.verify.sim.MemoryDisk;
-import io.ringleader.verify.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.ReadPolicy;
-import io.ringleader.verify.sim.SimCluster;
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,11 +2,11 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.DiskFault;
+import io.ringleader.lab.sim.FaultAtlas;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.storage.DamagedFiles;
-import io.ringleader.verify.sim.DiskFault;
-import io.ringleader.verify.sim.FaultAtlas;
-import io.ringleader.verify.sim.MemoryDisk;
-import io.ringleader.verify.sim.TextClient;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.ring.Ring;
-import io.ringleader.verify.sim.TextClient;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;

@@ -6,7 +6,7 @@ import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.ClientAccess;
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
-import io.ringleader.verify.sim.TextClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a node adapts the length of its log to the size of its snapshots. */

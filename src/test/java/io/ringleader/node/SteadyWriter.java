@@ -1,6 +1,6 @@
 package io.ringleader.node;
 
-import io.ringleader.verify.sim.TextClient;
+import io.ringleader.lab.sim.TextClient;
 
 /** A client of one node that sets a key of one partition again and again, and measures how long it is not served. */
 final class SteadyWriter {

@@ -1,5 +1,8 @@
 package io.ringleader.raft;
 
+import io.ringleader.lab.script.NodeEvents;
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.RaftNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -4,6 +4,8 @@ import static io.ringleader.raft.RaftMembershipTest.clusterWithNewNode;
 import static io.ringleader.raft.RaftMembershipTest.learner;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.Settings;
 import io.ringleader.raft.Message.AppendEntries;
 import java.util.List;
 import org.junit.jupiter.api.Test;

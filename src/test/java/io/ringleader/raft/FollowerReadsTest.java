@@ -2,6 +2,7 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.Settings;
 import io.ringleader.raft.Message.AppendReply;
 import io.ringleader.raft.Message.ReadIndex;
 import io.ringleader.raft.Message.ReadIndexReply;

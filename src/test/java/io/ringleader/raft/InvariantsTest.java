@@ -3,6 +3,8 @@ package io.ringleader.raft;
 import static io.ringleader.raft.HardState.NOBODY;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.script.RaftNode;
+import io.ringleader.lab.script.Settings;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;

@@ -2,6 +2,10 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.NodeEvents;
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.RaftNode;
+import io.ringleader.lab.script.Settings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,6 +8,8 @@ import static io.ringleader.raft.RaftMembershipTest.leaderWithJointConfiguration
 import static io.ringleader.raft.RaftMembershipTest.learner;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.Settings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,9 @@
 package io.ringleader.raft;
 
+import io.ringleader.lab.script.MessageText;
+import io.ringleader.lab.script.NodeEvents;
+import io.ringleader.lab.script.RaftNode;
+import io.ringleader.lab.script.Settings;
 import io.ringleader.raft.Message.PreVoteReply;
 import io.ringleader.raft.Message.VoteReply;
 import java.util.ArrayList;

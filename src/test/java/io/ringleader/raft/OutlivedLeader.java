@@ -1,5 +1,8 @@
 package io.ringleader.raft;
 
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.RaftNode;
+import io.ringleader.lab.script.Settings;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;

@@ -2,6 +2,7 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.Settings;
 import java.util.ArrayDeque;
 import java.util.Random;
 import net.jqwik.api.ForAll;

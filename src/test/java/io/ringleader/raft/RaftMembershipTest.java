@@ -3,6 +3,8 @@ package io.ringleader.raft;
 import static io.ringleader.raft.OneNode.settledLeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -2,6 +2,7 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.Settings;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,9 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.MessageText;
+import io.ringleader.lab.script.RaftNode;
+import io.ringleader.lab.script.Settings;
 import io.ringleader.raft.Message.InstallSnapshot;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.Script;
+import io.ringleader.lab.script.ScriptCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs every script in {@code src/test/resources/raft}, and compares what happens with the trace in the file. After you
+ * Runs every script in {@code src/lab/course/lessons}, and compares what happens with the trace in the file. After you
  * have changed the behaviour, {@code mvn test -Dtest=RaftScriptTest -Draft.rewrite=true} writes the new traces. Read
  * the difference before you commit it. {@link ScriptCommands} describes the commands.
  */

@@ -3,6 +3,8 @@ package io.ringleader.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.script.MessageText;
+import io.ringleader.lab.script.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

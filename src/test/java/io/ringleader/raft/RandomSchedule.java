@@ -1,6 +1,10 @@
 package io.ringleader.raft;
 
-import io.ringleader.verify.spec.TraceValidator;
+import io.ringleader.lab.script.NodeEvents;
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.RaftNode;
+import io.ringleader.lab.script.Settings;
+import io.ringleader.lab.spec.TraceValidator;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.MessageText;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,8 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.SafetyProperties;
 import org.junit.jupiter.api.Test;
 
 /** Tests the only property that no level of {@code make play} breaks. {@code LevelTest} tests the other properties. */

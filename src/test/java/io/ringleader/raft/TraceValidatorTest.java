@@ -2,7 +2,10 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.verify.spec.SpecViolation;
+import io.ringleader.lab.script.MessageText;
+import io.ringleader.lab.script.RaftCluster;
+import io.ringleader.lab.script.Settings;
+import io.ringleader.lab.spec.SpecViolation;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

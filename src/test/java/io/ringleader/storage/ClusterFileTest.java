@@ -6,9 +6,9 @@ import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Random;

@@ -4,13 +4,13 @@ import static io.ringleader.Failures.assertFails;
 import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

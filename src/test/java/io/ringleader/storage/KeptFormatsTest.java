@@ -3,6 +3,7 @@ package io.ringleader.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.KeptBytes;
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
@@ -11,7 +12,6 @@ import io.ringleader.raft.EntryType;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.SnapshotFiles.SnapshotId;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

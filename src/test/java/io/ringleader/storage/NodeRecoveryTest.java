@@ -7,6 +7,7 @@ import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
@@ -17,7 +18,6 @@ import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.NodeRecovery.Recovered;
 import io.ringleader.storage.SnapshotFiles.SnapshotId;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.SnapshotFiles.SnapshotId;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

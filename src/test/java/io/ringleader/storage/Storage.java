@@ -1,7 +1,7 @@
 package io.ringleader.storage;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Durable;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

@@ -5,8 +5,8 @@ import static io.ringleader.storage.Storage.openLog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.PersistentState;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
@@ -13,7 +14,6 @@ import io.ringleader.raft.EntryType;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.verify.sim.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

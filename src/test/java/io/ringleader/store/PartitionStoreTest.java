@@ -9,9 +9,9 @@ import static io.ringleader.store.Command.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.store.PartitionStore.Outcome;
 import io.ringleader.store.StoreCounters.Counter;
-import io.ringleader.verify.sim.RetainedHeap;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

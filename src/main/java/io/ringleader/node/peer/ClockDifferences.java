@@ -1,7 +1,7 @@
 package io.ringleader.node.peer;
 
 import io.ringleader.loop.Clock;
-import io.ringleader.node.replica.PartitionTimes;
+import io.ringleader.node.apply.PartitionTimes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.NodeRecovery.Recovered;

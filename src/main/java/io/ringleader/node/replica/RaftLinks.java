@@ -2,6 +2,11 @@ package io.ringleader.node.replica;
 
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.node.apply.PartitionTimes;
+import io.ringleader.node.apply.ResultSender;
+import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.persist.LogWriter;
+import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.node.routing.Router;
 
 /**

@@ -3,6 +3,7 @@ package io.ringleader.node.replica;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.node.Environment;
+import io.ringleader.node.apply.Digester;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.CommandWriter;

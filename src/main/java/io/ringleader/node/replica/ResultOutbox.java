@@ -2,6 +2,7 @@ package io.ringleader.node.replica;
 
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchResult;
+import io.ringleader.node.apply.ResultSender;
 import io.ringleader.node.routing.Router;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ringleader.node.session;
 
 import io.ringleader.loop.Loop;
-import io.ringleader.node.replica.StoreHost;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.CommandWriter;

@@ -8,7 +8,7 @@ import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
-import io.ringleader.node.replica.PartitionTimes;
+import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.transaction.Coordinator;

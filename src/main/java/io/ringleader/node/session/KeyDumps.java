@@ -3,7 +3,7 @@ package io.ringleader.node.session;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
-import io.ringleader.node.replica.StoreHost;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CaptureItems;

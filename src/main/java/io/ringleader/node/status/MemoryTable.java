@@ -1,7 +1,7 @@
 package io.ringleader.node.status;
 
 import io.ringleader.config.Limits;
-import io.ringleader.node.replica.StoreHost;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.RouterSettings;
 import io.ringleader.node.session.ResultRoom;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ringleader.node.status;
 
 import io.ringleader.memcached.StatsWriter;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
-import io.ringleader.node.replica.StoreHost;
 import io.ringleader.node.replica.UncommittedRoom;
 import io.ringleader.raft.Raft;
 import java.util.Locale;

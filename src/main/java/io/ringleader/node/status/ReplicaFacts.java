@@ -1,8 +1,8 @@
 package io.ringleader.node.status;
 
 import io.ringleader.node.Servers;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
-import io.ringleader.node.replica.StoreHost;
 import io.ringleader.raft.FollowerStatus;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.ringleader.node.status;
 
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.Environment;
-import io.ringleader.node.replica.StoreHost;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.session.ClientServices;
 import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.NodeQueries;

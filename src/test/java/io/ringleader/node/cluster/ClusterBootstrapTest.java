@@ -3,10 +3,10 @@ package io.ringleader.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.node.Servers;
 import io.ringleader.node.cluster.ClusterBootstrap.NewNode;
 import io.ringleader.raft.HardState;
-import io.ringleader.verify.sim.ClusterOptions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

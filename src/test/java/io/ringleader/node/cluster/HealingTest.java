@@ -5,11 +5,11 @@ import static io.ringleader.storage.Storage.lastPath;
 import static io.ringleader.storage.Storage.newestSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.raft.Raft;
 import io.ringleader.storage.DamagedFiles;
-import io.ringleader.verify.sim.MemoryDisk;
-import io.ringleader.verify.sim.TextClient;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package io.ringleader.node.peer;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.AddressBook;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
@@ -16,7 +17,6 @@ import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.ByteWriter;
-import io.ringleader.verify.sim.ClusterOptions;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

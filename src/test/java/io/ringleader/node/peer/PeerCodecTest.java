@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.AddressBook;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
@@ -17,7 +18,6 @@ import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.ByteWriter;
-import io.ringleader.verify.sim.ClusterOptions;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

@@ -2,16 +2,16 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.Settings;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.Raft;
-import io.ringleader.raft.Settings;
 import io.ringleader.raft.StepObserver;
 import io.ringleader.ring.Ring;
-import io.ringleader.verify.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

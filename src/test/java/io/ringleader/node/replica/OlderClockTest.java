@@ -2,10 +2,11 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Clock;
+import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.peer.ClockDifferences;
 import io.ringleader.node.peer.ClockDifferences.Reading;
-import io.ringleader.verify.sim.VirtualWorld;
 import org.junit.jupiter.api.Test;
 
 /** Node 2 is new, and node 3 is of release 0.1.0. The time of the partition is years behind the wall clocks. */

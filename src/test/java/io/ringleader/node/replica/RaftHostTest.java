@@ -2,9 +2,15 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.script.MessageText;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
-import io.ringleader.node.replica.Pending.ReadWork;
+import io.ringleader.node.apply.PartitionTimes;
+import io.ringleader.node.apply.Pending;
+import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.persist.DiskSpace;
+import io.ringleader.node.persist.SnapshotKeeper;
+import io.ringleader.node.persist.SnapshotWriting;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Entry;
@@ -12,7 +18,6 @@ import io.ringleader.raft.EntryType;
 import io.ringleader.raft.FollowerStatus;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.Message;
-import io.ringleader.raft.MessageText;
 import io.ringleader.raft.Progress;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;

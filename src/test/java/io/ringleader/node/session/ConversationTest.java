@@ -2,9 +2,9 @@ package io.ringleader.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.Bank;
 import io.ringleader.node.OneThreadCluster;
-import io.ringleader.verify.sim.TextClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

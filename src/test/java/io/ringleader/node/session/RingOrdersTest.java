@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.node.OneThreadCluster;
-import io.ringleader.verify.sim.ClusterOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

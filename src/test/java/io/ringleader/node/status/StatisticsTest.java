@@ -3,15 +3,15 @@ package io.ringleader.node.status;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.VirtualProcess;
+import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.Environment;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.HeldLoop;
-import io.ringleader.node.replica.StoreHost;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.PartitionStore;
-import io.ringleader.verify.sim.VirtualProcess;
-import io.ringleader.verify.sim.VirtualWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# Makes the jar of an earlier commit from the git history, unless it is there already, and prints its path.
+#   src/lab/bin/release-jar.sh 27d0ef0
+# If the history does not have the commit, it says so on standard error and ends with 3.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+commit=$1
+jar=target/releases/$commit.jar
+if [ -e "$jar" ]; then
+    echo "$jar"
+    exit
+fi
+
+missing() {
+    echo "There is no jar of commit $commit: $1" >&2
+    exit 3
+}
+command -v git >/dev/null || missing "git is not installed."
+[ -e .git ] || missing "these sources have no git history. Take them from a clone, not from a tarball."
+found=$(git cat-file -t "$commit" 2>&1) || case $(git rev-parse --is-shallow-repository 2>&1) in
+    true) missing "this clone is shallow. \"git fetch --unshallow\" gets the rest of the history." ;;
+    *) missing "git says \"${found//$'\n'/ }\"." ;;
+esac
+
+mkdir -p target/releases
+sources=$(mktemp -d "target/releases/$commit.XXXX")
+trap 'rm -rf "$sources"' EXIT
+mapfile -t parts < <(git ls-tree --name-only "$commit" pom.xml src/main src/verify src/lab) # those that the commit has
+git archive "$commit" "${parts[@]}" | tar -x -C "$sources"
+${MVN:-mvn -q -B} -f "$sources/pom.xml" -Dmaven.test.skip=true package >&2
+mv "$sources/target/ringleader.jar" "$jar"
+echo "$jar"

@@ -1,0 +1,215 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.bench.BenchOptions;
+import io.ringleader.bench.BenchOptions.Protocol;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * A system to measure. Starts its processes with an empty data directory, and stops them. This class is not
+ * thread-safe.
+ */
+abstract class Candidate {
+    private static final long READY_NANOS = 180_000_000_000L;
+    private static final long LOOK_NANOS = 50_000_000L;
+    private static final long STOP_SECONDS = 20;
+    private static final int STORING_CONNECTIONS = 16;
+    private static final int STORING_PIPELINE = 64;
+
+    final String name;
+    final Protocol protocol;
+    final List<InetSocketAddress> servers = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
+    private final List<String> commands = new ArrayList<>();
+
+    Candidate(String name, Protocol protocol) {
+        this.name = name;
+        this.protocol = protocol;
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> processes.forEach(Process::destroyForcibly)));
+    }
+
+    /** The system's promise about an acknowledged write. */
+    abstract String promise();
+
+    /** The version, or null if the system is not installed. */
+    abstract String version();
+
+    /** The name without the build. Systems of the same shape are compared under the same rates. */
+    String shape() {
+        return name;
+    }
+
+    /** Whether only writes are measured, because reads and transactions would be the same as in another column. */
+    boolean hasOnlyWrites() {
+        return false;
+    }
+
+    /** Starts all processes and waits until they serve. */
+    abstract void start(Path directory) throws IOException;
+
+    static InetSocketAddress local(int port) {
+        try {
+            return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
+        } catch (UnknownHostException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A load that stores this number of keys, and does nothing else. */
+    BenchOptions storing(long keys, int valueBytes, boolean verify) {
+        return new BenchOptions.Builder(protocol, servers)
+                .connections(STORING_CONNECTIONS, STORING_PIPELINE)
+                .keys(keys)
+                .valueBytes(valueBytes, valueBytes)
+                .getRatio(1)
+                .preload(true)
+                .verify(verify)
+                .build();
+    }
+
+    void launch(Path log, String... command) throws IOException {
+        String[] quoted = Stream.of(command)
+                .map(word -> word.isEmpty() || word.contains(" ") ? "'" + word + "'" : word)
+                .toArray(String[]::new);
+        commands.add(String.join(" ", quoted).replace(log.getParent().toString(), "DIR"));
+        processes.add(new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start());
+    }
+
+    /** The commands of the last start. */
+    List<String> commands() {
+        return List.copyOf(commands);
+    }
+
+    List<Long> pids() {
+        return processes.stream().map(Process::pid).toList();
+    }
+
+    void stop() throws InterruptedException {
+        processes.forEach(Process::destroy);
+        for (Process process : processes) {
+            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+                process.destroyForcibly().waitFor();
+            }
+        }
+        processes.clear();
+        servers.clear();
+    }
+
+    /** Kills all processes at once, like {@code kill -9}. The addresses of the servers stay the same. */
+    void kill() throws InterruptedException {
+        processes.forEach(Process::destroyForcibly);
+        for (Process process : processes) {
+            process.waitFor();
+        }
+        processes.clear();
+    }
+
+    /** Kills the process that was started last, like {@code kill -9}. */
+    void killLast() throws InterruptedException {
+        kill(processes.size() - 1);
+    }
+
+    /** Kills one process, like {@code kill -9}. The first process that was started has the place 0. */
+    void kill(int place) throws InterruptedException {
+        processes.remove(place).destroyForcibly().waitFor();
+    }
+
+    interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    /** Throws an exception if a process has ended by itself. */
+    void requireRunning() throws IOException {
+        for (Process process : processes) {
+            if (!process.isAlive()) {
+                throw new IOException("A process of " + name + " ended with code " + process.exitValue()
+                        + "; its log is in the work directory.");
+            }
+        }
+    }
+
+    void await(String what, Condition condition) throws IOException {
+        long begun = System.nanoTime();
+        while (true) {
+            requireRunning();
+            try {
+                if (condition.holds()) {
+                    return;
+                }
+            } catch (IOException e) {
+                // the server does not listen yet
+            }
+            if (System.nanoTime() - begun > READY_NANOS) {
+                throw new IOException(name + ": not within " + READY_NANOS / 1_000_000_000 + " s: " + what + ".");
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+    }
+
+    /** Sends a line, and returns the lines of the answer, up to the first line that begins with one of these texts. */
+    static List<String> ask(InetSocketAddress server, String line, String... last) throws IOException {
+        try (Socket socket = new Socket(server.getAddress(), server.getPort())) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write((line + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            List<String> lines = new ArrayList<>();
+            for (String read = in.readLine(); read != null; read = in.readLine()) {
+                lines.add(read);
+                if (Stream.of(last).anyMatch(read::startsWith)) {
+                    return lines;
+                }
+            }
+            throw new IOException(server + " closed the connection after " + lines + ".");
+        }
+    }
+
+    /** The output of a program, or null if it is not installed. */
+    static String output(String... command) {
+        try {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            process.waitFor();
+            return text.strip();
+        } catch (IOException e) {
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    static String firstLine(String text) {
+        return text == null ? null : text.lines().findFirst().orElse("");
+    }
+
+    static Path emptied(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (var files = Files.walk(directory)) {
+                for (Path file :
+                        files.sorted(java.util.Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+        return Files.createDirectories(directory);
+    }
+}

@@ -1,0 +1,58 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.bench.BenchOptions.Protocol;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One memcached with two threads. */
+final class Memcached extends Candidate {
+    private static final int PORT = 21_221;
+    private final int memoryMiB;
+    private boolean evicts = true;
+
+    Memcached(int memoryMiB) {
+        super("memcached", Protocol.MEMCACHED);
+        this.memoryMiB = memoryMiB;
+    }
+
+    /** A memcached that answers with an error when its memory is full. */
+    static Memcached thatEvictsNothing(int memoryMiB) {
+        Memcached made = new Memcached(memoryMiB);
+        made.evicts = false;
+        return made;
+    }
+
+    @Override
+    String promise() {
+        return "in the memory of one process";
+    }
+
+    @Override
+    String version() {
+        return firstLine(output("memcached", "--version"));
+    }
+
+    @Override
+    void start(Path directory) throws IOException {
+        servers.add(local(PORT));
+        List<String> command = new ArrayList<>(List.of(
+                "memcached",
+                "-u",
+                System.getProperty("user.name"),
+                "-l",
+                "127.0.0.1",
+                "-p",
+                Integer.toString(PORT),
+                "-t",
+                "2",
+                "-m",
+                Integer.toString(memoryMiB)));
+        if (!evicts) {
+            command.add("-M");
+        }
+        launch(directory.resolve("memcached.log"), command.toArray(String[]::new));
+        await("it answers", () -> !ask(servers.get(0), "version", "VERSION").isEmpty());
+    }
+}

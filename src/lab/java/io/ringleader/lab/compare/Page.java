@@ -1,0 +1,181 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.lab.compare.Figures.Row;
+import io.ringleader.lab.compare.Table.Column;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The page {@code benchmarks.md}.
+ *
+ * @param command writes the page again
+ * @param commands the command of each load, by its name
+ * @param trial whether the page is not for publication
+ */
+record Page(
+        String command,
+        Figures figures,
+        List<Candidate> candidates,
+        Map<String, String> commands,
+        List<String> problems,
+        int rounds,
+        boolean trial) {
+    String render(List<String> plots) {
+        StringBuilder page = new StringBuilder("# Benchmarks\n\n");
+        if (trial) {
+            page.append("**This is a trial: some rows or systems are missing, or the run was short.**\n\n");
+        }
+        page.append(Summary.table(figures)).append("""
+
+                R=3 is three nodes with three replicas. All nodes and the clients shared [one machine](#method). Mixed writes
+                are `set`, `replace`, `append` and `touch`. Items have keys of 20 and values of 100 bytes; for their count, Redis ran
+                without replicas and disk. The last line is the median of five kills of the leader, with default settings. memcached has
+                no replica, and Redis elects no new primary by itself. `make bench ARGS=--memory-and-fail-over` renews only the last two
+                lines. See also how much [memory](configuration.md#memory) an item takes,
+                how long clients wait [when a node fails](failover.md), and [where the time goes](performance.md).
+
+                | system | version | an acknowledged write is |
+                | --- | --- | --- |
+                """);
+        for (Candidate system : candidates) {
+            String version = String.valueOf(system.version()).replaceAll(" sha=.*", "");
+            page.append("| %s | %s | %s |\n".formatted(system.name, version, system.promise()));
+        }
+        page.append("\n## All figures\n\nThe median of all rounds, with the lowest and the highest in brackets.\n\n");
+        page.append(comparesBuilds() ? table() + "\n" : details());
+        if (!plots.isEmpty()) {
+            page.append("## Plots\n\nFrom the first round.\n\n");
+            plots.forEach(name -> page.append("![%s](benchmarks-%s.svg)\n\n".formatted(name, name)));
+        }
+        page.append(method()).append(systems()).append(loads());
+        if (!problems.isEmpty()) {
+            page.append("\n## What went wrong\n\n");
+            problems.forEach(problem -> page.append("- ").append(problem).append("\n"));
+        }
+        return page.toString();
+    }
+
+    /** Rows share a table if the same systems have figures in them, so that no cell is empty. */
+    private String details() {
+        Map<List<String>, List<Row>> tables = new LinkedHashMap<>();
+        for (Row row : figures.rows()) {
+            List<String> systems = candidates.stream()
+                    .map(candidate -> candidate.name)
+                    .filter(system -> figures.has(row, system))
+                    .toList();
+            tables.computeIfAbsent(systems, same -> new ArrayList<>()).add(row);
+        }
+        StringBuilder details = new StringBuilder();
+        tables.forEach((systems, rows) -> {
+            List<Column> columns = new ArrayList<>();
+            columns.add(new Column("load", false, row -> row.title() + " (" + row.unit() + ")"));
+            systems.forEach(system -> columns.add(new Column(system, true, row -> figures.cell(row, system))));
+            details.append(Table.render(rows, columns)).append("\n");
+        });
+        return details.toString();
+    }
+
+    private String method() {
+        return """
+                ## Method
+
+                `%s` writes this page: do not edit it. The machine:
+
+                %s
+                One system runs at a time, and begins each round with an empty directory. Systems in Java warm up for
+                %d seconds, and for %d before each further kind of load; other systems for an eighth of this time.
+                There are 100,000 keys of 20 bytes, chosen evenly, and values of 100 bytes, which are checked when they are
+                read. Connections are spread over all nodes; with Redis, all lead to the primary. At a fixed rate, latency
+                counts from when a request was due. etcd is asked by gRPC, with a stream for each request of a pipeline. It
+                also keeps old versions, leases and watches.
+
+                """.formatted(command, machine(), Math.round(Rounds.WARM_SECONDS), Math.round(Rounds.WARM_MORE_SECONDS));
+    }
+
+    /** How the systems were started. Of several processes, the last is shown, because replicas have more options. */
+    private String systems() {
+        return candidates.stream()
+                .map(Candidate::commands)
+                .filter(started -> !started.isEmpty())
+                .map(started -> started.get(started.size() - 1).replaceAll("--node \\d+$", "--node N"))
+                .distinct()
+                .map(started -> "    " + started + "\n")
+                .collect(Collectors.joining("", "The last process of each system:\n\n", "\n"));
+    }
+
+    /** The command of the first load, and for each other load the options that differ. */
+    private String loads() {
+        StringBuilder loads = new StringBuilder();
+        List<String> first = null;
+        for (Map.Entry<String, String> load : commands.entrySet()) {
+            List<String> options = List.of(load.getValue().split(" (?=--)"));
+            if (first == null) {
+                first = options;
+                loads.append("The load \"%s\":\n\n    %s\n\n".formatted(load.getKey(), load.getValue()))
+                        .append("The other loads change these options (rates are those of the first system):\n\n");
+            } else {
+                List<String> changed = new ArrayList<>(options);
+                changed.removeAll(first);
+                loads.append("- %s: `%s`\n".formatted(load.getKey(), String.join(" ", changed)));
+            }
+        }
+        return loads.toString();
+    }
+
+    private boolean comparesBuilds() {
+        return candidates.stream().map(Candidate::shape).distinct().count() < candidates.size();
+    }
+
+    /** All figures. After two builds of the same cluster, there is a column that compares them. */
+    String table() {
+        List<Column> columns = new ArrayList<>();
+        columns.add(new Column("load", false, Row::title));
+        columns.add(new Column("unit", false, Row::unit));
+        for (int i = 0; i < candidates.size(); i++) {
+            String name = candidates.get(i).name;
+            columns.add(new Column(name, true, row -> figures.cell(row, name)));
+            if (i > 0 && candidates.get(i - 1).shape().equals(candidates.get(i).shape())) {
+                String old = candidates.get(i - 1).name;
+                columns.add(new Column("times better", true, row -> figures.better(row, name, old)));
+            }
+        }
+        return Table.render(figures.rows(), columns) + (comparesBuilds() ? "\n" + howToCompare(rounds) + "\n" : "");
+    }
+
+    private static String howToCompare(int rounds) {
+        return "\"Times better\" compares the new build with the old build in the same round: new ÷ old for rates, and old ÷"
+                + " new for all other figures.\nBelow 1, the new build is worse. "
+                + (rounds == 1
+                        ? "One round does not show how much of this is noise."
+                        : "If the brackets contain 1, the difference may be noise. After " + rounds
+                                + " rounds, one row in " + (1L << (rounds - 1))
+                                + " has\nbrackets without 1 even if both builds are equally fast.");
+    }
+
+    /** The processors, the memory, the kernel and the version of Java. */
+    private static String machine() {
+        String cpu = line("/proc/cpuinfo", "model name").replaceAll(".*:\\s*", "");
+        String memory = line("/proc/meminfo", "MemTotal").replaceAll("\\D+", "");
+        return "- " + Runtime.getRuntime().availableProcessors() + " processors: " + cpu + "\n- "
+                + (memory.isEmpty() ? "?" : Math.round(Long.parseLong(memory) / 1048576.0)) + " GiB of memory\n- "
+                + System.getProperty("os.name") + " " + System.getProperty("os.version") + ", Java "
+                + Runtime.version() + "\n";
+    }
+
+    private static String line(String file, String start) {
+        try {
+            return Files.readAllLines(Path.of(file)).stream()
+                    .filter(line -> line.startsWith(start))
+                    .findFirst()
+                    .orElse("");
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.bench.BenchException;
+import io.ringleader.bench.BenchOptions;
+import io.ringleader.bench.BenchResult;
+import io.ringleader.bench.LoadGenerator;
+import io.ringleader.cli.bench.ServerCpu;
+import io.ringleader.lab.compare.Figures.Row;
+import io.ringleader.lab.compare.Load.Kind;
+import io.ringleader.lab.compare.Load.Outcome;
+import io.ringleader.lab.compare.Load.Quantity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Measures the same rows of all systems, round by round, and keeps the results. */
+final class Rounds {
+    private static final int SYNCS = 1000;
+
+    /**
+     * How long a new cluster runs before its first measurement. In this time, three Java virtual machines on two cores
+     * compile the busiest code.
+     */
+    static final double WARM_SECONDS = 16;
+    /** The same before loads of another kind. Most of their code is compiled already. */
+    static final double WARM_MORE_SECONDS = 8;
+
+    /** The numbers of connections and pipelined requests for the first plots. */
+    private static final int[][] LOADS = {{1, 1}, {8, 1}, {50, 1}, {50, 16}, {50, 64}};
+
+    private static final double[] SHARES = {0.25, 0.5, 0.75, 0.9};
+
+    final Figures figures = new Figures();
+    final Plots plots = new Plots();
+    /** The command of each load, by its name. */
+    final Map<String, String> commands = new LinkedHashMap<>();
+
+    final List<String> problems = new ArrayList<>();
+    private final List<Candidate> candidates;
+    private final List<Row> rows;
+    private final double seconds;
+    private final Path work;
+    /** For each load that has set a rate in this round, what the first system of a shape has reached. */
+    private final Map<String, Double> peaks = new HashMap<>();
+
+    /**
+     * @param seconds length of each measurement
+     * @param work for data, on the disk to be measured
+     */
+    Rounds(List<Candidate> candidates, List<Row> rows, double seconds, Path work) {
+        this.candidates = candidates;
+        this.rows = rows;
+        this.seconds = seconds;
+        this.work = work;
+    }
+
+    /**
+     * Measures each system once. Only one system runs at a time.
+     *
+     * @param plotted whether the loads of the plots run, too
+     */
+    void run(int round, boolean plotted) throws InterruptedException {
+        for (Candidate candidate : inTurn(candidates, round)) {
+            run(List.of(candidate), round, round, plotted);
+        }
+    }
+
+    /**
+     * Measures builds of the same cluster, which run at the same time and get each load in turn. The speed of a machine
+     * can change by a fifth within a minute, so small differences show only if the turns are short.
+     */
+    void runSideBySide(int rounds) throws InterruptedException {
+        for (String shape : candidates.stream().map(Candidate::shape).distinct().toList()) {
+            run(candidates.stream().filter(each -> each.shape().equals(shape)).toList(), 1, rounds, false);
+        }
+    }
+
+    /** Suppose the machine becomes slower and slower. In a fixed order, the last system would always seem slower. */
+    static <S extends Candidate> List<S> inTurn(List<S> systems, int round) {
+        List<S> turn = new ArrayList<>(systems);
+        if (round % 2 == 0) {
+            Collections.reverse(turn);
+        }
+        return turn;
+    }
+
+    private void run(List<Candidate> together, int firstRound, int lastRound, boolean plotted)
+            throws InterruptedException {
+        String what = together.stream().map(each -> each.name).collect(Collectors.joining(" and ")) + " in round "
+                + firstRound + (lastRound > firstRound ? " to " + lastRound : "");
+        say("\n== " + what);
+        peaks.clear();
+        try {
+            measure(together, firstRound, lastRound);
+            if (plotted && !together.get(0).hasOnlyWrites()) {
+                sweeps(together.get(0));
+            }
+        } catch (BenchException | IOException e) {
+            problem(what + ": " + e.getMessage());
+        } finally {
+            for (Candidate candidate : together) {
+                candidate.stop();
+            }
+        }
+    }
+
+    private void measure(List<Candidate> together, int firstRound, int lastRound)
+            throws BenchException, IOException, InterruptedException {
+        Map<Kind, List<Load>> groups = Rows.loads(rows, together.get(0)).stream()
+                .collect(Collectors.groupingBy(load -> load.warmUp().kind(), LinkedHashMap::new, Collectors.toList()));
+        for (Candidate candidate : together) {
+            Path directory = Candidate.emptied(work.resolve("data" + together.indexOf(candidate)))
+                    .toAbsolutePath();
+            measureDisk(candidate, firstRound, directory);
+            if (!groups.isEmpty()) {
+                candidate.start(directory);
+                run(candidate, "store all keys", candidate.storing(Load.KEYS, Load.VALUE_BYTES, true));
+            }
+        }
+        double warmSeconds = WARM_SECONDS;
+        for (List<Load> group : groups.values()) {
+            for (Load warmUp : group.stream().map(Load::warmUp).distinct().toList()) {
+                for (Candidate candidate : together) {
+                    // the code of other systems is compiled already, so they need only a moment
+                    double needed = candidate instanceof Ringleader ? warmSeconds : warmSeconds / 8;
+                    run(
+                            candidate,
+                            warmUp.name(),
+                            warmUp.options(candidate, needed).build());
+                }
+                warmSeconds = WARM_MORE_SECONDS;
+            }
+            for (Load load : group) {
+                for (int round = firstRound; round <= lastRound; round++) {
+                    for (Candidate candidate : inTurn(together, round)) {
+                        measure(candidate, round, load);
+                    }
+                }
+            }
+        }
+    }
+
+    private void measureDisk(Candidate candidate, int round, Path directory) throws IOException, InterruptedException {
+        for (Row sync : List.of(Rows.SYNC, Rows.SYNC_OF_THREE)) {
+            if (rows.contains(sync)) {
+                int files = sync.equals(Rows.SYNC) ? 1 : 3;
+                figures.add(sync, candidate.name, round, DiskSync.medianNanos(directory, SYNCS, files) / 1e3);
+            }
+        }
+    }
+
+    private void measure(Candidate candidate, int round, Load load)
+            throws BenchException, IOException, InterruptedException {
+        BenchOptions options = (load.peak() == null
+                        ? load.options(candidate, seconds)
+                        : load.options(
+                                candidate,
+                                seconds,
+                                peaks.get(candidate.shape() + load.peak().name()) / 2))
+                .build();
+        Conflicts conflicts = new Conflicts(candidate);
+        ServerCpu cpu = new ServerCpu(candidate.pids());
+        BenchResult result = run(candidate, load.name(), options, cpu);
+        // two builds of Ringleader get the same rate
+        peaks.putIfAbsent(candidate.shape() + load.name(), result.perSecond());
+        Outcome outcome = new Outcome(result, cpu.seconds(), conflicts.percent());
+        for (Quantity quantity : load.quantities()) {
+            double figure = quantity.of(outcome);
+            if (rows.contains(load.row(quantity)) && !Double.isNaN(figure)) {
+                figures.add(load.row(quantity), candidate.name, round, figure);
+            }
+        }
+        // the commands of other systems differ only in addresses and rates
+        commands.putIfAbsent(load.name(), options.asCommand());
+    }
+
+    private void sweeps(Candidate candidate) throws BenchException, InterruptedException {
+        for (Kind kind : List.of(Kind.SETS, Kind.GETS)) {
+            boolean get = kind == Kind.GETS;
+            double peak = 0;
+            for (int[] at : LOADS) {
+                Load load = Load.of("plot", kind, at[0], at[1]);
+                BenchResult result = run(
+                        candidate,
+                        load.name(),
+                        load.options(candidate, seconds / 2).build());
+                plots.throughput(get, candidate.name, result);
+                peak = Math.max(peak, result.perSecond());
+            }
+            for (double share : SHARES) {
+                Load load = Load.of("plot", kind, 50, 16);
+                double rate = peak * share;
+                BenchResult result = run(
+                        candidate,
+                        load.name(),
+                        load.options(candidate, seconds / 2, rate).build());
+                plots.offered(get, candidate.name, rate, result);
+            }
+        }
+    }
+
+    private BenchResult run(Candidate candidate, String name, BenchOptions options)
+            throws BenchException, InterruptedException {
+        return run(candidate, name, options, new ServerCpu(List.of()));
+    }
+
+    private BenchResult run(Candidate candidate, String name, BenchOptions options, ServerCpu cpu)
+            throws BenchException, InterruptedException {
+        BenchResult result = new LoadGenerator(options, new LoadGenerator.Observer() {
+                    @Override
+                    public void counting() {
+                        cpu.begin();
+                    }
+
+                    @Override
+                    public void counted() {
+                        cpu.end();
+                    }
+                })
+                .run();
+        say(candidate.name + ": " + name
+                + (options.ratePerSecond() > 0 ? " at " + Math.round(options.ratePerSecond()) + "/s" : ""));
+        say(result.asText(Double.NaN));
+        if (result.errors() > 0) {
+            problem(candidate.name + ", " + name + ": " + result.errors() + " errors, such as " + result.texts());
+        }
+        return result;
+    }
+
+    /** Measures how many items fit into the memory of the systems, and how soon they replace a dead leader. */
+    void memoryAndFailOver() throws InterruptedException {
+        try {
+            Capacity.measure(Capacity.ITEMS, work)
+                    .forEach((system, items) -> figures.add(Rows.CAPACITY, system, 1, items));
+            for (int round = 1; round <= FailOver.KILLS; round++) {
+                failOver(new Ringleader(3), round);
+                failOver(new Etcd(), round);
+            }
+        } catch (BenchException | IOException e) {
+            problem("Memory and fail-over: " + e.getMessage());
+        }
+    }
+
+    private <S extends Candidate & FailOver.Elects> void failOver(S system, int round)
+            throws IOException, InterruptedException {
+        if (system.version() != null) {
+            double millis = FailOver.millis(system, work);
+            say(system.name + " has a new leader after " + Math.round(millis) + " ms");
+            figures.add(Rows.FAIL_OVER, system.name, round, millis);
+        }
+    }
+
+    void problem(String line) {
+        problems.add(line);
+        say(line);
+    }
+
+    static void say(String line) {
+        System.out.println(line);
+    }
+}

@@ -1,0 +1,109 @@
+package io.ringleader.lab.compare;
+
+import static io.ringleader.lab.compare.Load.Quantity.CPU;
+import static io.ringleader.lab.compare.Load.Quantity.LOCKED;
+import static io.ringleader.lab.compare.Load.Quantity.P50;
+import static io.ringleader.lab.compare.Load.Quantity.P99;
+import static io.ringleader.lab.compare.Load.Quantity.P999;
+import static io.ringleader.lab.compare.Load.Quantity.RATE;
+
+import io.ringleader.lab.compare.Figures.Row;
+import io.ringleader.lab.compare.Load.Kind;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** All rows of the comparison, and the loads that fill them. */
+final class Rows {
+    static final Row SYNC = new Row("fdatasync of 4 KiB on the same disk, p50", "us", false);
+    /** This is like the load of three nodes that share a disk. */
+    static final Row SYNC_OF_THREE = new Row("the same, of three files side by side, p50", "us", false);
+
+    /** Only a run for publication measures this row and the next, after all rounds. */
+    static final Row CAPACITY =
+            new Row("memory: what fits into 2 GiB (Redis without replicas and disk)", "items", true);
+
+    static final Row FAIL_OVER = new Row("fail-over: from the kill of the leader to the next write", "ms", false);
+
+    private static final Load MOST_SETS =
+            Load.of("set, 50 connections, pipeline 16", Kind.SETS, 50, 16, RATE, P50, P99, CPU);
+    private static final Load MOST_GETS =
+            Load.of("get, 50 connections, pipeline 16", Kind.GETS, 50, 16, RATE, P50, P99, CPU);
+
+    private static final List<Load> LOADS = List.of(
+            Load.of("set, 1 connection", Kind.SETS, 1, 1, P50),
+            Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P50, P99, CPU),
+            MOST_SETS,
+            new Load("set at half of the peak rate", Kind.SETS, 50, 16, MOST_SETS, List.of(P999)),
+            Load.of("get, 50 connections", Kind.GETS, 50, 1, RATE, P50, P99, CPU),
+            MOST_GETS,
+            new Load("get at half of the peak rate", Kind.GETS, 50, 16, MOST_GETS, List.of(P999)),
+            Load.of("set, 1 connection, pipeline 400", Kind.SETS, 1, 400, RATE),
+            Load.of("mixed writes, 1 connection, pipeline 400", Kind.MIXED_WRITES, 1, 400, RATE),
+            Load.of("mixed writes, 50 connections, pipeline 16", Kind.MIXED_WRITES, 50, 16, RATE),
+            transactions("2 of 100000 keys, 1 connection", Kind.TRANSACTIONS, 1, 1),
+            transactions("2 of 100000 keys, 50 connections", Kind.TRANSACTIONS, 50, 1),
+            transactions("2 of 100000 keys, 50 connections, pipeline 16", Kind.TRANSACTIONS, 50, 16),
+            transactions("2 of 100 keys, 50 connections", Kind.HOT_TRANSACTIONS, 50, 1),
+            transactions("2 keys of one partition, 1 connection", Kind.TRANSACTIONS_IN_A_PARTITION, 1, 1),
+            transactions("2 keys of one partition, 50 connections", Kind.TRANSACTIONS_IN_A_PARTITION, 50, 1));
+
+    static final List<Row> ALL = Stream.of(
+                    Stream.of(SYNC, SYNC_OF_THREE),
+                    LOADS.stream().flatMap(load -> load.rows().stream()),
+                    ScaleOut.ROWS.stream())
+            .flatMap(rows -> rows)
+            .toList();
+
+    private Rows() {}
+
+    private static Load transactions(String what, Kind kind, int connections, int pipeline) {
+        return Load.of("transaction of " + what, kind, connections, pipeline, RATE, P50, LOCKED);
+    }
+
+    /**
+     * Returns the rows in whose titles a regular expression is found.
+     *
+     * @throws IllegalArgumentException if there is no such row; the message lists all rows
+     */
+    static List<Row> matching(String regex) {
+        Pattern pattern;
+        try {
+            pattern = Pattern.compile(regex);
+        } catch (PatternSyntaxException e) {
+            throw new IllegalArgumentException(
+                    "ROWS is no regular expression: " + e.getMessage().replace(System.lineSeparator(), "\n"), e);
+        }
+        List<Row> matching =
+                ALL.stream().filter(row -> pattern.matcher(row.title()).find()).toList();
+        if (matching.isEmpty()) {
+            throw new IllegalArgumentException("No row matches ROWS=\"" + regex + "\". The rows are:\n"
+                    + ALL.stream().map(row -> "  " + row.title()).collect(Collectors.joining("\n")));
+        }
+        return matching;
+    }
+
+    /** Whether some of these rows are measured for a system. */
+    static boolean areFor(Candidate system, List<Row> rows) {
+        if (system instanceof ScaledCluster) {
+            return !Collections.disjoint(ScaleOut.ROWS, rows);
+        }
+        return rows.contains(SYNC)
+                || rows.contains(SYNC_OF_THREE)
+                || !loads(rows, system).isEmpty();
+    }
+
+    /** The loads that a system needs for these rows, in the order in which they run. */
+    static List<Load> loads(Collection<Row> rows, Candidate candidate) {
+        List<Load> filling = LOADS.stream()
+                .filter(load -> load.suits(candidate) && !Collections.disjoint(load.rows(), rows))
+                .toList();
+        return LOADS.stream()
+                .filter(load -> filling.contains(load) || filling.stream().anyMatch(other -> load.equals(other.peak())))
+                .toList();
+    }
+}

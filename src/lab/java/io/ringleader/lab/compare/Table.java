@@ -1,0 +1,42 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.lab.compare.Figures.Row;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes tables in Markdown with aligned columns, so that they are also easy to read in a terminal. */
+final class Table {
+    /** @param isNumber whether the cells are aligned to the right */
+    record Column(String head, boolean isNumber, Function<Row, String> cell) {
+        private int width(List<Row> rows) {
+            return rows.stream().map(cell).mapToInt(String::length).reduce(head.length(), Math::max);
+        }
+
+        private String aligned(String text, int width) {
+            String space = " ".repeat(width - text.length());
+            return "| " + (isNumber ? space + text : text + space) + " ";
+        }
+    }
+
+    private Table() {}
+
+    static String render(List<Row> rows, List<Column> columns) {
+        StringBuilder head = new StringBuilder();
+        StringBuilder rule = new StringBuilder();
+        List<StringBuilder> lines =
+                rows.stream().map(row -> new StringBuilder()).toList();
+        for (Column column : columns) {
+            int width = column.width(rows);
+            head.append(column.aligned(column.head, width));
+            rule.append("| ").append("-".repeat(width - 1)).append(column.isNumber ? ": " : "- ");
+            for (int i = 0; i < rows.size(); i++) {
+                lines.get(i).append(column.aligned(column.cell.apply(rows.get(i)), width));
+            }
+        }
+        return Stream.concat(Stream.of(head, rule), lines.stream())
+                .map(line -> line + "|\n")
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,194 @@
+package io.ringleader.lab.faults.jepsen;
+
+import io.ringleader.lab.faults.jepsen.Finding.Validity;
+import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
+import io.ringleader.lab.faults.jepsen.JepsenRun.Result;
+import io.ringleader.lab.faults.namespaces.UnavailableException;
+import io.ringleader.lab.mutants.MutantClasses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * The program behind {@code make jepsen}. Runs the selected workloads under the selected nemeses, or all of them. Ends
+ * with 0 if all runs are valid, 1 if one is not, 2 after wrong arguments, and 3 if this machine cannot run it.
+ */
+public final class Jepsen {
+    private static final String JAR = "target/ringleader.jar";
+    private static final Path DIRECTORY = Path.of("build", "jepsen");
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
+    /**
+     * How long a run takes besides its attacks: to start the nodes, repair the faults, read everything and judge it.
+     * Measured on two cores.
+     */
+    private static final Duration AROUND = Duration.ofSeconds(15);
+
+    private static final Duration ATTACKS_MIN = Duration.ofSeconds(20);
+    private static final Duration CHECK_LIMIT = Duration.ofSeconds(60);
+    private static final String ROW = "| %-12s | %-18s | %7s | %7s | %6s | %6s | %6s | %-9s | %s%n";
+
+    private final Settings settings;
+    private final List<Result> results = new ArrayList<>();
+    private final Map<String, String> unavailable = new TreeMap<>();
+
+    /** The options of the command line. The expressions must match a whole name. */
+    private record Settings(Duration time, Pattern workloads, Pattern nemeses, String mutant, long seed) {
+        static Settings of(String[] args) {
+            Duration time = Duration.ofMinutes(60);
+            String workloads = ".*";
+            String nemeses = ".*";
+            String mutant = "";
+            long seed = System.currentTimeMillis();
+            for (int i = 0; i < args.length; i += 2) {
+                String value = i + 1 < args.length ? args[i + 1] : "";
+                switch (args[i]) {
+                    case "--minutes" -> time = Duration.ofSeconds(Math.round(60 * Double.parseDouble(value)));
+                    case "--workload" -> workloads = value.isEmpty() ? ".*" : value;
+                    case "--nemesis" -> nemeses = value.isEmpty() ? ".*" : value;
+                    case "--mutant" -> mutant = value;
+                    case "--seed" -> seed = Long.parseLong(value);
+                    default -> throw new IllegalArgumentException("There is no option " + args[i] + ".");
+                }
+            }
+            return new Settings(time, Pattern.compile(workloads), Pattern.compile(nemeses), mutant, seed);
+        }
+    }
+
+    private record Combination(String workload, Supplier<Workload> work, Nemesis nemesis) {}
+
+    private Jepsen(Settings settings) {
+        this.settings = settings;
+    }
+
+    public static void main(String[] args) throws IOException, InterruptedException {
+        int code;
+        try {
+            code = new Jepsen(Settings.of(args)).run();
+        } catch (IllegalArgumentException e) {
+            System.err.println("jepsen: " + e.getMessage());
+            code = 2;
+        } catch (UnavailableException e) {
+            System.err.println("jepsen: nothing was tested. " + e.getMessage());
+            code = 3;
+        }
+        System.exit(code);
+    }
+
+    private int run() throws IOException, InterruptedException {
+        List<Combination> combinations = combinations();
+        Optional<Path> brokenClasses = brokenClasses();
+        long fitting = Math.max(1, settings.time().dividedBy(ATTACKS_MIN.plus(AROUND)));
+        if (fitting < combinations.size()) {
+            System.out.println("The time is enough for " + fitting + " of " + combinations.size() + " pairs.");
+            combinations = combinations.subList(0, (int) fitting);
+        }
+        Duration attacks = settings.time().dividedBy(combinations.size()).minus(AROUND);
+        if (attacks.compareTo(ATTACKS_MIN) < 0) {
+            attacks = ATTACKS_MIN;
+        }
+        System.out.println(combinations.size() + " runs, each with attacks for " + attacks.toSeconds() + " s, seed "
+                + settings.seed() + (settings.mutant().isEmpty() ? "" : ", with the mutant " + settings.mutant()));
+        int number = 0;
+        for (Combination each : combinations) {
+            number++;
+            Plan plan = new Plan(
+                    each.workload(),
+                    each.work().get(),
+                    each.nemesis(),
+                    attacks,
+                    CHECK_LIMIT,
+                    settings.seed() + number,
+                    brokenClasses,
+                    settings.mutant());
+            String name = each.workload() + "-" + each.nemesis().name();
+            Path directory = DIRECTORY.resolve(LocalDateTime.now().format(TIME) + "-" + name);
+            String title = "[" + number + "/" + combinations.size() + " " + name + "]";
+            try {
+                Result result = new JepsenRun(plan, directory, new Progress(System.out, title)).run();
+                results.add(result);
+                System.out.println(
+                        title + " valid? " + result.validity().edn + " " + result.complaints() + "  " + directory);
+            } catch (UnavailableException e) {
+                if (results.isEmpty()) {
+                    throw e;
+                }
+                unavailable.put(name, e.getMessage());
+                System.out.println(title + " not done: " + e.getMessage());
+            }
+        }
+        return summary();
+    }
+
+    /** Returns all selected pairs. The first few of them have as many different workloads and nemeses as possible. */
+    private List<Combination> combinations() {
+        List<String> workloads = new ArrayList<>(Workloads.all().keySet());
+        workloads.removeIf(settings.workloads().asMatchPredicate().negate());
+        List<Nemesis> nemeses = new ArrayList<>(Nemeses.all());
+        nemeses.removeIf(nemesis -> !settings.nemeses().matcher(nemesis.name()).matches());
+        Collections.shuffle(workloads, new Random(settings.seed()));
+        List<Combination> combinations = new ArrayList<>();
+        for (int shift = 0; shift < workloads.size(); shift++) {
+            for (int i = 0; i < nemeses.size(); i++) {
+                String workload = workloads.get((i + shift) % workloads.size());
+                combinations.add(new Combination(workload, Workloads.all().get(workload), nemeses.get(i)));
+            }
+        }
+        if (combinations.isEmpty()) {
+            throw new IllegalArgumentException("No workload is called " + settings.workloads() + " or no nemesis "
+                    + settings.nemeses() + ". Workloads: "
+                    + String.join(" ", Workloads.all().keySet()) + ". Nemeses: "
+                    + String.join(" ", Nemeses.all().stream().map(Nemesis::name).toList()) + ".");
+        }
+        return combinations;
+    }
+
+    private Optional<Path> brokenClasses() throws IOException {
+        if (settings.mutant().isEmpty()) {
+            return Optional.empty();
+        }
+        Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "mutants")), "classes");
+        MutantClasses.compile(settings.mutant(), JAR, directory);
+        return Optional.of(directory);
+    }
+
+    private int summary() {
+        System.out.println();
+        System.out.printf(ROW, "workload", "nemesis", "ops", "ok", "fail", "info", "faults", "valid?", "not valid");
+        for (Result each : results) {
+            System.out.printf(
+                    ROW,
+                    each.plan().workload(),
+                    each.plan().nemesis().name(),
+                    each.counts().asked(),
+                    each.counts().ok(),
+                    each.counts().fail(),
+                    each.counts().info(),
+                    each.faults(),
+                    each.validity().edn,
+                    each.complaints());
+        }
+        unavailable.forEach((run, why) -> System.out.println(run + ": not done: " + why));
+        Nemeses.UNAVAILABLE.forEach((nemesis, why) -> System.out.println("nemesis " + nemesis + ": " + why));
+        long invalid = count(Validity.INVALID);
+        System.out.println(
+                results.size() + " runs: " + count(Validity.VALID) + " valid, " + count(Validity.UNKNOWN) + " unknown, "
+                        + invalid + " invalid" + (settings.mutant().isEmpty() ? "" : ", mutant " + settings.mutant()));
+        return invalid > 0 ? 1 : 0;
+    }
+
+    private long count(Validity validity) {
+        return results.stream().filter(each -> each.validity() == validity).count();
+    }
+}

@@ -1,0 +1,90 @@
+package io.ringleader.lab.faults.jepsen;
+
+import io.ringleader.lab.faults.namespaces.Fault;
+import io.ringleader.lab.faults.namespaces.NamespaceCluster;
+import io.ringleader.lab.faults.namespaces.NamespaceCluster.Feature;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Chooses the next fault. The caller injects and repairs it.
+ *
+ * @param name the name of the nemesis
+ * @param nodes the number of nodes
+ * @param replicas the number of replicas of each partition at first
+ */
+record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan plan) {
+    private static final int NODES = 5;
+
+    /** A nemesis for five nodes, each with a replica of every partition. */
+    Nemesis(String name, Plan plan) {
+        this(name, NODES, NODES, Set.of(), plan);
+    }
+
+    /** Chooses the next attack. The caller asks when all earlier faults are repaired. */
+    interface Plan {
+        Attack next(NamespaceCluster cluster, Random random) throws IOException;
+    }
+
+    /**
+     * The faults that happen together.
+     *
+     * @param kind the name of its nemesis
+     * @param faults the faults, which are injected in this order, and repaired in the opposite order
+     * @param brief whether the faults are repaired at once. Then all partitions must have leaders again before the next
+     *     attack
+     */
+    record Attack(String kind, List<Fault> faults, boolean brief) {
+        /** Whether replicas must move after the attack. */
+        boolean moves() {
+            return faults.stream().anyMatch(fault -> fault instanceof Fault.Reshaped || fault instanceof Fault.Emptied);
+        }
+
+        /** Whether so many processes are killed that hardly any partition is served. */
+        boolean killsMost(int nodes) {
+            return faults.stream().filter(Fault.Killed.class::isInstance).count() > nodes / 2;
+        }
+
+        String description() {
+            return String.join(", ", faults.stream().map(Attack::words).toList());
+        }
+
+        private static String words(Fault fault) {
+            if (fault instanceof Fault.Cut cut) {
+                return "cut "
+                        + cut.links().stream().map(Object::toString).sorted().toList();
+            } else if (fault instanceof Fault.Loss loss) {
+                return "lose " + loss.percent() + " % on "
+                        + loss.links().stream().map(Object::toString).sorted().toList();
+            } else if (fault instanceof Fault.Delay delay) {
+                return "delay node " + delay.node() + " by " + delay.millis() + " ms";
+            } else if (fault instanceof Fault.Killed killed) {
+                return "kill node " + killed.node();
+            } else if (fault instanceof Fault.StalledDisk stalled) {
+                return "stop the disk of node " + stalled.node();
+            } else if (fault instanceof Fault.Stopped stopped) {
+                return "stop node " + stopped.node();
+            } else if (fault instanceof Fault.Emptied emptied) {
+                return "empty node " + emptied.node();
+            } else if (fault instanceof Fault.Reshaped ring) {
+                return ring.replicas() + " replicas on nodes "
+                        + ring.nodes().stream().sorted().toList()
+                        + (ring.anew().isEmpty() ? "" : ", other machines for " + ring.anew());
+            }
+            return "pause node " + ((Fault.Paused) fault).node();
+        }
+    }
+
+    /** The duration of an attack. It is longer than an election takes. */
+    static Duration hold(Random random) {
+        return Duration.ofMillis(2_000 + random.nextInt(3_000));
+    }
+
+    /** The time without faults between two attacks. */
+    static Duration calm(Random random) {
+        return Duration.ofMillis(500 + random.nextInt(1_500));
+    }
+}

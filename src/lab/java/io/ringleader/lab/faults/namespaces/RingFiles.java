@@ -1,0 +1,149 @@
+package io.ringleader.lab.faults.namespaces;
+
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.ConfigFile;
+import io.ringleader.lab.common.Await;
+import io.ringleader.ring.Ring;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The configuration files of a {@link NamespaceCluster}, and {@code ringleader apply}, which puts the newest file into
+ * force. A node that has left the ring keeps the last file that contains it. This class is not thread-safe.
+ */
+final class RingFiles implements AutoCloseable {
+    private static final String IN_FORCE = " is in force.";
+    private static final String NEWEST = "cluster.toml";
+    private static final Duration ORDERED = Duration.ofSeconds(60);
+    private static final Duration MOVED = Duration.ofMinutes(5);
+
+    private final Path directory;
+    /** All settings that differ from their defaults, by their names in the file. */
+    private final Map<String, Object> settings = new TreeMap<>(
+            Map.of("cluster.name", "\"namespaces\"", "cluster.peer_secret", "\"known to all of these nodes\""));
+
+    private Ring ring;
+    /** A running {@code ringleader apply --wait}, or null if there is none. */
+    private Process change;
+
+    /** Writes the first file. */
+    RingFiles(Path directory, Map<String, Object> settings, Collection<NamespaceNode> nodes) throws IOException {
+        this.directory = directory;
+        this.settings.putAll(settings);
+        this.settings.put("ring.version", 1);
+        write(nodes);
+    }
+
+    /** The file with which a node starts. */
+    static Path of(Path directory, int node) {
+        return directory.resolve("node" + node + ".toml");
+    }
+
+    /** The ring in the newest file. */
+    Ring ring() {
+        return ring;
+    }
+
+    int version() {
+        return (Integer) settings.get("ring.version");
+    }
+
+    /** Writes the file of the next ring and gives it to its nodes. */
+    void next(Collection<NamespaceNode> nodes, int replicas) throws IOException {
+        settings.put("cluster.replicas", replicas);
+        settings.put("ring.version", version() + 1);
+        write(nodes);
+    }
+
+    private void write(Collection<NamespaceNode> nodes) throws IOException {
+        Map<String, StringBuilder> tables = new TreeMap<>();
+        settings.forEach((key, value) -> {
+            int dot = key.indexOf('.');
+            tables.computeIfAbsent(key.substring(0, dot), name -> new StringBuilder("[" + name + "]\n"))
+                    .append(key.substring(dot + 1) + " = " + value + "\n");
+        });
+        StringBuilder text = new StringBuilder();
+        tables.values().forEach(text::append);
+        for (NamespaceNode node : nodes) {
+            text.append("[[node]]\nid = " + node.id())
+                    .append("\nclient = \"" + address(node.clientAddress()))
+                    .append("\"\npeer = \"" + address(node.peerAddress()))
+                    .append("\"\ndata = \"" + node.data() + "\"\n");
+        }
+        Files.writeString(directory.resolve(NEWEST), text);
+        for (NamespaceNode node : nodes) {
+            Files.writeString(of(directory, node.id()), text);
+        }
+        try {
+            ring = ConfigFile.load(directory.resolve(NEWEST)).ring();
+        } catch (ConfigException e) {
+            throw new IOException("The nodes would refuse their file: " + e.getMessage(), e);
+        }
+    }
+
+    private static String address(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /** Puts the newest ring into force. The replicas move afterwards. */
+    void apply() throws IOException {
+        long endNanos = System.nanoTime() + ORDERED.toNanos();
+        while (true) {
+            close(); // ends the earlier process, which waits for an older ring
+            change = new ProcessBuilder(
+                            "bin/ringleader",
+                            "apply",
+                            "--wait",
+                            directory.resolve(NEWEST).toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(log().toFile())
+                    .start();
+            Await.until(
+                    "ringleader apply says something", ORDERED, () -> said().contains(IN_FORCE) || !change.isAlive());
+            if (said().contains(IN_FORCE)) {
+                return;
+            } else if (System.nanoTime() > endNanos) {
+                throw new IOException("The ring is not in force: " + said());
+            }
+            // Tries again. A node that has just started may not be reachable yet, and a node that was down may know an
+            // older ring.
+        }
+    }
+
+    /** Waits until all replicas are where the newest ring wants them. */
+    void awaitMoved() throws IOException {
+        if (change == null) {
+            apply();
+        }
+        try {
+            Await.until("all replicas are in place", MOVED, () -> !change.isAlive());
+        } catch (AssertionError e) {
+            throw new IOException(e.getMessage() + " Seen last: " + said(), e);
+        }
+        if (change.exitValue() != 0) {
+            throw new IOException("Nobody knows whether all replicas are in place: " + said());
+        }
+        change = null;
+    }
+
+    private Path log() {
+        return directory.resolve("apply.log");
+    }
+
+    private String said() throws IOException {
+        return Files.readString(log());
+    }
+
+    @Override
+    public void close() {
+        if (change != null) {
+            change.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.config.ClientAccess;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HeapLimits;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.Limits;
+import io.ringleader.config.Listening;
+import io.ringleader.config.NodeConfig;
+import io.ringleader.config.ReadPolicy;
+import io.ringleader.config.RingConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.Timeouts;
+import io.ringleader.ring.Layout;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * How a {@link SimCluster} is built. The default sizes are small, so that a run soon reaches every limit. Set the
+ * options before you create the cluster.
+ */
+public final class ClusterOptions implements Cloneable {
+    private static final int CLIENT_PORT = 11_000;
+    private static final int PEER_PORT = 31_000;
+    private static final int MACHINES_MAX = 20;
+
+    public int nodes = 3;
+    /** The number of spare machines. They belong to no ring until an operator adds them. */
+    public int spares;
+
+    /**
+     * Whether the configuration gives all nodes the same host. Then the nodes count as nodes on one machine, and one
+     * node leads all partitions, see {@link RingRecord#isOnOneMachine}.
+     */
+    public boolean oneMachine;
+
+    public int partitions = 4;
+    public int replicas = 3;
+    public int virtualNodes = 32;
+    public double loadFactor = 1.25;
+    /** The layout of the first ring. */
+    public Layout layout = Layout.SPREAD;
+    /** The nodes are spread over this many zones; 0 if the configuration names no zones. */
+    public int zones;
+
+    public Optional<String> peerSecret = Optional.empty();
+    /** With 2, the raft loop also does the work of the store loop. With 1, it also serves the clients. */
+    public int loopThreads = 3;
+
+    public long heartbeatMillis = 50;
+    /** The shortest election timeout; the longest is twice this. */
+    public long electionTimeoutMillis = 300;
+
+    public long commandTimeoutMillis = 3_000;
+    public long stopMillis = 3_000;
+    public long memoryBytes = 64L << 20;
+    public long maxConnections = 1_000;
+    public long itemMaxBytes = 16 << 10;
+    public long batchMaxBytes = 32 << 10;
+    /** The limits for uncommitted entries are multiples of this, or of {@link #batchMaxBytes} if it is larger. */
+    public long entriesMinBytes = 64 << 10;
+
+    public long frameMaxBytes = 128 << 10;
+    public long connectionOutputMaxBytes = 256 << 10;
+    /**
+     * One message has at most this many bytes of log entries. A larger entry is sent alone. With a small limit, a
+     * follower that is behind receives the missing entries in many messages.
+     */
+    public long maxAppendBytes = 64 << 10;
+
+    public long maxInflightMessages = 64;
+    public long snapshotLogBytes = 64 << 10;
+    public long logMemoryBytes = 16 << 10;
+    public long snapshotChunkBytes = 4 << 10;
+    /** The longest delay before the log loop or the snapshot loop begins a task, as with a slow disk. */
+    public long diskDelayNanos = 500_000;
+
+    /** How long a disk needs for each byte, for example when it fills a segment of the log or reads the log back. */
+    public long writeNanosPerByte;
+
+    public long readNanosPerByte;
+
+    /** The longest delay before the store loop begins a task, as with a busy processor. */
+    public long storeDelayNanos = 50_000;
+    /** How long a node needs to look up the address of another node, one after the other, before it connects. */
+    public long lookUpMillis;
+    /** The longest time that a node needs to load a received snapshot, as if the partition had much data. */
+    public long loadMaxMillis;
+
+    /** Clients need not log in, may not stop a node, and may stay idle forever. */
+    public ClientAccess clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, false, false);
+
+    /** Whether each start writes the file with the identity of the node, as a real start does. No node reads the file. */
+    public boolean writesIdentity;
+
+    /** Whether each {@link TextClient} first logs in as one of the users of {@link #clientAccess}. */
+    public boolean logsIn;
+
+    public ReadPolicy reads = ReadPolicy.INDEX;
+
+    /**
+     * The ring in the configuration. If it is null, the configuration gets a new ring with {@link #nodes} and
+     * {@link #replicas}.
+     */
+    private RingRecord ring;
+
+    /** The limits of a real node, which replace the small limits above; null if there are none. */
+    private Limits realLimits;
+
+    /** Gives the nodes the timeouts and limits that a real node with this heap has if its file sets none of them. */
+    public void useDefaults(long heapBytes) {
+        ClusterConfig defaults = Settings.defaults();
+        realLimits = HeapLimits.fit(defaults.limits(), partitions, heapBytes);
+        itemMaxBytes = realLimits.itemMaxBytes();
+        heartbeatMillis = defaults.timeouts().heartbeatMillis();
+        electionTimeoutMillis = defaults.timeouts().electionTimeoutMinMillis();
+        commandTimeoutMillis = defaults.timeouts().commandTimeoutMillis();
+        stopMillis = defaults.timeouts().stopMillis();
+    }
+
+    /** Returns the command with which a client logs in; empty if clients need not log in. */
+    public Optional<String> login() {
+        return clientAccess.passwords().entrySet().stream()
+                .filter(user -> logsIn)
+                .map(user -> TextClient.set("login", 0, user.getKey() + " " + user.getValue()))
+                .findFirst();
+    }
+
+    /**
+     * Returns the longest time for which a healthy node may be busy with slow work: it loads received snapshots of all
+     * partitions, and looks up the addresses of all other nodes, one after the other.
+     */
+    long slowWorkMillis() {
+        return partitions * loadMaxMillis + lookUpsMillis();
+    }
+
+    /** Returns how long a node that has just started needs to look up the addresses of all other nodes. */
+    public long lookUpsMillis() {
+        return (nodes + spares) * lookUpMillis;
+    }
+
+    /** Applies the change to a copy of these options, and returns the configuration for the copy. */
+    public ClusterConfig changed(Consumer<ClusterOptions> change) {
+        return copy(change).config();
+    }
+
+    /** Applies the change to a copy of these options, and returns the copy. */
+    public ClusterOptions copy(Consumer<ClusterOptions> change) {
+        try {
+            ClusterOptions copy = (ClusterOptions) clone();
+            change.accept(copy);
+            return copy;
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /**
+     * Puts this ring into a copy of these options, applies the change to the copy, and returns the configuration for
+     * the copy.
+     */
+    ClusterConfig config(RingRecord of, Consumer<ClusterOptions> change) {
+        return changed(options -> {
+            options.ring = of;
+            change.accept(options);
+        });
+    }
+
+    /**
+     * Returns the id and the addresses of a machine.
+     *
+     * @param replaced how many times the machine was replaced. Each replacement gives it new addresses
+     */
+    RingRecord.Member member(int id, int replaced) {
+        int port = id + MACHINES_MAX * replaced;
+        String host = "127.0.0." + (oneMachine ? 1 : id);
+        Optional<String> zone = zones == 0 ? Optional.empty() : Optional.of("zone" + id % zones);
+        return new RingRecord.Member(
+                id, new HostPort(host, CLIENT_PORT + port), new HostPort(host, PEER_PORT + port), zone);
+    }
+
+    /**
+     * Returns a copy of the configuration file for one machine. The file may be out of date, but the copy always has
+     * the right address of this machine.
+     */
+    static ClusterConfig on(RingRecord.Member machine, ClusterConfig file) {
+        return new ClusterConfig(
+                file.name(),
+                file.partitions(),
+                file.replicas(),
+                file.peerSecret(),
+                file.allowUnauthenticatedPeers(),
+                file.clientAccess(),
+                file.ringConfig(),
+                file.timeouts(),
+                file.reads(),
+                file.limits(),
+                file.nodes().stream()
+                        .map(node -> node.id() == machine.id() ? nodeConfig(machine) : node)
+                        .toList(),
+                file.warnings());
+    }
+
+    private static NodeConfig nodeConfig(RingRecord.Member node) {
+        Listening listening = new Listening(node.client(), node.peer(), Optional.empty());
+        Path data = Path.of("/node" + node.id());
+        return new NodeConfig(node.id(), node.client(), node.peer(), data, listening, Optional.empty(), node.zone());
+    }
+
+    private List<RingRecord.Member> members() {
+        return ring != null
+                ? ring.nodes()
+                : IntStream.rangeClosed(1, nodes).mapToObj(id -> member(id, 0)).toList();
+    }
+
+    ClusterConfig config() {
+        List<NodeConfig> all =
+                members().stream().map(ClusterOptions::nodeConfig).toList();
+        return new ClusterConfig(
+                "orchard",
+                partitions,
+                ring == null ? Math.min(nodes, replicas) : ring.replicas(),
+                peerSecret,
+                true,
+                clientAccess,
+                new RingConfig(
+                        ring == null ? 1 : ring.version(),
+                        virtualNodes,
+                        loadFactor,
+                        ring == null ? layout : ring.layout()),
+                new Timeouts(
+                        heartbeatMillis,
+                        electionTimeoutMillis,
+                        2 * electionTimeoutMillis,
+                        commandTimeoutMillis,
+                        stopMillis),
+                reads,
+                limits(),
+                all,
+                List.of());
+    }
+
+    Limits limits() {
+        if (realLimits != null) {
+            return realLimits;
+        }
+        long entriesMaxBytes = Math.max(entriesMinBytes, batchMaxBytes);
+        long walSegmentBytes = 2 * frameMaxBytes;
+        return new Limits(
+                memoryBytes,
+                itemMaxBytes,
+                maxConnections,
+                connectionOutputMaxBytes,
+                64 << 20,
+                8 * batchMaxBytes,
+                batchMaxBytes,
+                maxAppendBytes,
+                4 * entriesMaxBytes,
+                maxInflightMessages,
+                8 * entriesMaxBytes,
+                16 * entriesMaxBytes,
+                snapshotLogBytes,
+                logMemoryBytes,
+                walSegmentBytes,
+                partitions * (snapshotLogBytes + logMemoryBytes) + 2 * walSegmentBytes,
+                snapshotChunkBytes,
+                frameMaxBytes,
+                8 * frameMaxBytes,
+                0,
+                0);
+    }
+}

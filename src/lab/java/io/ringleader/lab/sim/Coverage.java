@@ -1,0 +1,46 @@
+package io.ringleader.lab.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Counts the situations that a suite of runs is meant to test. A situation that never occurs is not tested, even if all
+ * runs pass.
+ */
+public final class Coverage {
+    private final Map<String, Long> counts = new TreeMap<>();
+
+    public void saw(String what) {
+        saw(what, 1);
+    }
+
+    public void saw(String what, long times) {
+        counts.merge(what, times, Long::sum);
+    }
+
+    public void add(Coverage other) {
+        other.counts.forEach(this::saw);
+    }
+
+    public long count(String what) {
+        return counts.getOrDefault(what, 0L);
+    }
+
+    /** Returns the expected situations that never occurred. */
+    public List<String> missing(List<String> expected) {
+        List<String> missing = new ArrayList<>(expected);
+        missing.removeAll(counts.keySet());
+        return missing;
+    }
+
+    /** Returns one line for each situation, with its count. */
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder();
+        counts.forEach((what, count) ->
+                text.append("  ").append(what).append(": ").append(count).append('\n'));
+        return text.toString();
+    }
+}

@@ -1,0 +1,299 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.config.RingRecord;
+import io.ringleader.node.Servers;
+import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Raft;
+import io.ringleader.ring.Ring;
+import io.ringleader.storage.DamagedFiles;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Decides whether a fault may hit a node now. The atlas knows which voters of every partition are damaged or lost. It
+ * allows a fault only if a majority of the voters stays undamaged. So every acknowledged write stays recoverable.
+ *
+ * <p>The atlas finds the voters in the logs, not in the ring, because replicas may still be moving to the nodes of a
+ * new ring. Several configurations can matter at once: the newest committed configuration, and each newer configuration
+ * in the log of any replica, because the group may still commit it. In a joint configuration, both the old and the new
+ * voters need an undamaged majority.
+ *
+ * <p>The disks know their own damage ({@link MemoryDisk#damages}). When a damaged file is deleted or written again, the
+ * damage is gone. But a replica that was lost with its disk never comes back: the node creates a new replica with
+ * another id. So the old replica counts as lost until the group has committed a configuration without it.
+ *
+ * <p>The atlas does not cover a replica that loses its newest writes without noticing. Such a replica has forgotten
+ * votes and entries that it acknowledged, and the other replicas cannot always repair this. So no {@link DiskFault}
+ * causes such a loss, see {@code docs/verification.md}.
+ */
+public final class FaultAtlas {
+    /** The parts of a replica that can be damaged. */
+    public enum Part {
+        /** Entries, terms and votes, which share one log. */
+        LOG_AND_VOTES,
+        SNAPSHOT,
+        /** The whole replica, which was lost with its disk. */
+        ALL
+    }
+
+    private static final String SNAPSHOTS = "snapshots/";
+
+    /**
+     * The newest configuration that is known to be committed. {@code index} is the commit index of the replica that had
+     * this configuration.
+     */
+    private record Committed(long index, Configuration configuration) {}
+
+    private final SimCluster cluster;
+    private final Map<Integer, Committed> committed = new HashMap<>();
+    /** The rings that operators want to put into force. A ring leaves this list when a newer ring is in force. */
+    private final List<RingRecord> wanted = new ArrayList<>();
+
+    public FaultAtlas(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    // ---- who votes
+
+    /**
+     * Looks for the newest committed configuration of each partition, and remembers it. Call this method often.
+     * Otherwise a replica may be lost before the atlas has seen which configuration the replica had committed.
+     */
+    public void look() {
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            for (int node : cluster.nodes()) {
+                Raft raft = cluster.rafts(node).get(partition);
+                Committed known = committed.get(partition);
+                if (raft != null && (known == null || raft.commitIndex() > known.index())) {
+                    Configuration configuration = raft.configurationAt(raft.commitIndex());
+                    if (!configuration.voters().isEmpty()) {
+                        committed.put(partition, new Committed(raft.commitIndex(), configuration));
+                    }
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the sets of voters of the partition. There are several sets while the configuration changes. In each set,
+     * a majority must stay undamaged. The result is empty if no replica has committed a configuration yet.
+     */
+    private Set<List<Long>> halves(int partition) {
+        look();
+        List<Configuration> configurations = new ArrayList<>();
+        Committed known = committed.get(partition);
+        if (known != null) {
+            configurations.add(known.configuration());
+            for (int node : cluster.nodes()) {
+                Raft raft = cluster.rafts(node).get(partition);
+                if (raft != null && raft.lastIndex() > known.index()) {
+                    configurations.add(raft.configuration());
+                }
+            }
+        }
+        Set<List<Long>> halves = new HashSet<>();
+        for (Configuration each : configurations) {
+            halves.add(each.voters());
+            halves.add(each.nextVoters());
+        }
+        halves.remove(List.<Long>of());
+        return halves;
+    }
+
+    /** Returns whether the undamaged replicas on these nodes are a majority of each set of voters of the partition. */
+    private boolean isEnough(int partition, IntPredicate nodes) {
+        Set<List<Long>> halves = halves(partition);
+        return !halves.isEmpty() && halves.stream().allMatch(half -> isEnough(partition, half, nodes));
+    }
+
+    private boolean isEnough(int partition, List<Long> half, IntPredicate nodes) {
+        long whole = half.stream()
+                .filter(server -> nodes.test(Servers.nodeOf(server))
+                        && isThere(partition, server)
+                        && isReadable(Servers.nodeOf(server)))
+                .count();
+        return 2 * whole > half.size();
+    }
+
+    /**
+     * Returns whether these nodes have an undamaged majority of the replicas of every partition. This must be true for
+     * the current voters, and also for the replicas in each ring that operators want to put into force.
+     */
+    public boolean isEnough(Set<Integer> nodes) {
+        if (!mayBearAllWanted(nodes::contains)) {
+            return false;
+        }
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            if (!isEnough(partition, nodes::contains)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    // ---- what is damaged
+
+    /**
+     * Returns the damaged or missing parts of the partition's replicas, by node. Nodes with an undamaged replica are
+     * not in the map.
+     */
+    public SortedMap<Integer, Set<Part>> damaged(int partition) {
+        SortedMap<Integer, Set<Part>> damaged = new TreeMap<>();
+        for (List<Long> half : halves(partition)) {
+            for (long server : half) {
+                Set<Part> parts = parts(partition, server);
+                if (!parts.isEmpty()) {
+                    damaged.put(Servers.nodeOf(server), parts);
+                }
+            }
+        }
+        return damaged;
+    }
+
+    private Set<Part> parts(int partition, long server) {
+        if (!isThere(partition, server)) {
+            return EnumSet.of(Part.ALL);
+        }
+        Set<Part> parts = EnumSet.noneOf(Part.class);
+        MemoryDisk disk = cluster.disk(Servers.nodeOf(server));
+        if (disk.isAboutToLie()) {
+            parts.add(Part.LOG_AND_VOTES);
+        }
+        for (Damage damage : damages(disk)) {
+            if (!damage.path().startsWith(SNAPSHOTS)) {
+                parts.add(Part.LOG_AND_VOTES);
+            } else if (damage.path().startsWith(SNAPSHOTS + partition + "/")) {
+                parts.add(Part.SNAPSHOT);
+            }
+        }
+        return parts;
+    }
+
+    private boolean isThere(int partition, long server) {
+        int node = Servers.nodeOf(server);
+        Raft raft = cluster.rafts(node).get(partition);
+        return cluster.nodes().contains(node) && raft != null && raft.id() == server;
+    }
+
+    /**
+     * Returns whether the disk of the node has no damage. Damage to the log costs the node all its replicas. Damage to
+     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way.
+     */
+    private boolean isReadable(int node) {
+        MemoryDisk disk = cluster.disk(node);
+        return !disk.isAboutToLie() && damages(disk).isEmpty();
+    }
+
+    /**
+     * Returns the damage of the disk, except in files that the node has set aside. Nobody needs these files any more.
+     */
+    private static List<Damage> damages(MemoryDisk disk) {
+        return disk.damages().stream()
+                .filter(damage -> !DamagedFiles.isSetAside(damage.path()))
+                .toList();
+    }
+
+    /** Returns whether the disk of the node still has everything that the node has promised to keep. */
+    public boolean isWhole(int node) {
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            if (damaged(partition).containsKey(node)) {
+                return false;
+            }
+        }
+        return isReadable(node);
+    }
+
+    // ---- what may happen
+
+    /**
+     * Called before an operator puts a new ring into force. Returns false if the operator must not do this. Suppose the
+     * new ring places a partition on nodes 1, 2 and 3, but the disks of nodes 1 and 2 are damaged. Then the partition
+     * would be lost as soon as these two nodes notice the damage.
+     */
+    public boolean expect(RingRecord ring) {
+        if (!mayBear(ring, node -> true)) {
+            return false;
+        }
+        wanted.add(ring);
+        return true;
+    }
+
+    private boolean mayBearAllWanted(IntPredicate nodes) {
+        wanted.removeIf(ring -> ring.version() < cluster.ring().version());
+        return wanted.stream().allMatch(ring -> mayBear(ring, nodes));
+    }
+
+    /**
+     * Returns whether the ring places a majority of each partition's replicas on nodes that match {@code nodes} and
+     * have undamaged disks.
+     */
+    private boolean mayBear(RingRecord ring, IntPredicate nodes) {
+        Ring placed = ring.ring();
+        return IntStream.range(0, ring.partitions()).mapToObj(placed::replicas).allMatch(replicas -> {
+            long whole = replicas.stream()
+                    .filter(node -> nodes.test(node) && isReadable(node))
+                    .count();
+            return 2 * whole > replicas.size();
+        });
+    }
+
+    /** Returns whether the node may lose durable data now. */
+    public boolean mayDamage(int node) {
+        if (!mayBearAllWanted(other -> other != node)) {
+            return false;
+        }
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            int of = partition;
+            Set<List<Long>> halves = halves(partition);
+            boolean isEnough = halves.stream()
+                    .filter(half -> half.stream().anyMatch(server -> Servers.nodeOf(server) == node))
+                    .allMatch(half -> isEnough(of, half, other -> other != node));
+            if (halves.isEmpty() || !isEnough) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the fault may hit the node now. */
+    public boolean mayHit(int node, DiskFault fault) {
+        return !fault.costsState() || mayDamage(node);
+    }
+
+    /**
+     * Lets the fault hit the disk of the node, if that is allowed.
+     *
+     * @return whether the fault happens now, or will happen at the next read, write or sync that it can hit
+     */
+    public boolean strike(int node, DiskFault fault, Random random) {
+        boolean hit = mayHit(node, fault) && fault.strike(cluster.disk(node), random);
+        if (hit) {
+            cluster.note("the disk of node " + node + " has the fault " + fault);
+            cluster.mayFail(node);
+        }
+        return hit;
+    }
+
+    /**
+     * Gives the node an empty directory. The node must be down. Call this method only if the node refuses to start
+     * because its files are damaged, or if {@link #mayDamage} allows the loss of its whole disk.
+     */
+    public void empty(int node) {
+        if (cluster.isUp(node)) {
+            throw new IllegalStateException("Node " + node + " runs; its directory cannot be emptied.");
+        }
+        look();
+        cluster.emptyDisk(node);
+        cluster.disk(node).faults().clear();
+    }
+}

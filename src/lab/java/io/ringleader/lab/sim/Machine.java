@@ -1,0 +1,219 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.Limits;
+import io.ringleader.loop.Loop;
+import io.ringleader.node.Environment;
+import io.ringleader.node.Node;
+import io.ringleader.raft.Effects;
+import io.ringleader.raft.Message.InstallSnapshot;
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.raft.StepObserver;
+import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.DataDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/**
+ * A machine of a {@link SimCluster}, with the process of its node. The clock and the disk remain when the process ends.
+ */
+final class Machine {
+    private static final long THREAD_DELAY_NANOS = 50_000;
+
+    final int id;
+    MemoryDisk disk;
+    final MachineClock clock;
+    /** The longest delay before the log loop or the snapshot loop begins a task. */
+    long diskDelayNanos;
+    /** How long the disk needs to sync a file. */
+    long syncNanos;
+    /**
+     * Whether the node may fail because of its disk, even if no fault has hit the disk since the last start. For
+     * example, a file may have been damaged before the start, or a fault may be planned. Such a failure ends only the
+     * process of the node, and not the run.
+     */
+    boolean mayFail;
+
+    /** What {@link DiskFaults#hits} returned at the last start of the node. */
+    long hitsAtStart;
+
+    /** How many times in a row the node has refused to start because of the files on its disk. */
+    int refusals;
+
+    /** The directories into which the node has moved files because some of them were damaged. */
+    private Set<String> setAside = Set.of();
+
+    /**
+     * Whether operators start the machine's node when it is down. A machine that is not in use is a spare, or was put
+     * away.
+     */
+    boolean inUse;
+
+    /** How many times the machine was replaced by another machine. */
+    int replaced;
+
+    /** The configuration that the node finds when it next starts. */
+    ClusterConfig config;
+
+    /** The configuration at the last start. Before the first start, the configuration that the node will find. */
+    ClusterConfig configInForce;
+
+    VirtualProcess process;
+    /** The process that was told to stop, or null. */
+    VirtualProcess leaving;
+
+    Node node;
+    /**
+     * The {@link Raft} of each partition in the last process that came up. While the node is down, these objects show
+     * which replicas are on its disk.
+     */
+    final Map<Integer, Raft> rafts = new TreeMap<>();
+
+    private final ClusterOptions options;
+
+    Machine(int id, MemoryDisk disk, MachineClock clock, ClusterOptions options, ClusterConfig config) {
+        this.id = id;
+        this.disk = disk;
+        this.clock = clock;
+        this.options = options;
+        diskDelayNanos = options.diskDelayNanos;
+        this.config = config;
+        configInForce = config;
+    }
+
+    /**
+     * Creates a new process on this machine, and returns everything that its node needs.
+     *
+     * @param shutdown called when a client tells the node to end
+     */
+    Environment boot(VirtualWorld world, String host, Runnable shutdown, IntFunction<StepObserver> observers)
+            throws IOException {
+        process = world.process(host, clock::trueNanosOf);
+        process.setLookUpMillis(options.lookUpMillis);
+        process.waitForDisk(() -> disk.syncs() * syncNanos
+                + disk.readBytes() * options.readNanosPerByte
+                + disk.writtenBytes() * options.writeNanosPerByte);
+        Limits limits = options.limits();
+        Loop clientLoop = process.loop("client", THREAD_DELAY_NANOS);
+        Loop raftLoop = options.loopThreads == 1 ? clientLoop : process.loop("raft", THREAD_DELAY_NANOS);
+        long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
+        disk.incarnation = options.writesIdentity
+                ? DataDirectory.recordStart(disk, config.name(), id, disk.incarnation, world.random())
+                : DataDirectory.nextIncarnation(disk.incarnation, world.random());
+        return new Environment(
+                clock,
+                new Random(world.random().nextLong()),
+                clientLoop,
+                process.network(clientLoop, outputMaxBytes),
+                raftLoop,
+                process.network(raftLoop, limits.peerBacklogMaxBytes() + (64 << 10)),
+                process.loop("log", () -> diskDelayNanos),
+                options.loopThreads < 3 ? raftLoop : process.loop("store", options.storeDelayNanos),
+                process.loop("snapshot", () -> diskDelayNanos),
+                process.loop("read", () -> diskDelayNanos),
+                disk,
+                disk.incarnation,
+                Runnable::run,
+                () -> new TreeMap<>(Map.of("version", "0.0.1")),
+                shutdown,
+                observers);
+    }
+
+    /**
+     * Returns an observer that keeps {@link #rafts} up to date.
+     *
+     * @param load called when the replica begins to load a received snapshot, if loading takes time
+     */
+    StepObserver observer(int partition, Runnable load) {
+        return new StepObserver() {
+            private final Set<SnapshotPoint> loading = new HashSet<>();
+
+            @Override
+            public void started(Raft raft, Effects pending) {
+                rafts.put(partition, raft);
+            }
+
+            @Override
+            public void effectsTaken(Raft raft, Effects effects) {
+                for (InstallSnapshot chunk : effects.chunksToStore()) {
+                    // The leader repeats the last chunk until the snapshot is loaded. Stall only for the first copy of
+                    // this chunk.
+                    if (chunk.done() && options.loadMaxMillis > 0 && loading.add(chunk.snapshot())) {
+                        load.run();
+                    }
+                }
+                if (effects.removed()) {
+                    rafts.remove(partition);
+                }
+            }
+        };
+    }
+
+    /** Returns whether the failure of a loop was caused by the disk. */
+    static boolean isOfItsDisk(Throwable cause) {
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (each instanceof IOException) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether the node may end or refuse to start because of its disk. This is so if {@link #mayFail} is set,
+     * or if the disk has had a fault since the last start.
+     */
+    boolean isExcused() {
+        return mayFail || disk.faults().hits() > hitsAtStart;
+    }
+
+    /**
+     * Stops the node in good order.
+     *
+     * @throws IOException if the node cannot write its last data to the disk, and {@link #isExcused} is false
+     */
+    void endInOrder() throws IOException {
+        process.kill();
+        try {
+            node.close();
+        } catch (IOException e) {
+            if (!isExcused()) {
+                throw e;
+            }
+        } catch (MemoryDisk.PowerLost e) {
+            disk.powerLoss();
+        }
+        disk.killProcess();
+    }
+
+    /**
+     * Returns why the node has set damaged files aside since the last call; empty if it has set none aside. The node
+     * has lost the replicas in these files.
+     */
+    Optional<String> newlySetAside() {
+        Map<String, String> reasons = disk.paths().stream()
+                .filter(DamagedFiles::isReason)
+                .collect(Collectors.toMap(
+                        path -> path.substring(0, path.indexOf('/')),
+                        path -> new String(disk.content(path), StandardCharsets.UTF_8)));
+        Set<String> before = setAside;
+        setAside = Set.copyOf(reasons.keySet());
+        return reasons.entrySet().stream()
+                .filter(each -> !before.contains(each.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    boolean isUp() {
+        return process != null && process.isAlive();
+    }
+}

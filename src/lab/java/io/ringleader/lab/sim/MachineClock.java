@@ -1,0 +1,106 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.loop.Clock;
+
+/**
+ * The two clocks of one machine. Both can run too fast or too slow. The monotonic clock stands still while the machine
+ * is asleep, and can jump ahead, but it never goes back. The wall clock can be wrong by an offset, and it can stand
+ * still.
+ */
+public final class MachineClock implements Clock {
+    /** The Unix time at the beginning of the world. */
+    public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
+
+    private static final long NANOS_PER_MILLI = 1_000_000L;
+
+    private final VirtualWorld world;
+    private double rate = 1;
+    /** The true time when the rate was last changed. */
+    private long trueNanos;
+
+    /** The time of this machine when the rate was last changed. It does not include {@link #aheadNanos}. */
+    private long ownNanos;
+    /** The sum of all jumps of the monotonic clock, minus the time for which the machine was asleep. */
+    private long aheadNanos;
+
+    private boolean asleep;
+    private long asleepSinceNanos;
+    private int jumps;
+    private long offsetMillis;
+    private boolean frozen;
+    private long frozenMillis;
+
+    MachineClock(VirtualWorld world) {
+        this.world = world;
+    }
+
+    @Override
+    public long monotonicNanos() {
+        return world.startNanos() + (asleep ? asleepSinceNanos : elapsedNanos()) + aheadNanos;
+    }
+
+    @Override
+    public long wallMillis() {
+        return WALL_ORIGIN_MILLIS + offsetMillis + (frozen ? frozenMillis : elapsedNanos() / NANOS_PER_MILLI);
+    }
+
+    private long elapsedNanos() {
+        return ownNanos + (long) ((world.elapsedNanos() - trueNanos) * rate);
+    }
+
+    /**
+     * Converts the delay of a timer from this clock to true time. For example, if this clock runs twice as fast as true
+     * time, a timer of 10 ms fires after 5 ms. If the rate changes later, timers that are already set do not change.
+     */
+    long trueNanosOf(long delayNanos) {
+        return rate == 1 ? delayNanos : (long) (delayNanos / rate);
+    }
+
+    /** Changes the speed of both clocks. With a rate of 2, they run twice as fast as true time from now on. */
+    public void setRate(double newRate) {
+        ownNanos = elapsedNanos();
+        trueNanos = world.elapsedNanos();
+        rate = newRate;
+    }
+
+    public double rate() {
+        return rate;
+    }
+
+    /** Stops the monotonic clock until {@link #wake}. The wall clock goes on. */
+    void sleep() {
+        if (!asleep) {
+            asleep = true;
+            asleepSinceNanos = elapsedNanos();
+        }
+    }
+
+    void wake() {
+        if (asleep) {
+            asleep = false;
+            aheadNanos += asleepSinceNanos - elapsedNanos();
+        }
+    }
+
+    /** Lets the monotonic clock jump ahead, as when a virtual machine is moved. */
+    public void jumpAhead(long millis) {
+        aheadNanos += millis * NANOS_PER_MILLI;
+        jumps++;
+    }
+
+    /** Returns how often the monotonic clock has jumped. */
+    public int jumps() {
+        return jumps;
+    }
+
+    /** Sets how far the wall clock is ahead of the true time; negative if it is behind. */
+    public void setOffsetMillis(long millis) {
+        offsetMillis = millis;
+    }
+
+    /** Stops the wall clock, or lets it continue with the right time. */
+    public void freeze(boolean freeze) {
+        frozen = freeze;
+        frozenMillis = elapsedNanos() / NANOS_PER_MILLI;
+    }
+}

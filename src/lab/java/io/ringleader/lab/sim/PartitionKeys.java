@@ -1,0 +1,34 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.ring.Ring;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds keys that belong to a given partition. */
+final class PartitionKeys {
+    private final Ring ring;
+    /** For each partition, the first of the keys "key0", "key1" and so on that belong to it. */
+    private final Map<Integer, List<String>> keysOf = new HashMap<>();
+
+    private int count;
+
+    PartitionKeys(Ring ring) {
+        this.ring = ring;
+    }
+
+    int partitionOf(String key) {
+        return ring.partitionOf(key.getBytes(StandardCharsets.US_ASCII), 0, key.length());
+    }
+
+    String keyOf(int partition, int number) {
+        List<String> found = keysOf.computeIfAbsent(partition, first -> new ArrayList<>());
+        while (found.size() <= number) {
+            String key = "key" + count++;
+            keysOf.computeIfAbsent(partitionOf(key), first -> new ArrayList<>()).add(key);
+        }
+        return found.get(number);
+    }
+}

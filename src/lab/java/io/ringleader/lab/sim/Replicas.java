@@ -1,0 +1,60 @@
+package io.ringleader.lab.sim;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Compares the contents of all replicas by the digests that the nodes report. */
+final class Replicas {
+    private static final long PAUSE_MILLIS = 100;
+    private static final long DIGESTS_MILLIS = 10_000;
+
+    private final SimCluster cluster;
+
+    Replicas(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void awaitEqual(long maxMillis) {
+        long deadlineMillis =
+                cluster.nowMillis() + maxMillis + 2 * cluster.options().slowWorkMillis();
+        String difference;
+        do {
+            cluster.runMillis(PAUSE_MILLIS);
+            difference = difference();
+        } while (!difference.isEmpty() && cluster.nowMillis() < deadlineMillis);
+        if (!difference.isEmpty()) {
+            throw cluster.failure("The replicas stay different: " + difference, null);
+        }
+    }
+
+    private String difference() {
+        SortedMap<String, String> first = new TreeMap<>();
+        for (int id : cluster.nodes()) {
+            for (Map.Entry<String, String> digest : digests(id).entrySet()) {
+                String known = first.putIfAbsent(digest.getKey(), digest.getValue());
+                if (known != null && !known.equals(digest.getValue())) {
+                    return digest.getKey() + " is " + known + ", but on node " + id + " " + digest.getValue();
+                }
+            }
+        }
+        return "";
+    }
+
+    /** Returns the values that the node reports in {@code stats digests}, by name. */
+    private SortedMap<String, String> digests(int id) {
+        // The client waits for a long time: the snapshot loop computes the digests, and this loop may be waiting for a
+        // slow disk.
+        TextClient client =
+                cluster.client(id, DIGESTS_MILLIS + cluster.options().slowWorkMillis());
+        SortedMap<String, String> digests = new TreeMap<>();
+        for (String line : client.ask("stats digests").split("\r\n")) {
+            String[] words = line.split(" ");
+            if (words[0].equals("STAT")) {
+                digests.put(words[1], words[2]);
+            }
+        }
+        client.close();
+        return digests;
+    }
+}

@@ -1,0 +1,31 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.raft.Durable;
+import io.ringleader.raft.Effects;
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.Step;
+import io.ringleader.raft.StepObserver;
+import java.util.List;
+
+/** Passes each call to several observers of the same replica, one after the other. */
+record StepObservers(List<StepObserver> all) implements StepObserver {
+    @Override
+    public void started(Raft raft, Effects pending) {
+        all.forEach(each -> each.started(raft, pending));
+    }
+
+    @Override
+    public void took(Raft raft, Step step, Effects pending) {
+        all.forEach(each -> each.took(raft, step, pending));
+    }
+
+    @Override
+    public void effectsTaken(Raft raft, Effects effects) {
+        all.forEach(each -> each.effectsTaken(raft, effects));
+    }
+
+    @Override
+    public void persisted(Raft raft, List<Durable> durables) {
+        all.forEach(each -> each.persisted(raft, durables));
+    }
+}

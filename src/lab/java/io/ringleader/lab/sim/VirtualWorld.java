@@ -1,0 +1,468 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.net.Connection;
+import io.ringleader.net.ConnectionHandler;
+import io.ringleader.net.Network;
+import java.net.InetSocketAddress;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+
+/**
+ * Simulates time, loops and a network in one thread. Everything that happens depends only on the seed. All code runs in
+ * a {@link VirtualProcess}, which can be killed.
+ *
+ * <p>The network behaves like TCP: bytes arrive in order, in pieces of any size. If the link between two hosts is cut,
+ * bytes wait until the link is whole again, or until one end gives up. If one end does not read, the buffers fill up.
+ */
+public final class VirtualWorld implements Clock, World {
+    private static final long MILLI = 1_000_000;
+    /**
+     * If the first packet of a connection is lost, it is sent again after this time, as in TCP. After
+     * {@link #CONNECT_TRIES} tries, the connection fails.
+     */
+    private static final long CONNECT_AGAIN_NANOS = 1_000 * MILLI;
+
+    private static final int CONNECT_TRIES = 4;
+
+    record Event(long atNanos, long sequence, VirtualProcess owner, Runnable task) implements Comparable<Event> {
+        @Override
+        public int compareTo(Event other) {
+            int byTime = Long.compare(atNanos, other.atNanos);
+            return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
+        }
+    }
+
+    private record Listener(
+            VirtualProcess process, Loop loop, long outputMaxBytes, Supplier<ConnectionHandler> handlers) {}
+
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private final Map<InetSocketAddress, Listener> listeners = new HashMap<>();
+    private final Set<VirtualConnection> open = new LinkedHashSet<>();
+    private final Set<VirtualConnection> stuck = new LinkedHashSet<>();
+    private final VirtualLinks links = new VirtualLinks();
+    /** The size of the largest packet that can arrive, for each pair of hosts that has such a limit. */
+    private final Map<Set<Integer>, Integer> packetMaxBytes = new HashMap<>();
+
+    /** Pairs of hosts between which a firewall resets and refuses all connections, although their processes run. */
+    private final Set<Set<Integer>> rejecting = new HashSet<>();
+
+    /** The numbers of the hosts without power. */
+    private final BitSet unpowered = new BitSet();
+
+    private final VirtualProcess everyone;
+    private final Random random;
+    private final CRC32C contentCrc = new CRC32C();
+    private long latencyMinNanos = MILLI;
+    private long latencyMaxNanos = MILLI + 50_000;
+    private final long startNanos;
+    private long nowNanos;
+    private long elapsedNanos;
+    private long nextSequence;
+    private long traceHash;
+    private long eventCount;
+    private boolean everythingCut;
+
+    private int connectionsMade;
+
+    /**
+     * Creates a world whose monotonic clock overflows after five seconds. This reveals code that compares its times
+     * wrongly.
+     */
+    public VirtualWorld(long seed) {
+        this(seed, Long.MAX_VALUE - 5_000 * MILLI);
+    }
+
+    /** @param startNanos what the monotonic clock shows at the beginning */
+    public VirtualWorld(long seed, long startNanos) {
+        random = new Random(seed);
+        this.startNanos = startNanos;
+        nowNanos = startNanos;
+        everyone = process("everywhere");
+    }
+
+    public Random random() {
+        return random;
+    }
+
+    @Override
+    public long monotonicNanos() {
+        return nowNanos;
+    }
+
+    /** Returns the time since the beginning. */
+    @Override
+    public long wallMillis() {
+        return elapsedNanos / MILLI;
+    }
+
+    /** Returns a hash of every event so far, its time, and every byte that arrived. */
+    public long traceHash() {
+        return traceHash;
+    }
+
+    /** Returns what the monotonic clock showed at the beginning. */
+    long startNanos() {
+        return startNanos;
+    }
+
+    /** Returns the true time since the beginning. */
+    public long elapsedNanos() {
+        return elapsedNanos;
+    }
+
+    /** Returns the number of events so far. */
+    public long eventCount() {
+        return eventCount;
+    }
+
+    // ---- running
+
+    /**
+     * Plans an event.
+     *
+     * @param owner the process in which the event happens; null for an event of the world itself. If the owner is
+     *     killed before the event happens, the event is dropped
+     */
+    void at(long delayNanos, VirtualProcess owner, Runnable task) {
+        events.add(new Event(elapsedNanos + delayNanos, nextSequence++, owner, task));
+    }
+
+    /** Returns the tasks of all events that are planned for this process. */
+    List<Runnable> tasksOf(VirtualProcess process) {
+        return events.stream()
+                .filter(event -> event.owner() == process)
+                .map(Event::task)
+                .toList();
+    }
+
+    /** Runs an event that a process missed during a pause. The missed events keep their order. */
+    void resume(Event missed) {
+        events.add(new Event(elapsedNanos, missed.sequence(), missed.owner(), missed.task()));
+    }
+
+    /** Runs the task after the delay, even if processes are killed or paused. */
+    @Override
+    public void after(long delayMillis, Runnable task) {
+        at(delayMillis * MILLI, null, task);
+    }
+
+    public void runMillis(long millis) {
+        runUntil(() -> false, millis);
+    }
+
+    /**
+     * Runs until the condition holds, and checks the condition after every event. Returns false if the condition did
+     * not hold within the time.
+     */
+    @Override
+    public boolean runUntil(BooleanSupplier condition, long maxMillis) {
+        return run(condition, elapsedNanos + maxMillis * MILLI);
+    }
+
+    public void runMicros(long micros) {
+        run(() -> false, elapsedNanos + micros * 1_000);
+    }
+
+    private boolean run(BooleanSupplier condition, long untilNanos) {
+        boolean holds = condition.getAsBoolean();
+        while (!holds && !events.isEmpty() && events.peek().atNanos() <= untilNanos) {
+            Event event = events.poll();
+            VirtualProcess owner = event.owner();
+            if (owner != null && owner.holds(event)) {
+                continue;
+            }
+            advanceTo(event.atNanos());
+            if (owner == null || owner.isAlive()) {
+                eventCount++;
+                trace(event.atNanos());
+                trace(event.sequence());
+                event.task().run();
+                holds = condition.getAsBoolean();
+            }
+        }
+        if (!holds) {
+            advanceTo(untilNanos);
+        }
+        return holds;
+    }
+
+    /** Lets time pass while nothing runs, as if the whole machine was paused. */
+    public void standStillMillis(long millis) {
+        advanceTo(elapsedNanos + millis * MILLI);
+    }
+
+    private void advanceTo(long nanos) {
+        if (nanos > elapsedNanos) {
+            nowNanos += nanos - elapsedNanos;
+            elapsedNanos = nanos;
+        }
+    }
+
+    private void trace(long what) {
+        traceHash = (traceHash ^ what) * 0x9E3779B97F4A7C15L;
+        traceHash ^= traceHash >>> 29;
+    }
+
+    void traceBytes(byte[] bytes) {
+        contentCrc.reset();
+        contentCrc.update(bytes);
+        trace(contentCrc.getValue());
+    }
+
+    // ---- who takes part
+
+    /** Creates a process on the host with this name. Its timers are exact. */
+    public VirtualProcess process(String host) {
+        return process(host, delayNanos -> delayNanos);
+    }
+
+    /** @param timers converts the delay of a timer from the clock of the machine to true time */
+    VirtualProcess process(String host, LongUnaryOperator timers) {
+        return new VirtualProcess(this, host, links.number(host), timers);
+    }
+
+    /** Creates a loop. All loops that this method creates are in the same process. */
+    public Loop loop() {
+        return everyone.loop("loop", 0);
+    }
+
+    public Network network() {
+        return everyone.network(loop(), Long.MAX_VALUE);
+    }
+
+    // ---- the network
+
+    /** Sets the range of the random time for which bytes are in flight. */
+    public void latency(long minNanos, long maxNanos) {
+        latencyMinNanos = minNanos;
+        latencyMaxNanos = maxNanos;
+    }
+
+    long latencyNanos() {
+        return latencyMinNanos + random.nextLong(latencyMaxNanos - latencyMinNanos + 1);
+    }
+
+    /**
+     * If {@code cut} is true, nothing arrives any more, and connections are neither made nor refused, as with a pulled
+     * cable.
+     */
+    public void cut(boolean cut) {
+        everythingCut = cut;
+        releaseStuck();
+    }
+
+    /** Cuts the link from the first host to the second. The other direction still works. */
+    public void cutLink(String from, String to) {
+        links.cut(from, to);
+    }
+
+    /**
+     * Drops packets of more than {@code maxBytes} bytes between the two hosts. After a dropped packet, all later
+     * packets of its connection wait.
+     */
+    public void loseLargePackets(String one, String other, int maxBytes) {
+        packetMaxBytes.put(Set.of(links.number(one), links.number(other)), maxBytes);
+    }
+
+    boolean loses(VirtualProcess from, VirtualProcess to, long bytes) {
+        return !packetMaxBytes.isEmpty()
+                && from != to
+                && bytes > packetMaxBytes.getOrDefault(Set.of(from.hostNumber(), to.hostNumber()), Integer.MAX_VALUE);
+    }
+
+    public void mendLink(String from, String to) {
+        links.mend(from, to);
+        releaseStuck();
+    }
+
+    /** Cuts the link between two hosts in both directions. */
+    public void cutBetween(String one, String other) {
+        cutLink(one, other);
+        cutLink(other, one);
+    }
+
+    public void mendAllLinks() {
+        links.mendAll();
+        rejecting.clear();
+        releaseStuck();
+    }
+
+    void watchLinks(VirtualLinks.Watcher watcher) {
+        links.watch(watcher);
+    }
+
+    boolean isCut(VirtualProcess from, VirtualProcess to) {
+        return everythingCut
+                || links.isCut(from.hostNumber(), to.hostNumber())
+                || unpowered.get(from.hostNumber())
+                || unpowered.get(to.hostNumber());
+    }
+
+    /** A host without power is silent: it neither resets connections nor refuses new ones until it has power again. */
+    void setPowered(String host, boolean powered) {
+        int number = links.number(host);
+        if (unpowered.get(number) == powered) {
+            unpowered.set(number, !powered);
+            releaseStuck();
+        }
+    }
+
+    /** Delays all packets from the first host to the second host for this time. */
+    public void clogLink(String from, String to, long millis) {
+        links.clog(from, to, elapsedNanos + millis * MILLI);
+    }
+
+    /** Returns the shortest time from now until a packet can arrive; 0 or less if the link is not clogged. */
+    long clogNanos(VirtualProcess from, VirtualProcess to) {
+        return links.clogUntilNanos(from.hostNumber(), to.hostNumber()) - elapsedNanos;
+    }
+
+    void addStuck(VirtualConnection connection) {
+        stuck.add(connection);
+    }
+
+    private void releaseStuck() {
+        for (VirtualConnection connection : List.copyOf(stuck)) {
+            at(latencyNanos(), null, () -> {
+                if (connection.release()) {
+                    stuck.remove(connection);
+                }
+            });
+        }
+    }
+
+    void listen(VirtualProcess process, Loop loop, InetSocketAddress address, long max, Supplier<ConnectionHandler> h) {
+        listeners.put(address, new Listener(process, loop, max, h));
+    }
+
+    void stopListening(VirtualProcess process, Loop loop) {
+        listeners.values().removeIf(listener -> listener.process() == process && listener.loop() == loop);
+    }
+
+    void connect(
+            VirtualProcess process,
+            Loop loop,
+            InetSocketAddress address,
+            long outputMaxBytes,
+            ConnectionHandler handler) {
+        at(latencyNanos(), null, () -> connectNow(process, loop, address, outputMaxBytes, handler, CONNECT_TRIES));
+    }
+
+    private void connectNow(
+            VirtualProcess process,
+            Loop loop,
+            InetSocketAddress address,
+            long outputMaxBytes,
+            ConnectionHandler handler,
+            int triesLeft) {
+        Listener listener = listeners.get(address);
+        boolean cutOff = everythingCut
+                || (listener != null && (isCut(process, listener.process()) || isCut(listener.process(), process)));
+        if (!process.isAlive()) {
+            return;
+        }
+        if (cutOff && triesLeft == 1) {
+            loop.execute(() -> handler.onClosed("no answer"));
+            return;
+        }
+        if (cutOff) {
+            at(
+                    CONNECT_AGAIN_NANOS,
+                    null,
+                    () -> connectNow(process, loop, address, outputMaxBytes, handler, triesLeft - 1));
+            return;
+        }
+        if (listener == null || !listener.process().isAlive() || isRejected(process, listener.process())) {
+            loop.execute(() -> {
+                handler.onRefused();
+                handler.onClosed("connection refused");
+            });
+            return;
+        }
+        connectionsMade++;
+        String dialler = "dialler:" + connectionsMade;
+        VirtualConnection dialling =
+                new VirtualConnection(this, process, loop, outputMaxBytes, address.toString(), () -> handler);
+        VirtualConnection accepting = new VirtualConnection(
+                this, listener.process(), listener.loop(), listener.outputMaxBytes(), dialler, listener.handlers());
+        dialling.join(accepting);
+        accepting.open();
+        dialling.open();
+    }
+
+    /** Half-closes the connection: the other end reads all written bytes, and can still answer. */
+    public static void endOutput(Connection connection) {
+        ((VirtualConnection) connection).endOutput();
+    }
+
+    void opened(VirtualConnection connection) {
+        open.add(connection);
+    }
+
+    void closed(VirtualConnection connection) {
+        open.remove(connection);
+    }
+
+    /** Resets all connections, at both ends. */
+    public void resetConnections() {
+        for (VirtualConnection connection : List.copyOf(open)) {
+            connection.close("reset");
+        }
+    }
+
+    /** Resets one random connection between the two hosts, if there is any. All its bytes in flight are lost. */
+    public boolean loseConnection(String one, String other) {
+        List<VirtualConnection> between =
+                open.stream().filter(each -> each.isBetween(one, other)).toList();
+        if (between.isEmpty()) {
+            return false;
+        }
+        between.get(random.nextInt(between.size())).lose();
+        return true;
+    }
+
+    /** Lets a firewall between the two hosts reset all connections and refuse new ones, or ends this. */
+    public void reject(String one, String other, boolean rejects) {
+        Set<Integer> pair = Set.of(links.number(one), links.number(other));
+        if (!rejects) {
+            rejecting.remove(pair);
+        } else if (rejecting.add(pair)) {
+            open.stream().filter(each -> each.isBetween(one, other)).toList().forEach(VirtualConnection::lose);
+        }
+    }
+
+    private boolean isRejected(VirtualProcess from, VirtualProcess to) {
+        return from.hostNumber() != to.hostNumber() && rejecting.contains(Set.of(from.hostNumber(), to.hostNumber()));
+    }
+
+    /** Ends all connections of a process that was killed. */
+    void killConnections(VirtualProcess process) {
+        for (VirtualConnection connection : List.copyOf(open)) {
+            if (connection.process() == process) {
+                connection.kill();
+            }
+        }
+    }
+
+    /** Returns the number of connections made since the beginning. */
+    public int connectionsMade() {
+        return connectionsMade;
+    }
+
+    public int openConnections() {
+        return open.size();
+    }
+}

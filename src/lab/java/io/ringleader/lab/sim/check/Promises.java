@@ -1,0 +1,183 @@
+package io.ringleader.lab.sim.check;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.raft.Durable;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.HardState;
+import io.ringleader.raft.Message;
+import io.ringleader.raft.Message.AppendReply;
+import io.ringleader.raft.Message.RequestVote;
+import io.ringleader.raft.Message.SnapshotReply;
+import io.ringleader.raft.Message.VoteReply;
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.SnapshotPoint;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks that one server keeps its promises through all its restarts (Figure 2 of the Raft paper): it forgets no vote
+ * and no durable entry, and none of its messages depends on state that is not durable yet. The check does not read the
+ * disk. It only knows which writes the log has reported as durable.
+ */
+final class Promises {
+    private static final String RECOVERY = "Durability across restarts";
+    private static final String NO_ACK_BEFORE_FSYNC = "No acknowledgement before its fsync";
+
+    private final long server;
+    private final Ledger ledger;
+    private final Coverage coverage;
+    private HardState hardState = HardState.INITIAL;
+    private LogTerms log = new LogTerms();
+    /** Writes that the log has received but has not yet reported as durable. */
+    private final ArrayDeque<Durable> handed = new ArrayDeque<>();
+    /** For each term, the candidate that has the server's durable vote. */
+    private final Map<Long, Long> votes = new HashMap<>();
+    /** For each term that the server was in, the highest index up to which its log was durable during that term. */
+    private final Map<Long, Long> reached = new HashMap<>();
+
+    Promises(long server, Ledger ledger, Coverage coverage) {
+        this.server = server;
+        this.ledger = ledger;
+        this.coverage = coverage;
+        reached.put(0L, 0L);
+    }
+
+    boolean has(long index, long term) {
+        return log.term(index) == term;
+    }
+
+    boolean votedFor(long candidate, long term) {
+        return votes.getOrDefault(term, HardState.NOBODY) == candidate;
+    }
+
+    void handed(List<Durable> durables) {
+        handed.addAll(durables);
+    }
+
+    void persisted(List<Durable> durables) {
+        for (Durable durable : durables) {
+            Durable first = handed.poll();
+            ledger.require(
+                    first == durable,
+                    NO_ACK_BEFORE_FSYNC,
+                    () -> "server " + server + " says that " + durable + " is durable before " + first);
+            apply(durable);
+            reached.merge(hardState.term(), log.last(), Math::max);
+            if (hardState.votedFor() != HardState.NOBODY) {
+                vote(hardState);
+            }
+        }
+    }
+
+    private void vote(HardState state) {
+        Long before = votes.putIfAbsent(state.term(), state.votedFor());
+        ledger.require(
+                before == null || before == state.votedFor(),
+                "One vote per term",
+                () -> "server " + server + " votes for " + state.votedFor() + " in term " + state.term() + ", after "
+                        + before);
+    }
+
+    private void apply(Durable durable) {
+        if (durable instanceof HardState state) {
+            hardState = state;
+        } else if (durable instanceof Entry entry) {
+            log.truncateFrom(entry.index());
+            log.append(entry.term());
+        } else if (durable instanceof SnapshotPoint point) {
+            ledger.install(log, point);
+        }
+    }
+
+    /**
+     * Called after a restart. The server must have found its last durable state. It may also have found the first few,
+     * or all, of the writes that were not yet reported as durable. From now on, the found state counts as durable.
+     */
+    void recovered(Raft raft) {
+        int survived = 0;
+        String expected = describe();
+        while (!matches(raft)) {
+            ledger.require(
+                    !handed.isEmpty(),
+                    RECOVERY,
+                    () -> "server " + server + " recovered " + describe(raft) + ", but durable was " + expected
+                            + ", and with what was written after it " + describe());
+            apply(handed.poll());
+            survived++;
+        }
+        for (int i = 0; i < survived; i++) {
+            coverage.saw(Sight.UNSYNCED_SURVIVED.toString());
+        }
+        for (int i = 0; i < handed.size(); i++) {
+            coverage.saw(Sight.UNSYNCED_LOST.toString());
+        }
+        handed.clear();
+        ledger.install(log, raft.snapshot());
+        reached.merge(hardState.term(), log.last(), Math::max);
+        if (hardState.votedFor() != HardState.NOBODY) {
+            vote(hardState);
+        }
+    }
+
+    private boolean matches(Raft raft) {
+        if (raft.term() != hardState.term() || raft.votedFor() != hardState.votedFor()) {
+            return false;
+        }
+        LogTerms expected = log;
+        SnapshotPoint snapshot = raft.snapshot();
+        if (snapshot.index() > 0 && log.term(snapshot.index()) != snapshot.term()) {
+            // The server crashed after it had stored the file of a snapshot, but before its log mentioned the snapshot.
+            // After the restart, the server uses this snapshot. So the expected log must begin with the snapshot.
+            expected = log.copy();
+            ledger.install(expected, snapshot);
+        }
+        if (raft.lastIndex() != expected.last()) {
+            return false;
+        }
+        for (long index = raft.lastIndex(); index > raft.logBase().index(); index--) {
+            if (raft.entry(index).term() != expected.term(index)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private String describe() {
+        return hardState + " and a log to " + log.last() + "@" + log.term(log.last());
+    }
+
+    private static String describe(Raft raft) {
+        long lastTerm = raft.lastIndex() == raft.logBase().index()
+                ? raft.logBase().term()
+                : raft.entry(raft.lastIndex()).term();
+        return new HardState(raft.term(), raft.votedFor()) + ", a snapshot at " + raft.snapshot() + " and a log to "
+                + raft.lastIndex() + "@" + lastTerm;
+    }
+
+    /**
+     * Called when a message of this server has arrived at another server. If the message depends on a vote or on
+     * entries of this server, checks that they are durable.
+     */
+    void said(Message message) {
+        if (message instanceof AppendReply reply && reply.success()) {
+            requireReached(reply.term(), reply.matchIndex(), message);
+        } else if (message instanceof SnapshotReply reply && reply.installed()) {
+            requireReached(reply.term(), reply.snapshot().index(), message);
+        } else if (message instanceof VoteReply reply && reply.granted()) {
+            ledger.require(votedFor(reply.to(), reply.term()), NO_ACK_BEFORE_FSYNC, () -> "of its vote: " + message);
+        } else if (message instanceof RequestVote request) {
+            ledger.require(votedFor(server, request.term()), NO_ACK_BEFORE_FSYNC, () -> "of its own vote: " + message);
+        }
+    }
+
+    private void requireReached(long term, long index, Message message) {
+        long durable = reached.getOrDefault(term, 0L);
+        ledger.require(
+                durable >= index,
+                NO_ACK_BEFORE_FSYNC,
+                () -> "the disk of server " + server + " had " + durable + " in term " + term + ", and it said "
+                        + message);
+    }
+}

@@ -1,0 +1,118 @@
+package io.ringleader.lab.sim.check;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.NodeObserver;
+import io.ringleader.lab.sim.SimulationFailure;
+import io.ringleader.lab.spec.SpecViolation;
+import io.ringleader.lab.spec.TraceValidator;
+import io.ringleader.raft.Durable;
+import io.ringleader.raft.Effects;
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.Step;
+import io.ringleader.raft.StepObserver;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Compares every step of every replica of a cluster with the specification of Raft. Each group has a validator of its
+ * own.
+ */
+public final class SpecChecks implements NodeObserver {
+    private static final String ACTION = "action: ";
+    /** The actions that must occur in a suite of runs. Actions that only send a message are not counted. */
+    private static final List<String> ACTIONS = List.of(
+            "AdvanceCommitIndex",
+            "AnswerStale",
+            "AskForMoreOfSnapshot",
+            "AskRead",
+            "BecomeLeader",
+            "BeginTransfer",
+            "Campaign",
+            "CampaignAtOnce",
+            "ClientRequest",
+            "CountPreVote",
+            "CountVote",
+            "Crash and Restart",
+            "Create",
+            "Drop",
+            "EnterJoint",
+            "Follow",
+            "Forget",
+            "GrantPreVote",
+            "HandleAppendEntries",
+            "HandleAppendReply",
+            "HandleHeartbeat",
+            "HandleHeartbeatReply",
+            "HandleInstallSnapshot",
+            "HandleReadIndex",
+            "HandleReadIndexReply",
+            "HandleRequestVote",
+            "HandleSnapshotReply",
+            "IgnoreDisruption",
+            "InstallSnapshot",
+            "LeaveJoint",
+            "Persist",
+            "RefusePreVote",
+            "Remove",
+            "Stage",
+            "StepDown",
+            "TakeSnapshot",
+            "Timeout",
+            "UpdateTerm");
+
+    private final Map<Integer, TraceValidator> validators = new TreeMap<>();
+
+    /** Returns the actions that must occur in a suite of runs. */
+    public static List<String> expectedCoverage() {
+        return ACTIONS.stream().map(action -> ACTION + action).toList();
+    }
+
+    /** Counts how often each action of the specification explained a step. */
+    public void count(Coverage coverage) {
+        validators
+                .values()
+                .forEach(validator ->
+                        validator.timesTaken().forEach((action, times) -> coverage.saw(ACTION + action, times)));
+    }
+
+    @Override
+    public StepObserver of(int node, int partition) {
+        return new Held(partition, validators.computeIfAbsent(partition, id -> new TraceValidator()));
+    }
+
+    private static void held(int partition, Runnable step) {
+        try {
+            step.run();
+        } catch (SpecViolation e) {
+            throw new SimulationFailure(
+                    "The specification is not followed in partition " + partition + ": " + e.getMessage());
+        }
+    }
+
+    /**
+     * Passes the steps of one replica to the validator of its group. Adds the number of the partition to the message of
+     * a failure.
+     */
+    private record Held(int partition, TraceValidator validator) implements StepObserver {
+        @Override
+        public void started(Raft raft, Effects pending) {
+            held(partition, () -> validator.started(raft, pending));
+        }
+
+        @Override
+        public void took(Raft raft, Step step, Effects pending) {
+            held(partition, () -> validator.took(raft, step, pending));
+        }
+
+        @Override
+        public void effectsTaken(Raft raft, Effects effects) {
+            held(partition, () -> validator.effectsTaken(raft, effects));
+        }
+
+        @Override
+        public void persisted(Raft raft, List<Durable> durables) {
+            held(partition, () -> validator.persisted(raft, durables));
+        }
+    }
+}

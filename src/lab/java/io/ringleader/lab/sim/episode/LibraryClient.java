@@ -1,0 +1,258 @@
+package io.ringleader.lab.sim.episode;
+
+import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A client that behaves like a real library. It sends pipelines, in which some commands have no answer. It takes an
+ * error for the end of all answers, and gives up if an answer takes too long. Then it closes the connection, although
+ * answers may be under way, and connects to another node. There it reads its keys and overwrites them, as a program does
+ * that repeats its work. Afterwards it takes new keys.
+ *
+ * <p>No other client writes its keys, so it knows each answer in advance. This shows commands that are lost, repeated or
+ * out of order.
+ */
+final class LibraryClient {
+    private static final int KEYS = 3;
+    private static final int PAUSE_MILLIS = 150;
+    /** Plain sets and transactions need not wait for earlier ones, and a node refuses a large value at once. */
+    private static final Set<Call.Kind> MAY_OVERTAKE = Set.of(
+            Call.Kind.SET, Call.Kind.SET_TO_EXPIRE, Call.Kind.SET_TOO_LARGE, Call.Kind.META_SET, Call.Kind.TRANSACTION);
+
+    /** What a client tells its run. */
+    interface Listener {
+        /** Called when the client has got an error, or has lost or given up its connection. */
+        void failed(int node, String what);
+
+        void answered(int node, Call call, long waitedMillis);
+
+        /** Called when a node has acknowledged that the abandoned keys have this value now. */
+        void overwritten(List<String> keys, String value, int abandonedNode);
+    }
+
+    private final SimCluster cluster;
+    private final Plan plan;
+    private final Random random;
+    private final Values values;
+    private final Listener listener;
+
+    private List<String> keys;
+    /** The values of the keys after all commands whose outcome is known. */
+    private final Map<String, String> state = new HashMap<>();
+    /** The commands whose outcome is not known, in the order in which the client has sent them. */
+    private final ArrayDeque<Call> open = new ArrayDeque<>();
+
+    private int node;
+    private TextClient connection;
+    /** When the client has last sent a pipeline or got an answer. */
+    private long activeMillis;
+
+    private boolean isRecovering;
+
+    LibraryClient(SimCluster cluster, Plan plan, Values values, Listener listener) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.values = values;
+        this.listener = listener;
+        random = cluster.world().random();
+        keys = values.newKeys(KEYS);
+        node = cluster.anyNode(random);
+    }
+
+    /** Returns the node that gets the next pipeline. */
+    int node() {
+        return node;
+    }
+
+    List<String> keys() {
+        return keys;
+    }
+
+    boolean isIdle() {
+        return open.isEmpty() && !isRecovering;
+    }
+
+    /** Sends a random pipeline, unless the client still waits for answers. */
+    void act() {
+        if (!isIdle()) {
+            return;
+        }
+        List<Call> pipeline = new ArrayList<>();
+        boolean quiet = false;
+        for (int i = random.nextInt(plan.pipelineMax); i >= 0; i--) {
+            Call.Kind kind = plan.kinds.get(random.nextInt(plan.kinds.size()));
+            // The answer to such a command says nothing about an earlier command without an answer.
+            boolean mustBeQuiet = quiet && MAY_OVERTAKE.contains(kind);
+            kind = mustBeQuiet && kind == Call.Kind.META_SET ? Call.Kind.SET_TO_EXPIRE : kind;
+            boolean wanted = mustBeQuiet || random.nextDouble() < plan.quietShare;
+            Call call = Call.draw(kind, Settings.some(random, keys, KEYS), values.newWord(), wanted, plan.cluster);
+            pipeline.add(call);
+            quiet = call.answer() == null;
+        }
+        if (quiet) {
+            pipeline.add(Call.read("get", Settings.some(random, keys, 1)));
+        }
+        send(pipeline);
+    }
+
+    /** Gives the keys values if most of them have none. Otherwise many commands could show no effect. */
+    void fill() {
+        if (isIdle() && state.size() < KEYS - 1) {
+            send(keys.stream()
+                    .map(key -> Call.draw(Call.Kind.SET, List.of(key, key), values.newWord(), false, plan.cluster))
+                    .toList());
+        }
+    }
+
+    /** Reads all keys. */
+    void audit() {
+        send(List.of(Call.read("get", keys)));
+    }
+
+    private void send(List<Call> pipeline) {
+        if (pipeline.isEmpty()) {
+            return;
+        }
+        long idleMillis = plan.cluster.clientAccess.idleMillis();
+        boolean isStale = idleMillis > 0 && cluster.nowMillis() - activeMillis > idleMillis / 2;
+        if (connection == null || connection.isClosed() || isStale) {
+            connect();
+        }
+        cluster.note("a client of " + node + " sends " + pipeline);
+        activeMillis = cluster.nowMillis();
+        open.addAll(pipeline);
+        TextClient used = connection;
+        for (Call call : pipeline) {
+            for (String command : call.commands()) {
+                boolean isLast =
+                        command.equals(call.commands().get(call.commands().size() - 1));
+                if (call.answer() == null) {
+                    used.sendOnly(command + "\r\n");
+                } else {
+                    used.send(command, answer -> onAnswer(used, call, isLast, answer));
+                }
+            }
+        }
+        awaitAnswer(used);
+    }
+
+    private void connect() {
+        TextClient old = connection;
+        connection = cluster.client(node);
+        if (old != null) {
+            old.close();
+        }
+    }
+
+    private void awaitAnswer(TextClient used) {
+        long sinceMillis = activeMillis;
+        cluster.world().after(plan.patienceMillis(), () -> {
+            if (plan.givesUp && used == connection && !open.isEmpty() && activeMillis == sinceMillis) {
+                abandon("no answer to " + open.peek());
+            }
+        });
+    }
+
+    private void onAnswer(TextClient used, Call call, boolean isLast, String answer) {
+        if (used != connection || isRecovering) {
+            return;
+        }
+        if (answer.equals(TextClient.LOST) || (answer.contains("SERVER_ERROR") && !answer.contains("too large"))) {
+            if (isLast && answer.startsWith("SERVER_ERROR not applied")) {
+                open.removeIf(each -> each == call);
+            }
+            abandon(call + " is answered " + answer);
+        } else if (isLast) {
+            // If a command without an answer fails, the node closes the connection. So all of them have succeeded.
+            while (open.peek() != call) {
+                open.poll().effect().accept(state);
+            }
+            String right = open.poll().answer().apply(state);
+            if (!answer.equals(right)) {
+                throw cluster.failure((call + " is answered " + answer + ", not " + right).replace("\r\n", " "), null);
+            }
+            call.effect().accept(state);
+            listener.answered(node, call, cluster.nowMillis() - activeMillis);
+            activeMillis = cluster.nowMillis();
+            awaitAnswer(used);
+        }
+    }
+
+    // ---- after a failure
+
+    private void abandon(String why) {
+        cluster.note("a client of " + node + " gives up: " + why);
+        listener.failed(node, why);
+        isRecovering = true;
+        connection.close();
+        connection = null;
+        recover(node);
+    }
+
+    /** Asks any node for the keys, again and again until a node answers. */
+    private void recover(int abandonedNode) {
+        ask("get " + String.join(" ", keys), answer -> {
+            if (!answer.endsWith("END")) {
+                cluster.world().after(PAUSE_MILLIS, () -> recover(abandonedNode));
+                return;
+            }
+            keys.forEach(key -> requirePossible(key, answer));
+            List<String> abandoned = keys;
+            String word = values.newWord();
+            String sets = keys.stream()
+                    .map(key -> TextClient.set(key, 0, word) + "\r\n")
+                    .collect(Collectors.joining());
+            ask("append ringleader:transaction 0 0 " + sets.length() + "\r\n" + sets, stored -> {
+                if (stored.equals("STORED")) {
+                    listener.overwritten(abandoned, word, abandonedNode);
+                }
+                keys = values.newKeys(KEYS);
+                state.clear();
+                open.clear();
+                isRecovering = false;
+            });
+        });
+    }
+
+    /** Sends one command on a new connection to a random node. A node that does not answer in time counts as lost. */
+    private void ask(String command, Consumer<String> answer) {
+        node = cluster.anyNode(random);
+        TextClient once = cluster.client(node);
+        once.sendWithin(plan.patienceMillis(), command, text -> {
+            once.close();
+            answer.accept(text);
+        });
+    }
+
+    /** Requires that some of the open commands, in their order, explain the value of the key in this answer. */
+    private void requirePossible(String key, String answer) {
+        Set<Map<String, String>> states = new HashSet<>(List.of(new HashMap<>(state)));
+        for (Call call : open) {
+            for (Map<String, String> before : List.copyOf(states)) {
+                Map<String, String> after = new HashMap<>(before);
+                call.effect().accept(after);
+                states.add(after);
+            }
+        }
+        Matcher found = Pattern.compile("VALUE " + key + " 0 \\d+\r\n(.*)").matcher(answer);
+        String value = found.find() ? found.group(1) : null;
+        if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value))) {
+            throw cluster.failure(
+                    key + " was " + state.get(key) + ", and is " + value + " after perhaps " + open, null);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.ringleader.lab.sim.fault;
+
+import io.ringleader.config.RingOrder;
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.SimCluster;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Operators who change the nodes of the cluster while clients use it. They follow the documentation: they start the new
+ * nodes, apply the new ring, put this ring into the configuration files of all nodes, and stop nodes without replicas.
+ * But the operators forget some files, and do not know of each other.
+ */
+public final class Operators {
+    private static final long ASK_AGAIN_MILLIS = 300;
+    private static final int TIMES_ASKED = 6;
+    private static final long CORRECTED_MILLIS = 20_000;
+    private static final int FILES_FORGOTTEN_ONE_IN = 4;
+    private static final int PUT_AWAY_ONE_IN = 30;
+
+    private final Scene scene;
+    private final SimCluster cluster;
+    /** The rings that have been in force, the newest last. */
+    private final List<RingRecord> rings = new ArrayList<>();
+    /** The rings that an operator is trying to put into force. */
+    private final Set<RingRecord> ordered = new HashSet<>();
+
+    Operators(Scene scene) {
+        this.scene = scene;
+        cluster = scene.cluster();
+        rings.add(cluster.ring());
+    }
+
+    /** Returns all rings that were seen in force, the newest last. */
+    List<RingRecord> rings() {
+        RingRecord newest = cluster.ring();
+        if (newest.version() > rings.get(rings.size() - 1).version()) {
+            rings.add(newest);
+        }
+        return rings;
+    }
+
+    /**
+     * Starts the new nodes, and then asks one node after the other to put the ring into force, until a node accepts it.
+     */
+    void order(RingRecord next) {
+        if (!scene.atlas().expect(next)) {
+            return;
+        }
+        cluster.note("ring " + next.version() + " is ordered: " + next.replicas() + " replicas, "
+                + next.layout().word() + ", nodes " + next.nodeIds());
+        ordered.add(next);
+        use(next);
+        ask(next, TIMES_ASKED);
+    }
+
+    private void ask(RingRecord next, int times) {
+        int node = scene.anyUp();
+        if (times == 0 || node == 0) {
+            ordered.remove(next);
+            return;
+        }
+        send(node, next, answer -> {
+            cluster.note("node " + node + " is asked for ring " + next.version() + ": " + answer);
+            if (answer.equals("STORED")) {
+                ordered.remove(next);
+                distribute(next);
+            } else {
+                scene.later(scene.aboutMillis(ASK_AGAIN_MILLIS), () -> ask(next, times - 1));
+            }
+        });
+    }
+
+    private void send(int node, RingRecord next, Consumer<String> answer) {
+        byte[] order =
+                RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret());
+        Append.send(cluster, node, scene.oneOf(List.of(Append.Protocol.values())), RingOrder.KEY, order, answer);
+    }
+
+    /**
+     * Puts a ring with the true addresses of all nodes into force. This is needed if a machine was replaced, but the
+     * ring with its new address never came into force. All nodes must be up.
+     */
+    public void correctAddresses() {
+        RingRecord next = RingChanges.withTrueAddresses(scene, cluster.ring());
+        long deadlineMillis = cluster.nowMillis() + CORRECTED_MILLIS;
+        while (!cluster.ring().nodes().equals(next.nodes())) {
+            List<String> answer = new ArrayList<>();
+            send(cluster.anyNode(scene.random()), next, answer::add);
+            cluster.runUntil(() -> !answer.isEmpty(), CORRECTED_MILLIS, "the order of a ring is answered");
+            cluster.note("ring " + next.version() + " with the true addresses: " + answer);
+            if (cluster.nowMillis() > deadlineMillis) {
+                throw cluster.failure("The ring cannot be corrected: " + answer, null);
+            }
+            cluster.runMillis(ASK_AGAIN_MILLIS);
+            next = RingChanges.withTrueAddresses(scene, cluster.ring());
+        }
+    }
+
+    private void distribute(RingRecord ring) {
+        for (int node : cluster.nodes()) {
+            if (ring.nodeIds().contains(node) && scene.random().nextInt(FILES_FORGOTTEN_ONE_IN) > 0) {
+                cluster.configure(node, cluster.file(ring));
+            }
+        }
+    }
+
+    private void use(RingRecord ring) {
+        for (int node : ring.nodeIds()) {
+            if (!cluster.nodes().contains(node)) {
+                cluster.use(node, cluster.file(ring));
+                scene.start(node);
+            }
+        }
+    }
+
+    /** Puts every machine of the newest ring into use and starts its node. Skips machines that are in use already. */
+    public void useMembers() {
+        use(cluster.ring());
+    }
+
+    /**
+     * Empties the directory of the node, which must be down. If the newest ring contains the node, also gives it the
+     * newest configuration file. Suppose the node kept an older file with fewer nodes: then it might believe that it is
+     * the first node of a new cluster.
+     */
+    void empty(int node) {
+        scene.atlas().empty(node);
+        RingRecord newest = cluster.ring();
+        if (newest.nodeIds().contains(node)) {
+            cluster.configure(node, cluster.file(newest));
+        }
+    }
+
+    /**
+     * Puts away machines whose nodes have left the ring and have no replicas any more, each after a random time. Also
+     * calls {@link #useMembers}, unless the operators are still waiting for a ring that they have ordered. Call this
+     * method often.
+     */
+    void look() {
+        if (ordered.isEmpty()) {
+            useMembers();
+        }
+        List<Integer> members = rings().get(rings.size() - 1).nodeIds();
+        for (int node : cluster.nodes()) {
+            boolean isWanted = members.contains(node)
+                    || ordered.stream().anyMatch(ring -> ring.nodeIds().contains(node));
+            if (!isWanted
+                    && cluster.isUp(node)
+                    && cluster.rafts(node).isEmpty()
+                    && scene.random().nextInt(PUT_AWAY_ONE_IN) == 0) {
+                cluster.putAway(node);
+            }
+        }
+    }
+}

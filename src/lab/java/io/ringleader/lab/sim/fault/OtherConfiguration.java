@@ -1,0 +1,82 @@
+package io.ringleader.lab.sim.fault;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.SimCluster;
+import java.util.function.Consumer;
+
+/**
+ * A node restarts with a configuration file that differs from the other nodes' files, and later restarts with a correct
+ * file. If the file would place keys in other partitions, the node must not start. If the file differs in a setting
+ * that must be the same on all nodes, the other nodes must refuse the node. Any other difference must do no harm.
+ */
+final class OtherConfiguration {
+    static final Fault FAULT =
+            new Fault("another configuration", OtherConfiguration::inject, OtherConfiguration::correct);
+
+    private static final long MEAN_MILLIS = 2_000;
+
+    private enum Kind {
+        PARTITIONS,
+        AGREEMENT,
+        OWN_BUSINESS
+    }
+
+    private OtherConfiguration() {}
+
+    private static boolean inject(Scene scene) {
+        int node = scene.anyUp();
+        // A node with a damaged disk may refuse to start because of the damage. Then the check would blame the
+        // configuration.
+        if (node == 0 || !scene.atlas().isWhole(node)) {
+            return false;
+        }
+        Kind kind = Kind.values()[scene.random().nextInt(Kind.values().length)];
+        SimCluster cluster = scene.cluster();
+        cluster.note("another configuration for " + node + ": " + kind);
+        cluster.kill(node);
+        ClusterConfig right = cluster.configurationOf(node);
+        cluster.configure(node, drawn(scene, right, kind));
+        if (kind == Kind.PARTITIONS) {
+            cluster.requireRefusal(node);
+            cluster.configure(node, right);
+        } else {
+            cluster.start(node);
+            scene.later(scene.aboutMillis(MEAN_MILLIS), () -> correct(scene, node));
+        }
+        return true;
+    }
+
+    private static ClusterConfig drawn(Scene scene, ClusterConfig right, Kind kind) {
+        Consumer<ClusterOptions> change = switch (kind) {
+            case PARTITIONS -> options -> options.partitions++;
+            case AGREEMENT -> options -> options.frameMaxBytes += 1 << 10;
+            case OWN_BUSINESS ->
+                options -> {
+                    options.heartbeatMillis = scene.between(20, 90);
+                    options.electionTimeoutMillis = scene.between(200, 600);
+                    options.snapshotLogBytes = scene.between(1, 64) << 10;
+                    options.logMemoryBytes = scene.between(0, 16) << 10;
+                    options.maxInflightMessages = scene.between(1, 64);
+                };
+        };
+        return scene.cluster().file(right.ringRecord(), change);
+    }
+
+    private static void correct(Scene scene, int node) {
+        SimCluster cluster = scene.cluster();
+        ClusterConfig found = cluster.configurationOf(node);
+        if (!isRight(cluster, found)) {
+            cluster.configure(node, cluster.file(found.ringRecord()));
+        }
+        if (cluster.isUp(node) && !isRight(cluster, cluster.configurationInForce(node))) {
+            cluster.kill(node);
+            scene.start(node);
+        }
+    }
+
+    /** Returns whether the file has the settings of the cluster. The ring in the file may be out of date. */
+    private static boolean isRight(SimCluster cluster, ClusterConfig file) {
+        return file.equals(cluster.file(file.ringRecord()));
+    }
+}

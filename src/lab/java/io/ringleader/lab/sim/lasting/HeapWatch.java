@@ -1,0 +1,111 @@
+package io.ringleader.lab.sim.lasting;
+
+import io.ringleader.lab.sim.RetainedHeap;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimulationFailure;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.status.NodeFacts;
+import io.ringleader.node.transaction.Coordinator;
+import io.ringleader.raft.Raft;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Lets time pass, and requires that no heap of a node keeps growing. */
+final class HeapWatch {
+    private static final long STEP_MILLIS = 15_000;
+    private static final int STEPS = 3;
+    /** So many steps are needed only if a heap has grown in each step. */
+    private static final int STEPS_MAX = 12;
+    /** A node may need this much more memory after each step, because it shortens its log only sometimes. */
+    private static final long GROWTH_BYTES = 4 << 10;
+    /**
+     * A node may need this many times the bytes that it counts for items, uncommitted entries and transactions. These have a
+     * limit, so their growth is no fault. For example, a leader that can commit nothing gathers entries until it reaches
+     * the limit for uncommitted entries, and its followers do the same.
+     */
+    private static final int HEAP_PER_COUNTED_BYTE = 2;
+
+    /** @param sizes by node: the size of the heap without the memory that the node counts */
+    private record Sample(Map<Integer, RetainedHeap> heaps, Map<Integer, Long> sizes) {}
+
+    private final SimCluster cluster;
+    private final List<Sample> samples = new ArrayList<>();
+
+    HeapWatch(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void watch() {
+        samples.add(measure());
+        Set<Integer> growing = new TreeSet<>(samples.get(0).heaps.keySet());
+        for (int step = 1; step <= STEPS || !growing.isEmpty(); step++) {
+            cluster.runMillis(STEP_MILLIS);
+            Sample before = samples.get(step - 1);
+            Sample now = measure();
+            samples.add(now);
+            growing.removeIf(id -> now.sizes.get(id) - before.sizes.get(id) < GROWTH_BYTES);
+            if (step == STEPS_MAX && !growing.isEmpty()) {
+                throw needsMore(growing.iterator().next());
+            }
+        }
+    }
+
+    private Sample measure() {
+        Sample sample = new Sample(new TreeMap<>(), new TreeMap<>());
+        for (int id : cluster.nodes()) {
+            if (cluster.isUp(id)) {
+                long countedBytes = countedBytes(id);
+                RetainedHeap heap = cluster.heap(id);
+                sample.heaps.put(id, heap);
+                sample.sizes.put(id, heap.bytes() - HEAP_PER_COUNTED_BYTE * countedBytes);
+            }
+        }
+        return sample;
+    }
+
+    private long countedBytes(int id) {
+        NodeFacts facts = cluster.facts(id);
+        long bytes = facts.queues().stream()
+                .filter(row -> row.name().equals("items") || row.name().equals("uncommitted"))
+                .mapToLong(NodeFacts.Queue::bytes)
+                .sum();
+        for (Raft raft : cluster.rafts(id).values()) {
+            for (long index = raft.commitIndex() + 1; !raft.isLeader() && index <= raft.lastIndex(); index++) {
+                bytes += raft.entry(index).sizeBytes();
+            }
+        }
+        return bytes + (facts.transactions().outcomes().get("failed") > 0 ? unfinishedBytes(id) : 0);
+    }
+
+    /** Returns what the coordinator counts for transactions whose outcome some partitions do not know yet. */
+    private long unfinishedBytes(int id) {
+        TextClient client = cluster.client(id);
+        String stats = client.ask("stats transactions");
+        client.close();
+        long eachBytes = cluster.config().limits().clientQueueMaxBytes() / Coordinator.UNFINISHED_MAX;
+        return stat(stats, "bytes") + stat(stats, "unfinished") * eachBytes;
+    }
+
+    private static long stat(String stats, String name) {
+        String start = "STAT " + name + " ";
+        return stats.lines()
+                .filter(line -> line.startsWith(start))
+                .mapToLong(line -> Long.parseLong(line.substring(start.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SimulationFailure needsMore(int id) {
+        List<Long> sizes =
+                samples.stream().map(sample -> sample.heaps.get(id).bytes()).toList();
+        RetainedHeap first = samples.get(0).heaps.get(id);
+        RetainedHeap last = samples.get(samples.size() - 1).heaps.get(id);
+        return cluster.failure(
+                "Node " + id + " needs more and more memory: " + sizes + " bytes, for " + last.growthSince(first),
+                null);
+    }
+}

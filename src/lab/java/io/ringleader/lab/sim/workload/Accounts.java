@@ -1,0 +1,225 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Target;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.workload.KeyGroup.Content;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Clients of a bank whose accounts are in several partitions. A transfer is a transaction, and does not change the sum
+ * of all balances. A payment is a plain {@code incr}, and increases the sum.
+ *
+ * <p>An audit reads all balances. Then a transaction checks that no balance has changed in the meantime. If this
+ * transaction succeeds, all balances were valid at the same moment, so their sum must be right.
+ */
+final class Accounts extends PausingClients<Target> implements Backups.Witness {
+    private static final int ACCOUNTS = 5;
+    private static final int OPENED_WITH = 1_000;
+    private static final int CLIENTS = 3;
+    private static final int AMOUNT_MAX = 50;
+    /**
+     * Some transfers also write a large value, called a letter. Letters fill the memory, so that a partition may have
+     * no room for a transfer. This is the number of keys for letters.
+     */
+    private static final int LETTERS = 24;
+
+    /** An account as a client has read it. */
+    private record Account(String key, String casId, int balance) {
+        String changed(int by) {
+            String value = Integer.toString(balance + by);
+            return "cas " + key + " 0 0 " + value.length() + " " + casId + "\r\n" + value + "\r\n";
+        }
+    }
+
+    private final Coverage coverage;
+    private final int letterMaxBytes;
+    private boolean opened;
+    /** The sum of the payments that certainly took effect. */
+    private int paid;
+
+    /** The sum of all payments that may have taken effect. It includes {@link #paid}. */
+    private int perhapsPaid;
+
+    /** @param letterMaxBytes the largest size of a letter, see {@link #LETTERS}; 0 if transfers write no letters */
+    Accounts(Target cluster, Random random, Coverage coverage, int letterMaxBytes) {
+        super(cluster, random, CLIENTS);
+        this.coverage = coverage;
+        this.letterMaxBytes = letterMaxBytes;
+    }
+
+    @Override
+    void begin(int client) {
+        if (clients[client] == null || clients[client].isClosed()) {
+            clients[client] = cluster.client(cluster.anyNode(random));
+        }
+        if (random.nextInt(4) == 0) {
+            payIn(client);
+        } else {
+            boolean mustBeThere = opened;
+            clients[client].send("gets" + keys(), answer -> use(client, answer, mustBeThere));
+        }
+    }
+
+    private void payIn(int client) {
+        int amount = 1 + random.nextInt(AMOUNT_MAX);
+        perhapsPaid += amount;
+        clients[client].send("incr " + key(random.nextInt(ACCOUNTS)) + " " + amount, answer -> {
+            if (Character.isDigit(answer.charAt(0))) {
+                paid += amount;
+            } else if (!answer.equals(TextClient.LOST) && !answer.contains("outcome unknown")) {
+                perhapsPaid -= amount;
+            }
+            rest(client);
+        });
+    }
+
+    private void use(int client, String answer, boolean mustBeThere) {
+        List<Account> accounts = read(answer);
+        opened |= accounts.size() == ACCOUNTS;
+        if (!answer.endsWith("END")) {
+            rest(client);
+        } else if (accounts.size() < ACCOUNTS && mustBeThere) {
+            throw cluster.failure("Accounts are gone: " + answer, null);
+        } else if (accounts.isEmpty()) {
+            open(client);
+        } else if (accounts.size() < ACCOUNTS) {
+            rest(client); // the accounts were opened meanwhile
+        } else if (random.nextInt(3) == 0) {
+            audit(client, accounts);
+        } else {
+            transfer(client, accounts);
+        }
+    }
+
+    private static List<Account> read(String answer) {
+        List<Account> accounts = new ArrayList<>();
+        String[] lines = answer.split("\r\n");
+        for (int i = 0; i + 1 < lines.length && lines[i].startsWith("VALUE "); i += 2) {
+            String[] words = lines[i].split(" ");
+            accounts.add(new Account(words[1], words[4], Integer.parseInt(lines[i + 1])));
+        }
+        return accounts;
+    }
+
+    private void open(int client) {
+        StringBuilder commands = new StringBuilder();
+        for (int account = 0; account < ACCOUNTS; account++) {
+            commands.append("add ")
+                    .append(key(account))
+                    .append(" 0 0 4\r\n")
+                    .append(OPENED_WITH)
+                    .append("\r\n");
+        }
+        send(client, commands, answer -> opened |= answer.equals("STORED"));
+    }
+
+    private void transfer(int client, List<Account> accounts) {
+        int source = random.nextInt(ACCOUNTS);
+        int target = (source + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
+        int amount = Math.min(accounts.get(source).balance, 1 + random.nextInt(AMOUNT_MAX));
+        StringBuilder commands = new StringBuilder();
+        commands.append(accounts.get(source).changed(-amount))
+                .append(accounts.get(target).changed(amount));
+        if (letterMaxBytes > 0 && random.nextBoolean()) {
+            int bytes = letterMaxBytes - random.nextInt(letterMaxBytes) / 2;
+            commands.append("set letter")
+                    .append(random.nextInt(LETTERS))
+                    .append(" 0 0 ")
+                    .append(bytes);
+            commands.append("\r\n").append("x".repeat(bytes)).append("\r\n");
+        }
+        send(client, commands, answer -> {
+            if (answer.equals("STORED")) {
+                coverage.saw(Pipelines.TRANSFER);
+            } else if (answer.contains("out of memory")) {
+                coverage.saw(Pipelines.NO_ROOM);
+            }
+        });
+    }
+
+    private void audit(int client, List<Account> accounts) {
+        StringBuilder commands = new StringBuilder();
+        accounts.forEach(account -> commands.append("check ")
+                .append(account.key)
+                .append(' ')
+                .append(account.casId)
+                .append("\r\n"));
+        int least = paid;
+        send(client, commands, answer -> {
+            if (answer.equals("STORED")) {
+                coverage.saw(Pipelines.AUDIT);
+                requireSum(accounts.stream().mapToInt(Account::balance).sum(), least, "An audit finds ");
+            }
+        });
+    }
+
+    private void send(int client, CharSequence commands, Consumer<String> use) {
+        String request = "append ringleader:transaction 0 0 " + commands.length() + "\r\n" + commands;
+        clients[client].send(request, answer -> {
+            use.accept(answer);
+            rest(client);
+        });
+    }
+
+    /**
+     * Fails the run if the sum of all balances cannot be right.
+     *
+     * @param least the sum of the payments that had certainly taken effect before the balances were read
+     */
+    private void requireSum(int sum, int least, String who) {
+        int added = sum - ACCOUNTS * OPENED_WITH;
+        if (added < least || added > perhapsPaid) {
+            throw cluster.failure(
+                    who + sum + " in all accounts, which were opened with " + ACCOUNTS * OPENED_WITH + "; " + least
+                            + " to " + perhapsPaid + " were paid in",
+                    null);
+        }
+    }
+
+    @Override
+    public Consumer<Map<String, Content>> beforeBackup() {
+        int least = paid;
+        boolean mustBeThere = opened;
+        return items -> {
+            List<Content> accounts = IntStream.range(0, ACCOUNTS)
+                    .mapToObj(account -> items.get(key(account)))
+                    .filter(Objects::nonNull)
+                    .toList();
+            if (mustBeThere || !accounts.isEmpty()) {
+                int sum = accounts.stream()
+                        .mapToInt(account -> Integer.parseInt(account.value()))
+                        .sum();
+                requireSum(sum, least, "A backup has ");
+            }
+        };
+    }
+
+    private static String key(int account) {
+        return "account" + account;
+    }
+
+    private static String keys() {
+        StringBuilder keys = new StringBuilder();
+        for (int account = 0; account < ACCOUNTS; account++) {
+            keys.append(' ').append(key(account));
+        }
+        return keys.toString();
+    }
+
+    @Override
+    public void verify(int node) {
+        TextClient client = cluster.client(node);
+        List<Account> accounts = read(client.ask("gets" + keys()));
+        client.close();
+        if (opened || !accounts.isEmpty()) {
+            requireSum(accounts.stream().mapToInt(Account::balance).sum(), paid, "Node " + node + " has ");
+        }
+    }
+}

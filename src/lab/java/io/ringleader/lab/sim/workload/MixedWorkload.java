@@ -1,0 +1,228 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.linearizability.History;
+import io.ringleader.lab.linearizability.Verdict;
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.MachineClock;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * Clients that use all commands, and a history of all commands and answers. At the end, the workload reads every key at
+ * every node. Then the whole history must be linearizable. This means that each acknowledged write took effect once,
+ * and that every later read has seen it.
+ *
+ * <p><b>Early expiry.</b> A wrong wall clock never makes an item expire early. But while there are faults, all clocks
+ * of a machine may run too fast or jump, even the monotonic clock. Then an item may expire early by up to
+ * {@link Mix#earlyMillis}.
+ */
+public final class MixedWorkload implements Workload {
+    /** The name under which {@link Coverage} counts the keys whose histories were checked. */
+    public static final String KEYS_JUDGED = "workload: keys judged";
+
+    /** The name under which {@link Coverage} counts the keys whose histories were too long to decide. */
+    public static final String KEYS_UNDECIDED = "workload: keys given up undecided";
+
+    private static final int BINARY_CLIENT_ONE_IN = 4;
+    private static final int PAUSES_MAX = 10;
+    private static final double MILLIS_PER_SECOND = 1_000;
+
+    private final SimCluster cluster;
+    private final Coverage coverage;
+    private final Mix mix;
+    private final Random random;
+    private final Draw draw;
+    private final Keys keys;
+    private final Requests requests;
+    private final BinaryRequests binary;
+    private final Journal journal;
+    private final Judgement judgement;
+    private final List<Client> clients = new ArrayList<>();
+    private TextClient.Listener answers = TextClient.Listener.NONE;
+    private int flushes;
+    private boolean stopped;
+
+    /**
+     * @param ears usually {@link Ears#GOOD}. A test may change answers here, to show that the checker finds wrong
+     *     answers
+     */
+    public MixedWorkload(SimCluster cluster, Mix mix, Coverage coverage, Ears ears) {
+        this.cluster = cluster;
+        this.mix = mix;
+        this.coverage = coverage;
+        random = new Random(cluster.world().random().nextLong());
+        draw = new Draw(random, mix);
+        keys = new Keys(random, cluster.config().ring(), cluster.config().partitions(), mix.keys());
+        requests = new Requests(draw, keys, this::unixMillis);
+        binary = new BinaryRequests(draw, this::unixMillis);
+        journal = new Journal(cluster.world(), coverage, ears);
+        judgement = new Judgement(cluster, mix, coverage);
+        for (int i = 0; i < mix.clients(); i++) {
+            int home = random.nextBoolean() ? cluster.anyNode(random) : 0;
+            clients.add(new Client(this, i, home, draw.oneIn(BINARY_CLIENT_ONE_IN) ? Dialect.BINARY : Dialect.TEXT));
+        }
+    }
+
+    private long unixMillis() {
+        return MachineClock.WALL_ORIGIN_MILLIS + cluster.nowMillis();
+    }
+
+    /** Sets a listener for the answers that the clients get. */
+    public void inform(TextClient.Listener listener) {
+        answers = listener;
+    }
+
+    TextClient.Listener answers() {
+        return answers;
+    }
+
+    void notifyOfFlushes(FlushListener listener) {
+        journal.notifyOfFlushes(listener);
+    }
+
+    /** Returns the situations that must occur at least once in a suite of runs. */
+    public static List<String> expectedCoverage() {
+        List<String> expected = Journal.expectedCoverage();
+        expected.add(Client.RETRIED);
+        expected.add(Client.CUT_SHORT);
+        return expected;
+    }
+
+    @Override
+    public void start() {
+        clients.forEach(Client::begin);
+        for (int i = 0; i < mix.flushes(); i++) {
+            later(random.nextInt(mix.flushSpanMillis()), () -> flushes++);
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return clients.stream().allMatch(client -> client.outstanding().isEmpty());
+    }
+
+    @Override
+    public String outstanding() {
+        return clients.stream()
+                .flatMap(client -> client.outstanding().stream())
+                .toList()
+                .toString();
+    }
+
+    @Override
+    public long acknowledged() {
+        return journal.answered();
+    }
+
+    @Override
+    public History history() {
+        return journal.history();
+    }
+
+    @Override
+    public Optional<Verdict> verdict() {
+        return judgement.verdict();
+    }
+
+    @Override
+    public void verify() {
+        FinalReads reads = new FinalReads(cluster, mix, journal, keys.all(), clients.size());
+        cluster.nodes().forEach(reads::readAll);
+        judgement.judge(journal.history(), keys.all());
+    }
+
+    // ---- for its clients
+
+    SimCluster cluster() {
+        return cluster;
+    }
+
+    Mix mix() {
+        return mix;
+    }
+
+    Draw draw() {
+        return draw;
+    }
+
+    Journal journal() {
+        return journal;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /**
+     * Returns whether the clients may send more commands. The number of commands is limited, because the checker must
+     * judge all of them.
+     */
+    boolean mayAsk() {
+        return journal.operations() < mix.commandsMax();
+    }
+
+    void later(long millis, Runnable what) {
+        cluster.world().after(millis, what);
+    }
+
+    void sawOf(String what) {
+        coverage.saw(what);
+    }
+
+    /**
+     * Returns how long a client pauses after it has sent this many commands. Because of these pauses, all clients
+     * together send commands at the rate in the {@link Mix}.
+     */
+    long pauseMillis(int commands) {
+        double meanMillis = (commands + 1) * mix.clients() * MILLIS_PER_SECOND / mix.commandsPerSecond();
+        return 1 + (long) (Math.min(PAUSES_MAX, -Math.log(1 - random.nextDouble())) * meanMillis);
+    }
+
+    /** Returns the next request; null if no key was found for it. */
+    ClientRequest next(Dialect dialect) {
+        if (flushes > 0) {
+            flushes--;
+            keys.all().forEach(Key::mayBeFlushed);
+            return dialect == Dialect.TEXT ? requests.flush() : binary.flush();
+        }
+        Key flushed = keys.flushed();
+        Key key = flushed != null && draw.oneIn(4) ? flushed : keys.pick();
+        if (key == null) {
+            return null;
+        }
+        return dialect == Dialect.TEXT ? requests.next(key) : binary.next(key);
+    }
+
+    ClientRequest nothing(Dialect dialect) {
+        return dialect == Dialect.TEXT ? requests.nothing() : binary.nothing();
+    }
+
+    /**
+     * Fails the run if a client has waited too long for the answer to a command. Reads and writes of one connection
+     * wait for each other. So the time begins when the command was sent or when the previous answer arrived, whichever
+     * was later.
+     *
+     * <p>The limit is twice {@link Mix#answerMaxMillis}, because a read that needs the log takes twice the time.
+     * Suppose the client has sent three commands with {@code noreply} directly before this command. Each of these three
+     * commands may take another {@code answerMaxMillis}, so the limit is then five times {@code answerMaxMillis}.
+     */
+    void requireInTime(int client, Sent sent, long answeredMillis) {
+        if (mix.answerMaxMillis() == Long.MAX_VALUE) {
+            return;
+        }
+        long tookMillis = cluster.nowMillis() - Math.max(sent.sentMillis(), answeredMillis);
+        if (tookMillis > (2 + sent.silent()) * mix.answerMaxMillis()) {
+            throw cluster.failure("Client " + client + " waited " + tookMillis + " ms for an answer to " + sent, null);
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Checks that the writes of one connection take effect in order. One client, the writer, changes a row of keys again
+ * and again, from the first key to the last. It uses different commands, and does not wait for answers. Other clients
+ * read the row at any node, from the last key to the first.
+ *
+ * <p>Suppose a read finds that key 5 was changed three times. The writer always changes key 4 before key 5. So the next
+ * read must find that key 4 was changed at least three times, too.
+ *
+ * <p>After a lost connection, the writer begins a row of new keys.
+ */
+final class OrderedWrites implements SideClients {
+    private static final int KEYS = 7;
+    private static final int ROUNDS_MAX = 3;
+    private static final int PAUSE_MAX_MILLIS = 60;
+
+    /**
+     * A row of keys. At any moment, all keys were changed equally often, or the first keys of the row were changed once
+     * more than the other keys.
+     */
+    private static final class Row {
+        final int number;
+        int stored;
+        int rounds;
+
+        Row(int number) {
+            this.number = number;
+        }
+
+        String key(int place) {
+            return "row" + number + "." + place;
+        }
+
+        boolean isReady() {
+            return stored == KEYS;
+        }
+    }
+
+    private final SimCluster cluster;
+    private final Random random;
+    private final Coverage coverage;
+    private final TextClient[] readers;
+    private TextClient writer;
+    private Row row = new Row(0);
+    private boolean stopped;
+
+    OrderedWrites(SimCluster cluster, Random random, Coverage coverage) {
+        this.cluster = cluster;
+        this.random = random;
+        this.coverage = coverage;
+        readers = new TextClient[cluster.nodes().size()];
+    }
+
+    @Override
+    public void start() {
+        for (int i = 0; i < readers.length; i++) {
+            readers[i] = cluster.client(cluster.nodes().get(i));
+        }
+        beginRow();
+        write();
+        read();
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public boolean isAnswered() {
+        for (TextClient reader : readers) {
+            if (reader.waiting() > 0) {
+                return false;
+            }
+        }
+        return writer.waiting() == 0;
+    }
+
+    private void later(Runnable what) {
+        if (!stopped) {
+            cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS), what);
+        }
+    }
+
+    // ---- the writer
+
+    private void beginRow() {
+        Row next = new Row(row.number + 1);
+        row = next;
+        writer = cluster.client(cluster.anyNode(random));
+        for (int place = 0; place < KEYS; place++) {
+            writer.send(
+                    TextClient.set(next.key(place), 0, "0"), answer -> next.stored += answer.equals("STORED") ? 1 : 0);
+        }
+    }
+
+    private void write() {
+        if (writer.isClosed() || (writer.waiting() == 0 && !row.isReady())) {
+            writer.close();
+            beginRow();
+        } else if (row.isReady() && writer.waiting() == 0) {
+            StringBuilder burst = new StringBuilder();
+            for (int rounds = 1 + random.nextInt(ROUNDS_MAX); rounds > 0; rounds--) {
+                row.rounds++;
+                for (int place = 0; place < KEYS; place++) {
+                    burst.append(change(place)).append("\r\n");
+                }
+            }
+            writer.sendOnly(burst.toString());
+            writer.send("get " + row.key(0), done -> {}); // the next burst waits for this answer
+        }
+        later(this::write);
+    }
+
+    /**
+     * Returns the command that changes the key at this place of the row. A plain set never directly follows another
+     * plain set, because two such sets for different partitions may take effect in any order.
+     */
+    private String change(int place) {
+        String key = row.key(place);
+        String rounds = Integer.toString(row.rounds);
+        return switch (place) {
+            case 0, 2 -> "set " + key + " 0 0 " + rounds.length() + " noreply\r\n" + rounds;
+            case 1 -> "append " + key + " 0 0 1 noreply\r\nx";
+            case 3 -> "replace " + key + " 0 0 " + rounds.length() + " noreply\r\n" + rounds;
+            case 4 -> "incr " + key + " 1 noreply";
+            default -> transaction(key, rounds);
+        };
+    }
+
+    /**
+     * Returns a transaction that changes the key. All these transactions also change one common key. So they must take
+     * effect in the order in which the client sent them.
+     */
+    private String transaction(String key, String rounds) {
+        String value = TextClient.set(key, 0, rounds) + "\r\n" + TextClient.set(row.key(KEYS), 0, rounds) + "\r\n";
+        return "append ringleader:transaction 0 0 " + value.length() + " noreply\r\n" + value;
+    }
+
+    // ---- the reader
+
+    private void read() {
+        if (row.isReady()) {
+            read(row, KEYS - 1, 0);
+        } else {
+            later(this::read);
+        }
+    }
+
+    private void read(Row of, int place, int least) {
+        if (place < 0) {
+            coverage.saw(Pipelines.ROW);
+            later(this::read);
+            return;
+        }
+        int reader = random.nextInt(readers.length);
+        if (readers[reader].isClosed()) {
+            readers[reader] = cluster.client(cluster.anyNode(random));
+        }
+        readers[reader].send("get " + of.key(place), answer -> {
+            if (answer.startsWith("VALUE ")) {
+                read(of, place - 1, requireAtLeast(least, of, place, TextClient.valueOf(answer)));
+            } else {
+                later(this::read);
+            }
+        });
+    }
+
+    private int requireAtLeast(int least, Row of, int place, String value) {
+        int changes = place == 1 ? value.length() - 1 : Integer.parseInt(value);
+        if (changes < least) {
+            throw cluster.failure(
+                    of.key(place) + " was changed " + changes + " times, but " + of.key(place + 1)
+                            + ", which is changed after it on" + " the same connection, was changed " + least
+                            + " times before",
+                    null);
+        }
+        return changes;
+    }
+
+    @Override
+    public void verify(int node) {
+        TextClient client = cluster.client(node);
+        int least = 0;
+        for (int place = KEYS - 1; place >= 0 && row.isReady(); place--) {
+            least = requireAtLeast(least, row, place, client.value(row.key(place)));
+        }
+        requireDifferentCasIds(client);
+        client.close();
+    }
+
+    private void requireDifferentCasIds(TextClient client) {
+        StringBuilder keys = new StringBuilder("gets");
+        for (int place = 0; place < KEYS; place++) {
+            keys.append(' ').append(row.key(place));
+        }
+        String answer = client.ask(keys.toString());
+        List<String> ids = answer.lines()
+                .filter(line -> line.startsWith("VALUE "))
+                .map(line -> line.split(" ")[4])
+                .toList();
+        if (Set.copyOf(ids).size() < ids.size()) {
+            throw cluster.failure("Two keys have the same cas id: " + answer, null);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.sim.Target;
+import io.ringleader.lab.sim.TextClient;
+import java.util.Random;
+
+/** Clients that each do one task after another, with pauses in between. */
+abstract class PausingClients<T extends Target> implements SideClients {
+    private static final int PAUSE_MAX_MILLIS = 80;
+
+    final T cluster;
+    final Random random;
+    final TextClient[] clients;
+    private int underWay;
+    private boolean stopped;
+
+    PausingClients(T cluster, Random random, int count) {
+        this.cluster = cluster;
+        this.random = random;
+        clients = new TextClient[count];
+    }
+
+    /** Begins the next task of the client. The task must call {@link #rest} at its end. */
+    abstract void begin(int client);
+
+    @Override
+    public final void start() {
+        for (int client = 0; client < clients.length; client++) {
+            go(client);
+        }
+    }
+
+    @Override
+    public final void stop() {
+        stopped = true;
+    }
+
+    final boolean isStopped() {
+        return stopped;
+    }
+
+    @Override
+    public final boolean isAnswered() {
+        return underWay == 0;
+    }
+
+    private void go(int client) {
+        if (!stopped) {
+            underWay++;
+            begin(client);
+        }
+    }
+
+    final void rest(int client) {
+        underWay--;
+        afterPause(() -> go(client));
+    }
+
+    final void afterPause(Runnable task) {
+        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS), task);
+    }
+}

@@ -1,0 +1,269 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.linearizability.ListTransaction;
+import io.ringleader.lab.linearizability.StrictSerializability;
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+/**
+ * Clients that append to lists and write registers in several partitions. A register is a key that has only one value
+ * at a time. The clients use plain commands, transactions in one request, and transactions of several commands.
+ *
+ * <p>A transaction in one request has a name, so that it takes effect only once. The client repeats it until the
+ * outcome is known. At the end, there must be one order of all operations that explains all answers.
+ */
+final class SharedLists extends PausingClients<SimCluster> {
+    private static final int LISTS = 6;
+    private static final int REGISTERS = 2;
+    private static final String REGISTER = "register";
+    private static final int CLIENTS = 4;
+    private static final int NAME_SECONDS = 600;
+
+    /** An operation that a client has begun, with the values that it has read and the elements that it appends. */
+    private static final class Wish {
+        final long invoked;
+        final Map<String, List<Integer>> reads = new TreeMap<>();
+        final Map<String, Integer> appends = new HashMap<>();
+
+        Wish(long invoked) {
+            this.invoked = invoked;
+        }
+    }
+
+    private final Coverage coverage;
+    private final List<ListTransaction> done = new ArrayList<>();
+    /**
+     * Maps each value of a register to a list: first all earlier values that the writer of this value knew of, then the
+     * value itself. Suppose that a client reads 3, which had replaced 1, and then writes 7: this map then has the list
+     * 1, 3, 7 for the value 7. With these lists, the checker can judge a register like a list.
+     */
+    private final Map<Integer, List<Integer>> registers = new HashMap<>();
+
+    private int lastElement;
+
+    SharedLists(SimCluster cluster, Random random, Coverage coverage) {
+        super(cluster, random, CLIENTS);
+        this.coverage = coverage;
+    }
+
+    // ---- what clients do
+
+    @Override
+    void begin(int client) {
+        if (clients[client] == null || clients[client].isClosed() || random.nextInt(10) == 0) {
+            if (clients[client] != null) {
+                clients[client].close();
+            }
+            clients[client] = cluster.client(anyNode());
+        }
+        Wish wish = new Wish(now());
+        switch (random.nextInt(4)) {
+            case 0 -> plain(client, wish);
+            case 1 -> converse(client, wish);
+            default -> oneRequest(client, wish);
+        }
+    }
+
+    /** Returns a random node that is up. If no node is up, returns any node. */
+    private int anyNode() {
+        List<Integer> up = cluster.nodes().stream().filter(cluster::isUp).toList();
+        return up.isEmpty() ? cluster.anyNode(random) : up.get(random.nextInt(up.size()));
+    }
+
+    private void plain(int client, Wish wish) {
+        String key = key();
+        if (random.nextBoolean() || key.startsWith(REGISTER)) {
+            clients[client].send("gets " + key, answer -> {
+                readInto(wish, List.of(key), answer);
+                end(client, wish, answer.startsWith("VALUE ") || answer.equals("END") ? "STORED" : "NOT_STORED");
+            });
+            return;
+        }
+        String text = "," + append(wish, key);
+        clients[client].send(
+                "append " + key + " 0 0 " + text.length() + "\r\n" + text, answer -> end(client, wish, answer));
+    }
+
+    private void oneRequest(int client, Wish wish) {
+        List<String> keys = keys();
+        clients[client].send("gets " + String.join(" ", keys), answer -> {
+            Map<String, String> ids = readInto(wish, keys, answer);
+            if (!answer.endsWith("END")) {
+                end(client, wish, "NOT_STORED");
+                return;
+            }
+            StringBuilder commands = new StringBuilder();
+            for (String key : keys) {
+                String id = ids.get(key);
+                if (random.nextInt(3) == 0) {
+                    commands.append("check ").append(key).append(' ').append(id == null ? "0" : id);
+                } else {
+                    String value = extended(wish, key);
+                    commands.append(id == null ? "add " : "cas ")
+                            .append(key)
+                            .append(" 0 0 ")
+                            .append(value.length());
+                    commands.append(id == null ? "" : " " + id).append("\r\n").append(value);
+                }
+                commands.append("\r\n");
+            }
+            String name = "named" + ++lastElement;
+            String text = "once " + name + " " + NAME_SECONDS + "\r\n" + commands;
+            insist(client, wish, "append ringleader:transaction 0 0 " + text.length() + "\r\n" + text, 0);
+        });
+    }
+
+    /** Sends the transaction. If its outcome is unknown, sends the same transaction again, to any node. */
+    private void insist(int client, Wish wish, String request, int times) {
+        clients[client].send(request, answer -> {
+            boolean unknown = answer.equals(TextClient.LOST) || answer.contains("outcome unknown");
+            if (!unknown || isStopped()) {
+                if (times > 0 && answer.equals("STORED")) {
+                    coverage.saw(Pipelines.SENT_AGAIN);
+                }
+                // An error such as "not applied" is only about this attempt. An earlier attempt may have taken effect,
+                // or may still do so.
+                boolean open = times > 0 && answer.startsWith("SERVER_ERROR");
+                end(client, wish, open ? TextClient.LOST : answer);
+                return;
+            }
+            afterPause(() -> {
+                clients[client].close();
+                clients[client] = cluster.client(anyNode());
+                insist(client, wish, request, times + 1);
+            });
+        });
+    }
+
+    private void converse(int client, Wish wish) {
+        List<String> keys = keys();
+        TextClient asking = clients[client];
+        asking.send("begin", any -> {});
+        asking.send("gets " + String.join(" ", keys), answer -> {
+            readInto(wish, keys, answer);
+            if (!answer.endsWith("END")) {
+                asking.send("rollback", any -> end(client, wish, "NOT_STORED"));
+                return;
+            }
+            for (String key : keys) {
+                if (random.nextBoolean()) {
+                    String value = extended(wish, key);
+                    asking.send(TextClient.set(key, 0, value), any -> {});
+                }
+            }
+            asking.send("commit", outcome -> end(client, wish, outcome));
+        });
+    }
+
+    private void end(int client, Wish wish, String answer) {
+        boolean stored = answer.equals("STORED") || answer.equals("COMMITTED");
+        if (stored) {
+            done.add(new ListTransaction(wish.invoked, now(), wish.reads, wish.appends));
+            coverage.saw(wish.reads.size() > 1 ? Pipelines.TRANSACTION : Pipelines.BESIDE);
+        } else if (answer.equals(TextClient.LOST) || answer.contains("outcome unknown")) {
+            done.add(new ListTransaction(wish.invoked, ListTransaction.NEVER, Map.of(), wish.appends));
+            coverage.saw(Pipelines.UNKNOWN);
+        } else {
+            coverage.saw(Pipelines.REFUSED);
+        }
+        rest(client);
+    }
+
+    // ---- lists
+
+    private static String key(int number) {
+        return number < LISTS ? "list" + number : REGISTER + number;
+    }
+
+    private String key() {
+        return key(random.nextInt(LISTS + REGISTERS));
+    }
+
+    private List<String> keys() {
+        List<String> keys = new ArrayList<>();
+        int count = 1 + random.nextInt(3);
+        while (keys.size() < count) {
+            String key = key();
+            if (!keys.contains(key)) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    private int append(Wish wish, String key) {
+        wish.appends.put(key, ++lastElement);
+        return lastElement;
+    }
+
+    /**
+     * Returns a new value for the key. For a list, this is the list that the client has read, with a new element at its
+     * end. For a register, this is only the new element.
+     */
+    private String extended(Wish wish, String key) {
+        if (key.startsWith(REGISTER)) {
+            List<Integer> values = new ArrayList<>(wish.reads.get(key));
+            values.add(append(wish, key));
+            registers.put(lastElement, values);
+            return Integer.toString(lastElement);
+        }
+        StringBuilder text = new StringBuilder("0");
+        wish.reads.get(key).forEach(element -> text.append(',').append(element));
+        return text.append(',').append(append(wish, key)).toString();
+    }
+
+    /** Stores the values from the answer in {@link Wish#reads}. Returns the cas ids of the keys that exist. */
+    private Map<String, String> readInto(Wish wish, List<String> keys, String answer) {
+        Map<String, String> ids = new HashMap<>();
+        keys.forEach(key -> wish.reads.put(key, List.of()));
+        String[] lines = answer.split("\r\n");
+        for (int i = 0; i + 1 < lines.length && lines[i].startsWith("VALUE "); i += 2) {
+            String[] words = lines[i].split(" ");
+            ids.put(words[1], words[4]);
+            wish.reads.put(words[1], values(words[1], lines[i + 1]));
+        }
+        return ids;
+    }
+
+    private List<Integer> values(String key, String text) {
+        if (key.startsWith(REGISTER)) {
+            return registers.get(Integer.valueOf(text));
+        }
+        // Skip the first element. It is always 0, and exists only so that the value is never empty.
+        return Arrays.stream(text.split(",")).skip(1).map(Integer::valueOf).toList();
+    }
+
+    private long now() {
+        return cluster.world().monotonicNanos();
+    }
+
+    /**
+     * Requires that each key can be read, which means that no transaction has left a lock. Then requires that all
+     * operations have an order. All nodes must be up, and no command may be under way.
+     */
+    @Override
+    public void verify(int node) {
+        TextClient client = cluster.client(node);
+        for (int list = 0; list < LISTS + REGISTERS; list++) {
+            Wish last = new Wish(now());
+            String answer = client.ask("gets " + key(list));
+            if (!answer.endsWith("END")) {
+                throw cluster.failure(key(list) + " cannot be read at node " + node + ": " + answer, null);
+            }
+            readInto(last, List.of(key(list)), answer);
+            done.add(new ListTransaction(last.invoked, now(), last.reads, Map.of()));
+        }
+        client.close();
+        StrictSerializability.violation(done).ifPresent(wrong -> {
+            throw cluster.failure("The transactions have no order: " + wrong, null);
+        });
+    }
+}

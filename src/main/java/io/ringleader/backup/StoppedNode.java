@@ -1,0 +1,264 @@
+package io.ringleader.backup;
+
+import io.ringleader.node.persist.SnapshotKeeper;
+import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
+import io.ringleader.raft.PersistentState;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.DataDirectory;
+import io.ringleader.storage.EntryReader;
+import io.ringleader.storage.FirstFormats;
+import io.ringleader.storage.NodeRecovery;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CaptureItems;
+import io.ringleader.store.CommandBatch;
+import io.ringleader.store.Item;
+import io.ringleader.store.ItemRecord;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.SnapshotCapture;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads the data directory of a stopped node. Changes nothing in it. This class is not thread-safe. */
+public final class StoppedNode implements Closeable {
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /**
+     * The last entry of a log. Of two logs, the log whose last entry has the higher term is more up to date. If the
+     * terms are equal, it is the longer log (Raft §5.4.1). If only one of the two logs has all committed entries, it is
+     * always this log that is more up to date.
+     */
+    public record End(long term, long index) implements Comparable<End> {
+        @Override
+        public int compareTo(End other) {
+            return term == other.term ? Long.compare(index, other.index) : Long.compare(term, other.term);
+        }
+    }
+
+    /** Receives {@link ItemRecord}s, several at a time. */
+    public interface RecordTaker {
+        void accept(byte[] records) throws IOException;
+    }
+
+    private final DataDirectory directory;
+    /**
+     * Whether the data directory was written by the old version of Ringleader at commit 6e06ac9, see
+     * {@link FirstFormats}. In such a directory, all times are Unix times, and each partition has the cas ids 1, 2, 3
+     * and so on. The cas commands in the log refer to these ids.
+     */
+    private final boolean isFirst;
+
+    private final NodeRecovery.Seen seen;
+    private final SnapshotKeeper snapshots;
+    /** See {@link EntryReader#read}. */
+    private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
+
+    /** @throws IOException if the node runs, or its data cannot be read or trusted; the message says why */
+    public StoppedNode(Path path) throws IOException {
+        directory = DataDirectory.hold(path);
+        try {
+            isFirst = FirstFormats.areIn(directory.disk());
+            seen = isFirst ? FirstFormats.look(directory.disk()) : NodeRecovery.look(directory.disk());
+        } catch (IOException | RuntimeException e) {
+            directory.close();
+            throw e;
+        }
+        snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
+    }
+
+    /**
+     * Returns how many partitions share one sequence of cas ids. Normally all partitions of the cluster share it, so no
+     * two partitions give the same cas id. In the format of commit 6e06ac9, each partition has its own sequence 1, 2, 3
+     * and so on, so this method returns 1.
+     */
+    private int partitionsWithCas() {
+        return isFirst ? 1 : partitions();
+    }
+
+    /**
+     * Whether both nodes may belong to the same cluster, according to their directories. Two clusters can have the same
+     * name. Suppose all nodes are started with empty directories by mistake: then they create a second cluster with the
+     * same name. So this method also compares the ids of the clusters. The id is 0 if the node has not joined a cluster
+     * yet, and in the format of commit 6e06ac9.
+     */
+    public boolean isLike(StoppedNode other) {
+        long id = seen.cluster().clusterId();
+        long otherId = other.seen.cluster().clusterId();
+        return (id == otherId || id == 0 || otherId == 0)
+                && cluster().equals(other.cluster())
+                && partitions() == other.partitions()
+                && isFirst == other.isFirst;
+    }
+
+    public String cluster() {
+        return directory.cluster();
+    }
+
+    /** Number of partitions of the cluster. The node may have only some of them. */
+    public int partitions() {
+        return seen.cluster().partitions();
+    }
+
+    /**
+     * Describes the damaged snapshots of the node, for users. The other methods ignore the replicas with these
+     * snapshots.
+     */
+    public List<String> damage() {
+        return seen.damaged().values().stream().map(Throwable::getMessage).toList();
+    }
+
+    /**
+     * If the newest records of the log are lost, describes the damage for users. Then {@link #end} is the end of the
+     * remaining log.
+     */
+    public Optional<String> lostEnd() {
+        return seen.lostEnd().map(Throwable::getMessage);
+    }
+
+    /**
+     * Returns the last entry of the partition's log. If the node has no replica of the partition, returns the lowest
+     * possible end.
+     */
+    public End end(int partition) {
+        PersistentState group = seen.groups().get(partition);
+        if (group == null) {
+            return new End(0, 0);
+        }
+        if (group.entries().isEmpty()) {
+            return new End(group.snapshot().term(), group.snapshot().index());
+        }
+        Entry last = group.entries().get(group.entries().size() - 1);
+        return new End(last.term(), last.index());
+    }
+
+    /**
+     * Returns whether these nodes have a majority of the partition's voters, as far as this node knows the voters. Then
+     * they have all writes that were acknowledged. This node must have a replica of the partition.
+     *
+     * <p>A replica does not count if its snapshot is damaged or the end of its log is lost. It does not count either if
+     * it has no vote. Suppose node 3 was replaced by node 4: then the replica on the old disk of node 3 has no vote any
+     * more.
+     */
+    public boolean isMajority(int partition, List<StoppedNode> nodes) {
+        Set<Long> servers = nodes.stream()
+                .filter(node -> node.lostEnd().isEmpty() && node.hasReplica(partition))
+                .map(node -> node.serverOf(partition))
+                .collect(Collectors.toSet());
+        Configuration voters = voters(partition);
+        if (isFirst) {
+            // the old format does not say who votes, only how many replicas there are
+            return 2 * servers.size() > voters.voters().size();
+        }
+        return !voters.voters().isEmpty() && voters.isMajority(servers::contains);
+    }
+
+    /** A directory of the old format mentions all partitions, even those of which it has no replica. */
+    private boolean hasReplica(int partition) {
+        return seen.groups().containsKey(partition)
+                && (!isFirst || end(partition).index() > 0);
+    }
+
+    /**
+     * Returns the id of the replica. The format of commit 6e06ac9 has no such ids, so there the id of the node is
+     * returned.
+     */
+    private long serverOf(int partition) {
+        return isFirst ? directory.node() : seen.groups().get(partition).server();
+    }
+
+    private Configuration voters(int partition) {
+        PersistentState group = seen.groups().get(partition);
+        Configuration newest = group.configuration();
+        for (Entry entry : group.entries()) {
+            if (entry.type() == EntryType.CONFIGURATION) {
+                newest = Configuration.decode(entry.bytes(), entry.offset(), entry.length());
+            }
+        }
+        return newest;
+    }
+
+    /**
+     * Loads the snapshot of the partition and applies its whole log. The node must have a replica of the partition. The
+     * log is read in pieces, because the whole log may need more memory than there is.
+     */
+    public PartitionStore load(int partition) throws IOException {
+        PersistentState group = seen.groups().get(partition);
+        PartitionStore store = group.snapshot().equals(SnapshotPoint.NONE)
+                ? new PartitionStore(partition, partitionsWithCas())
+                : snapshots.load(partition, group.snapshot());
+        List<Entry> entries = group.entries();
+        int from = 0;
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += entries.get(i).sizeBytes();
+            if (bytes >= PIECE_BYTES || i == entries.size() - 1) {
+                apply(read(partition, entries.subList(from, i + 1)), store);
+                from = i + 1;
+                bytes = 0;
+            }
+        }
+        return store;
+    }
+
+    /** Reads the payloads of these entries from the log. */
+    private List<Entry> read(int partition, List<Entry> entries) throws IOException {
+        Entry last = entries.get(entries.size() - 1);
+        Optional<EntryReader> reader =
+                seen.log().locate(partition, entries.get(0).index(), last);
+        Optional<List<Entry>> read = reader.isPresent() ? reader.get().read(entries, buffer) : Optional.empty();
+        return read.orElseThrow(() -> new IOException("the log in " + directory.path() + " has changed meanwhile"));
+    }
+
+    private static void apply(List<Entry> entries, PartitionStore store) {
+        ByteWriter results = new ByteWriter();
+        for (Entry entry : entries) {
+            results.clear();
+            store.apply(
+                    entry.index(),
+                    entry.bytes(),
+                    entry.offset(),
+                    entry.type() == EntryType.COMMANDS ? entry.length() : 0,
+                    results);
+        }
+    }
+
+    /**
+     * Passes all items to the taker. The time of a partition stands still while its node is stopped, so each item has
+     * as much time left as when the node stopped. Only in the format of commit 6e06ac9, items expire at fixed Unix
+     * times.
+     *
+     * @param wallMillis the current Unix time. Each record says when its item expires: at this time plus the time that
+     *     the item has left
+     */
+    public void readItems(PartitionStore store, long wallMillis, RecordTaker taker) throws IOException {
+        if (isFirst) {
+            // execute a planned flush_all that is due by now
+            store.apply(store.appliedIndex() + 1, CommandBatch.tick(wallMillis), new ByteWriter());
+        }
+        SnapshotCapture capture = store.beginCapture();
+        CaptureItems items = new CaptureItems(capture, 0);
+        long aheadMillis = isFirst ? 0 : store.stateTimeMillis() - wallMillis;
+        ByteWriter records = new ByteWriter();
+        for (Item item = items.next(); item != null; item = items.next()) {
+            ItemRecord.write(item, aheadMillis, records);
+            if (records.length() >= PIECE_BYTES) {
+                taker.accept(records.toByteArray());
+                records.clear();
+            }
+        }
+        taker.accept(records.toByteArray());
+        capture.release();
+    }
+
+    @Override
+    public void close() throws IOException {
+        directory.close();
+    }
+}

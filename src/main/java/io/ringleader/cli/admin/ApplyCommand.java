@@ -1,0 +1,73 @@
+package io.ringleader.cli.admin;
+
+import io.ringleader.cli.client.RingClient;
+import io.ringleader.cli.common.Subcommand;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.ConfigFile;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code ringleader apply}: puts the ring of a configuration file into force. The ring determines which nodes have the
+ * replicas of each partition.
+ */
+@Command(
+        name = "apply",
+        description = {
+            "Puts the ring of FILE into force: its nodes with their addresses and zones, and the number of replicas.",
+            "The cluster serves clients while replicas move. Start new nodes first. To cancel a change, apply the previous ring",
+            "with a higher version."
+        },
+        mixinStandardHelpOptions = true)
+public final class ApplyCommand extends Subcommand {
+    @Parameters(paramLabel = "FILE", description = "The new configuration file, with a higher version under [ring].")
+    private Path file;
+
+    @Option(
+            names = "--wait",
+            description = "Show the progress until all replicas are in place. Ctrl-C ends the display, not the change.")
+    private boolean wait;
+
+    @Option(
+            names = "--force",
+            description =
+                    "Apply the ring even if a node would have too little memory, or if partitions have no leader.")
+    private boolean force;
+
+    @Override
+    public Integer call() throws ConfigException, InterruptedException {
+        ClusterConfig config = ConfigFile.load(file);
+        RingClient client = new RingClient(config);
+        RingChange change = RingChange.of(config.ringRecord(), client);
+        if (!change.problems().isEmpty() && !force) {
+            change.problems().forEach(err()::println);
+            err().println("Nothing has changed.");
+            return ExitCode.SOFTWARE;
+        }
+        client.apply(change.after());
+        out().printf(
+                        "Ring %d is in force. The nodes keep it in their data directories. Put this file on all nodes of the new ring;"
+                                + " nodes that leave keep their old file until they may be stopped.%n",
+                        change.after().version());
+        if (wait) {
+            await(client, change);
+        }
+        return ExitCode.OK;
+    }
+
+    /** Shows the progress until every replica is on a node that the ring names. */
+    private void await(RingClient client, RingChange change) throws InterruptedException {
+        boolean isScreen = System.console() != null;
+        Moves.await(client, change.before(), change.after(), line -> {
+            out().print(isScreen ? "\r" + line + "\033[K" : line + System.lineSeparator());
+            out().flush();
+        });
+        out().print(isScreen ? System.lineSeparator() : "");
+        out().flush();
+        change.removed().forEach(node -> out().printf("Node %d holds nothing any more and may be stopped.%n", node));
+    }
+}

@@ -1,0 +1,114 @@
+package io.ringleader.cli.admin;
+
+import io.ringleader.cli.common.Subcommand;
+import io.ringleader.cli.common.TextTable;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.ConfigFile;
+import io.ringleader.config.ConfigProblem;
+import io.ringleader.config.Listening;
+import io.ringleader.config.NodeConfig;
+import io.ringleader.ring.Ring;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+
+/** {@code ringleader check FILE}: says whether a configuration file is valid, and where keys would be stored. */
+@Command(
+        name = "check",
+        description = "Checks a configuration file and shows how it spreads the partitions over the nodes.",
+        mixinStandardHelpOptions = true)
+public final class CheckCommand extends Subcommand {
+    @Parameters(paramLabel = "FILE", description = "The configuration file of a cluster.")
+    private Path file;
+
+    @Override
+    public Integer call() throws ConfigException {
+        ClusterConfig config = ConfigFile.load(file);
+        for (ConfigProblem warning : config.warnings()) {
+            err().println("warning: " + warning);
+        }
+        print(config);
+        return ExitCode.OK;
+    }
+
+    private void print(ClusterConfig config) {
+        Ring ring = config.ring();
+        out().printf(
+                        Locale.ROOT,
+                        "%s is good: cluster %s, %d node%s, %d partition%s with %d replica%s each%n%n",
+                        file,
+                        config.name(),
+                        config.nodes().size(),
+                        plural(config.nodes().size()),
+                        config.partitions(),
+                        plural(config.partitions()),
+                        config.replicas(),
+                        plural(config.replicas()));
+        printNodes(config, ring);
+        config.nodes().forEach(this::printListening);
+        out().printf(
+                        Locale.ROOT,
+                        "%nThe fullest node holds %.2f times the mean of partitions; no node may hold more than %d.%n",
+                        ring.replicaImbalance(),
+                        ring.replicaBound());
+        if (ring.isLedTogether()) {
+            out().println("All nodes are on one machine, so one node leads all partitions of which it has a replica.");
+            return;
+        }
+        out().printf(
+                        Locale.ROOT,
+                        "The busiest node leads %.2f times the mean of partitions; no node is preferred for more than %d.%n",
+                        ring.leadershipImbalance(),
+                        ring.leadershipBound());
+    }
+
+    private void printNodes(ClusterConfig config, Ring ring) {
+        boolean zones = config.nodes().stream().anyMatch(node -> node.zone().isPresent());
+        List<String> columns = new ArrayList<>(List.of("node", "client", "peer", "partitions", "leads"));
+        if (zones) {
+            columns.add(3, "zone");
+        }
+        TextTable table = new TextTable(zones ? Set.of(1, 2, 3) : Set.of(1, 2), columns.toArray(String[]::new));
+        for (NodeConfig node : config.nodes()) {
+            List<String> row = new ArrayList<>(List.of(
+                    Integer.toString(node.id()),
+                    node.client().toString(),
+                    node.peer().toString(),
+                    Integer.toString(ring.replicaCount(node.id())),
+                    Integer.toString(ring.preferredLeaderships(node.id()))));
+            if (zones) {
+                row.add(3, node.zone().orElse("-"));
+            }
+            table.row(row.toArray(String[]::new));
+        }
+        table.print(out());
+    }
+
+    /** Prints the addresses at which the node listens, but leaves out the addresses that the table already shows. */
+    private void printListening(NodeConfig node) {
+        Listening listening = node.listening();
+        List<String> places = new ArrayList<>();
+        if (!listening.client().equals(node.client())) {
+            places.add("for clients at " + listening.client());
+        }
+        if (!listening.peer().equals(node.peer())) {
+            places.add("for peers at " + listening.peer());
+        }
+        listening
+                .socket()
+                .ifPresent(socket -> places.add("for clients at " + socket + " (mode " + socket.modeText() + ")"));
+        if (!places.isEmpty()) {
+            out().printf("%nNode %d listens %s.%n", node.id(), String.join(", ", places));
+        }
+    }
+
+    private static String plural(int count) {
+        return count == 1 ? "" : "s";
+    }
+}

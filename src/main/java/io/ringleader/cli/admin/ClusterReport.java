@@ -1,0 +1,377 @@
+package io.ringleader.cli.admin;
+
+import io.ringleader.cli.admin.ClusterFacts.Follower;
+import io.ringleader.cli.admin.ClusterFacts.Partition;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.common.TextTable;
+import io.ringleader.config.RingRecord;
+import io.ringleader.ring.Ring;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Combines the reports of all nodes of a cluster: which nodes are up, which node leads each partition, and which
+ * replicas lag behind.
+ */
+public final class ClusterReport {
+    private static final String NONE = "-";
+    private static final int NUMBERS_SHOWN = 10;
+
+    private final List<NodeReport> nodes;
+    private final List<Partition> partitions;
+    /** Version of the ring in force; 0 if unknown. */
+    private final long ring;
+    /** Partitions whose replicas are not yet on the nodes that the ring names. */
+    private final List<Integer> moving;
+    /** See {@link RingRecord#adviceFor}; empty if there is no configuration file. */
+    private final String adviceForFile;
+
+    /** @param file the ring in the configuration file; empty if there is no file */
+    public ClusterReport(List<NodeReport> asked, Optional<RingRecord> file) {
+        Optional<RingRecord> inForce = NodeReport.ringOf(asked);
+        // A node that is down and not in the ring has left the cluster, so the report does not list it.
+        nodes = asked.stream()
+                .filter(node -> node.isUp()
+                        || inForce.isEmpty()
+                        || node.id() == 0
+                        || inForce.get().has(node.id()))
+                .toList();
+        ring = inForce.map(RingRecord::version).orElse(0L);
+        int count = nodes.stream()
+                .filter(NodeReport::isUp)
+                .mapToInt(node -> Integer.parseInt(node.settings().getOrDefault("partitions", "0")))
+                .max()
+                .orElse(file.map(RingRecord::partitions).orElse(0));
+        partitions = IntStream.range(0, count).mapToObj(this::partition).toList();
+        moving = inForce.map(record -> moving(record.ring())).orElse(List.of());
+        adviceForFile = inForce.flatMap(record -> file.map(record::adviceFor)).orElse("");
+    }
+
+    private Partition partition(int number) {
+        // Several nodes may report that they lead, because a deposed leader may not know yet that it has a successor.
+        // The leader is the node with the highest term.
+        Optional<NodeReport> found = nodes.stream()
+                .filter(node -> node.leads(number))
+                .max(Comparator.comparingLong(node -> term(node, number)));
+        if (found.isEmpty()) {
+            int leader = leaderElsewhere(number);
+            long term =
+                    nodes.stream().mapToLong(node -> term(node, number)).max().orElse(0);
+            return new Partition(number, leader, leader > 0, false, term, 0, 0, 0, 0, "", List.of());
+        }
+        NodeReport leader = found.get();
+        List<Follower> followers = leader.followers(number).stream()
+                .map(id -> new Follower(
+                        id,
+                        nodes.stream().noneMatch(node -> node.id() == id && !node.isUp()),
+                        leader.number(number, "lag_" + id, 0),
+                        leader.text(number, "sync_" + id)))
+                .toList();
+        return new Partition(
+                number,
+                leader.id(),
+                isWritable(leader, followers),
+                isWhole(number, followers),
+                term(leader, number),
+                leader.number(number, "last_index", 0),
+                leader.number(number, "commit_index", 0),
+                leader.number(number, "applied_index", 0),
+                leader.number(number, "election_millis", 0),
+                leader.text(number, "election_reason"),
+                followers);
+    }
+
+    /**
+     * Called if no node has reported that it leads the partition. Returns the leader that the followers report; 0 if
+     * there is none. If the followers report different leaders, the report with the highest term counts.
+     *
+     * <p>Also returns 0 if the command has asked the node that the followers report. This node has not reported that it
+     * leads, so it is down or has lost its leadership.
+     */
+    private int leaderElsewhere(int partition) {
+        return nodes.stream()
+                .filter(node -> node.number(partition, "leader", 0) > 0)
+                .max(Comparator.comparingLong(node -> term(node, partition)))
+                .map(node -> (int) node.number(partition, "leader", 0))
+                .filter(id -> nodes.stream().noneMatch(node -> node.id() == id))
+                .orElse(0);
+    }
+
+    private static long term(NodeReport node, int partition) {
+        return node.number(partition, "term", 0);
+    }
+
+    /**
+     * Returns whether a majority of the replicas are on nodes that are up and whose disks work. If the command has not
+     * asked a node, this method assumes that the node is up and its disk works.
+     */
+    private boolean isWritable(NodeReport leader, List<Follower> followers) {
+        long unable = nodes.stream()
+                .filter(node -> !node.canWrite())
+                .filter(node -> node == leader || followers.stream().anyMatch(each -> each.node() == node.id()))
+                .count();
+        return 2 * unable < followers.size() + 1;
+    }
+
+    /**
+     * Returns whether all replicas vote and are caught up, as far as the nodes report it. The report of the leader is
+     * not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate} for
+     * node 3, long before node 3 has all these entries. So this method also reads {@code caught_up} in the report of
+     * each replica. Nodes of release 0.1.0 do not report it.
+     */
+    private boolean isWhole(int partition, List<Follower> followers) {
+        return followers.stream().allMatch(each -> each.up() && each.sync().equals("replicate"))
+                && nodes.stream()
+                        .noneMatch(node -> node.text(partition, "standing").equals("learner")
+                                || node.text(partition, "caught_up").equals("false"));
+    }
+
+    /**
+     * Returns the partitions whose replicas are not yet on the nodes that the ring names. They include each partition
+     * whose leader is not in the ring, even if the command has not asked this leader. Suppose node 4 has left the ring,
+     * but still leads a partition. Then the operator must not stop node 4 yet.
+     *
+     * <p>Otherwise, a partition is left out if its voters are unknown. This happens if its leader, or a node on which
+     * the ring wants a replica, has not answered.
+     */
+    private List<Integer> moving(Ring wanted) {
+        Moves moves = Moves.of(wanted, nodes);
+        return partitions.stream()
+                .filter(partition -> partition.leader() > 0)
+                .filter(partition -> !wanted.nodes().contains(partition.leader())
+                        || !isLedElsewhere(partition)
+                                && moves.unsettled().contains(partition.partition())
+                                && wanted.replicas(partition.partition()).stream()
+                                        .noneMatch(moves.silent()::contains))
+                .map(Partition::partition)
+                .toList();
+    }
+
+    /** Whether the leader is a node that the command has not asked. */
+    private boolean isLedElsewhere(Partition partition) {
+        return partition.leader() > 0 && nodes.stream().noneMatch(node -> node.id() == partition.leader());
+    }
+
+    /** Whether a node reports that the replicas of the partition have different data. */
+    private boolean differs(Partition partition) {
+        return nodes.stream()
+                .anyMatch(node ->
+                        node.text(partition.partition(), "states_differ").equals("true"));
+    }
+
+    /**
+     * Returns whether the cluster is healthy: all nodes are up and serve clients, their disks work and have space, all
+     * partitions can be written, the replicas of each partition have the same data, and the ring of the configuration
+     * file is in force, unless the file is older.
+     */
+    boolean isWell() {
+        return !partitions.isEmpty()
+                && adviceForFile.isEmpty()
+                && partitions.stream().allMatch(partition -> partition.writable() && !differs(partition))
+                && nodes.stream()
+                        .allMatch(node -> node.isUp()
+                                && !node.sendsClientsAway()
+                                && node.diskTrouble().isEmpty());
+    }
+
+    int partitions() {
+        return partitions.size();
+    }
+
+    /**
+     * Returns what {@code ringleader status --json} prints.
+     *
+     * @param only the only partition to show; empty for all partitions
+     */
+    public ClusterFacts facts(Optional<Integer> only) {
+        return new ClusterFacts(isWell(), nodeFacts(), shown(only), ring, moving, !adviceForFile.isEmpty());
+    }
+
+    private List<ClusterFacts.Node> nodeFacts() {
+        return nodes.stream()
+                .map(node -> new ClusterFacts.Node(
+                        node.id(),
+                        node.address(),
+                        node.isUp(),
+                        state(node),
+                        replicas(node),
+                        leads(node),
+                        node.version(),
+                        node.commit()))
+                .toList();
+    }
+
+    private List<Partition> shown(Optional<Integer> only) {
+        return partitions.stream()
+                .filter(partition -> only.isEmpty() || only.get() == partition.partition())
+                .toList();
+    }
+
+    private static long replicas(NodeReport node) {
+        return node.raft().keySet().stream()
+                .filter(name -> name.endsWith(":role"))
+                .count();
+    }
+
+    private long leads(NodeReport node) {
+        return partitions.stream()
+                .filter(partition -> partition.leader() > 0 && partition.leader() == node.id())
+                .count();
+    }
+
+    void print(PrintWriter out, Optional<Integer> only) {
+        if (partitions.isEmpty()) {
+            out.println("None of these nodes answers. Check that these are the addresses for clients.\n");
+            printNodes(out);
+            return;
+        }
+        summary(out);
+        out.println();
+        printNodes(out);
+        out.println();
+        TextTable table = new TextTable(
+                Set.of(6, 7, 8), "partition", "leader", "term", "last", "commit", "applied", "lag", "elected", "why");
+        shown(only).forEach(partition -> table.row(row(partition)));
+        table.print(out);
+    }
+
+    private void summary(PrintWriter out) {
+        long up = nodes.stream().filter(NodeReport::isUp).count();
+        out.println(up + " of " + nodes.size() + " nodes are up");
+        out.println(share(partitions, partition -> partition.leader() > 0, " have a leader"));
+        if (partitions.stream().anyMatch(partition -> partition.leader() > 0 && !partition.writable())) {
+            out.println(share(partitions, Partition::writable, " can be written"));
+        }
+        List<Partition> here = partitions.stream()
+                .filter(partition -> !isLedElsewhere(partition))
+                .toList();
+        String whose = here.size() == partitions.size() ? "" : " that these nodes lead";
+        out.println(share(here, Partition::whole, whose + " have all replicas in step"));
+        List<Partition> different = partitions.stream().filter(this::differs).toList();
+        if (!different.isEmpty()) {
+            out.println(different.size() + " of " + partitions.size()
+                    + " partitions have replicas with different states: " + numbers(different));
+        }
+        if (!moving.isEmpty()) {
+            long learners = nodes.stream()
+                    .flatMap(node -> node.raft().entrySet().stream())
+                    .filter(stat -> stat.getKey().endsWith(":standing")
+                            && stat.getValue().equals("learner"))
+                    .count();
+            out.println(moving.size() + " of " + partitions.size() + " partitions are on their way to where ring "
+                    + ring + " wants them; " + learners + " replicas are being filled");
+        }
+        if (!adviceForFile.isEmpty()) {
+            out.println(adviceForFile);
+        }
+        damage(out);
+    }
+
+    /**
+     * Returns a line such as "6 of 8 partitions have a leader; not 3, 5".
+     *
+     * @param property tests a partition, for example whether it has a leader
+     * @param what the text for this test, for example {@code " have a leader"}
+     */
+    private static String share(List<Partition> all, Predicate<Partition> property, String what) {
+        List<Partition> others = all.stream().filter(property.negate()).toList();
+        return (all.size() - others.size()) + " of " + all.size() + " partitions" + what
+                + (others.isEmpty() ? "" : "; not " + numbers(others));
+    }
+
+    /** Returns a text such as "3, 5" that names the partitions, but at most {@link #NUMBERS_SHOWN} of them. */
+    private static String numbers(List<Partition> partitions) {
+        return partitions.stream()
+                        .limit(NUMBERS_SHOWN)
+                        .map(partition -> Integer.toString(partition.partition()))
+                        .collect(Collectors.joining(", "))
+                + (partitions.size() > NUMBERS_SHOWN ? ", ..." : "");
+    }
+
+    private void damage(PrintWriter out) {
+        for (NodeReport node : nodes) {
+            node.damage()
+                    .ifPresent(when -> out.println("Node " + node.id() + " found DAMAGED files and set them aside at "
+                            + when + ". Check its disk. " + whatToDoWithDamage()));
+        }
+    }
+
+    /**
+     * Tells the operator whether the damaged files can be deleted. They may hold the only copy of a partition that has
+     * no leader. So they must stay until the leaders of all partitions have reported that all replicas are caught up.
+     */
+    private String whatToDoWithDamage() {
+        if (partitions.stream().allMatch(Partition::whole)) {
+            return "The other nodes have copied the data back: delete the directory damaged-... in its data directory";
+        }
+        String keep = "Keep the directory damaged-... in its data directory";
+        return partitions.stream().allMatch(partition -> partition.leader() > 0)
+                ? "The other nodes copy the data back. " + keep + " until all partitions have all replicas in step"
+                : "Partitions without a leader cannot copy their data back. " + keep
+                        + ", and read \"Damaged files\" in docs/operations.md";
+    }
+
+    private void printNodes(PrintWriter out) {
+        TextTable table = new TextTable(Set.of(1, 2, 5), "node", "client", "state", "replicas", "leads", "version");
+        for (ClusterFacts.Node node : nodeFacts()) {
+            table.row(
+                    node.id() == 0 ? "?" : Integer.toString(node.id()),
+                    node.client(),
+                    node.state(),
+                    node.up() ? Long.toString(node.replicas()) : NONE,
+                    node.up() ? Long.toString(node.leads()) : NONE,
+                    node.version() + (node.commit().isEmpty() ? "" : " (" + node.commit() + ")"));
+        }
+        table.print(out);
+    }
+
+    private static String state(NodeReport node) {
+        if (!node.isUp()) {
+            return "down: " + node.problem().orElseThrow();
+        }
+        if (node.isReplaced()) {
+            return "up, but another process is node " + node.id() + " now: stop this process";
+        }
+        if (node.sendsClientsAway()) {
+            return "up, but serves no clients: it reaches no partition, or it is stopping";
+        }
+        if (node.mayBeStopped()) {
+            return "up, holds nothing and may be stopped";
+        }
+        return node.diskTrouble().map(trouble -> "up, but " + trouble).orElse("up");
+    }
+
+    private String[] row(Partition partition) {
+        String number = Integer.toString(partition.partition());
+        String term = Long.toString(partition.term());
+        if (partition.leader() == 0 || isLedElsewhere(partition)) {
+            String leader = partition.leader() == 0 ? "none" : Integer.toString(partition.leader());
+            return new String[] {number, leader, term, NONE, NONE, NONE, NONE, NONE, NONE};
+        }
+        Instant elected = Instant.ofEpochMilli(partition.electedMillis()).truncatedTo(ChronoUnit.SECONDS);
+        return new String[] {
+            number,
+            Integer.toString(partition.leader()),
+            term,
+            Long.toString(partition.lastIndex()),
+            Long.toString(partition.commitIndex()),
+            Long.toString(partition.appliedIndex()),
+            partition.followers().stream().map(ClusterReport::lag).collect(Collectors.joining(" ")),
+            partition.electedMillis() == 0 ? NONE : elected.toString(),
+            partition.reason()
+        };
+    }
+
+    private static String lag(Follower follower) {
+        String how = !follower.up() ? "(down)" : follower.sync().equals("replicate") ? "" : "(" + follower.sync() + ")";
+        return follower.node() + ":" + follower.lag() + how;
+    }
+}

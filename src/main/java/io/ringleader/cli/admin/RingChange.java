@@ -1,0 +1,168 @@
+package io.ringleader.cli.admin;
+
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.RingClient;
+import io.ringleader.cli.common.TextTable;
+import io.ringleader.config.RingRecord;
+import io.ringleader.node.cluster.ClusterBootstrap;
+import io.ringleader.ring.RingPlan;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * What a new configuration file would change in the cluster.
+ *
+ * @param plan which replicas would move; empty if the number of partitions differs, which makes the change impossible
+ */
+public record RingChange(
+        RingRecord before, RingRecord after, Optional<RingPlan> plan, List<NodeReport> reports, List<String> problems) {
+    private static final double MIB = 1L << 20;
+    private static final double GIB = 1L << 30;
+
+    public static RingChange of(RingRecord after, RingClient client) throws InterruptedException {
+        RingRecord before = client.inForce();
+        return of(before, after, client.reports(before, after));
+    }
+
+    static RingChange of(RingRecord before, RingRecord after, List<NodeReport> reports) {
+        List<String> problems = new ArrayList<>();
+        if (after.partitions() != before.partitions()) {
+            problems.add("cluster.partitions is " + after.partitions() + ", and the cluster has " + before.partitions()
+                    + ": their number is fixed when a cluster is created.");
+            return new RingChange(before, after, Optional.empty(), reports, problems);
+        }
+        String versionMistake = before.versionMistake(after);
+        if (!versionMistake.isEmpty()) {
+            problems.add("ring.version is " + after.version() + ", but " + versionMistake + " under [ring].");
+        }
+        RingPlan plan = RingPlan.of(before.ring(), after.ring());
+        for (RingRecord.Member node : after.nodes()) {
+            NodeReport report = reportOf(node.id(), reports);
+            if (!report.isUp() && !before.nodeIds().contains(node.id())) {
+                problems.add("Node " + node.id() + " is new and does not answer at " + node.client() + ": "
+                        + report.problem().orElse("") + ". Start it first, with this file.");
+            }
+        }
+        if (before.version() == ClusterBootstrap.FIRST_RING && !after.equals(before)) {
+            leaderless(before, reports).ifPresent(problems::add);
+        }
+        for (RingPlan.Holding holding : plan.holdings(Moves.partitionBytes(after.partitions(), reports))) {
+            long limitBytes = limitBytes(holding.node(), reports);
+            // A node may be too full already. Then the change is fine if it adds no more data to this node.
+            long mostBytes = Math.max(limitBytes, holding.bytesBefore());
+            if (limitBytes > 0 && holding.bytesAfter() > mostBytes) {
+                problems.add(String.format(
+                        Locale.ROOT,
+                        "Node %d would hold %.1f GiB and has room for %.1f: writes would fail. Give it more memory, or add nodes.",
+                        holding.node(),
+                        holding.bytesAfter() / GIB,
+                        limitBytes / GIB));
+            } else if (limitBytes > 0 && holding.bytesDuring() > mostBytes) {
+                problems.add(String.format(
+                        Locale.ROOT,
+                        "Node %d may hold up to %.1f GiB while replicas move, and has room for %.1f: writes could fail"
+                                + " meanwhile. Give it more memory, or use apply --force.",
+                        holding.node(),
+                        holding.bytesDuring() / GIB,
+                        limitBytes / GIB));
+            }
+        }
+        return new RingChange(before, after, Optional.of(plan), reports, problems);
+    }
+
+    /**
+     * Returns a warning against this change if partitions have no leader, and the cluster still has its first ring.
+     * Suppose two of three nodes lost power when the cluster began, before they had created their replicas. They create
+     * them at their next start, but only if the first ring is still in force. With a newer ring, they would start as
+     * new nodes, which cannot vote.
+     */
+    private static Optional<String> leaderless(RingRecord ring, List<NodeReport> reports) {
+        List<Integer> partitions = IntStream.range(0, ring.partitions())
+                .filter(partition -> reports.stream().noneMatch(node -> node.number(partition, "leader", 0) > 0))
+                .boxed()
+                .toList();
+        return partitions.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Partitions " + partitions + " have no leader. Start all nodes of ring " + ring.version()
+                        + " before you change it: a node that was down when the cluster began could not vote in these"
+                        + " partitions later. If their data is lost for good, use apply --force.");
+    }
+
+    private static NodeReport reportOf(int node, List<NodeReport> reports) {
+        return reports.stream()
+                .filter(report -> report.id() == node)
+                .findFirst()
+                .orElseGet(() -> NodeReport.silent(node, "", "it was not asked"));
+    }
+
+    /**
+     * Returns how many bytes of items the node has room for; 0 if unknown. A new node has no items yet, so this method
+     * assumes that its items will be like the items of the other nodes.
+     */
+    private static long limitBytes(int node, List<NodeReport> reports) {
+        double usable =
+                reports.stream().mapToDouble(NodeReport::usableShare).min().orElse(1);
+        return (long) (reportOf(node, reports).memoryBytes() * usable);
+    }
+
+    /** Returns the nodes that the new ring does not have any more. */
+    List<Integer> removed() {
+        return without(before, after);
+    }
+
+    private static List<Integer> without(RingRecord ring, RingRecord other) {
+        List<Integer> others = other.nodeIds();
+        return ring.nodeIds().stream().filter(node -> !others.contains(node)).toList();
+    }
+
+    /** Returns the end of a sentence about the change, for example ", adds node 4, removes node 2.". */
+    private String differences() {
+        StringBuilder text = new StringBuilder();
+        without(after, before).forEach(node -> text.append(", adds node ").append(node));
+        removed().forEach(node -> text.append(", removes node ").append(node));
+        if (after.layout() != before.layout()) {
+            text.append(", changes the placement to ").append(after.layout().word());
+        }
+        return text.append('.').toString();
+    }
+
+    public String summary() {
+        return "Ring " + after.version() + " is in force" + differences();
+    }
+
+    void print(PrintWriter out) {
+        out.println("Ring " + before.version() + " is in force. The file describes ring " + after.version()
+                + differences());
+        if (plan.isEmpty()) {
+            return;
+        }
+        out.printf(
+                "%d of %d partitions change, and %d have another preferred leader.%n",
+                plan.get().changedPartitions(), after.partitions(), plan.get().changedLeaders());
+        TextTable table = new TextTable(
+                Set.of(), "node", "replicas", "copied to it", "then holds", "has room for", "holds meanwhile");
+        for (RingPlan.Holding holding : plan.get().holdings(Moves.partitionBytes(after.partitions(), reports))) {
+            long limitBytes = limitBytes(holding.node(), reports);
+            table.row(
+                    Integer.toString(holding.node()),
+                    holding.replicasBefore() + " -> " + holding.replicasAfter(),
+                    size(holding.receivedBytes()),
+                    size(holding.bytesAfter()),
+                    limitBytes == 0 ? "?" : size(limitBytes),
+                    size(holding.bytesDuring()));
+        }
+        table.print(out);
+        out.flush();
+    }
+
+    static String size(long bytes) {
+        return bytes < GIB
+                ? String.format(Locale.ROOT, "%.1f MiB", bytes / MIB)
+                : String.format(Locale.ROOT, "%.1f GiB", bytes / GIB);
+    }
+}

@@ -1,0 +1,349 @@
+package io.ringleader.cli.backup;
+
+import io.ringleader.backup.BackupWriter;
+import io.ringleader.cli.admin.ClusterFacts;
+import io.ringleader.cli.admin.ClusterReport;
+import io.ringleader.cli.client.NodeConnection;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.RingClient;
+import io.ringleader.cli.common.Progress;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.loop.Reason;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Makes a backup of a cluster while it serves clients.
+ *
+ * <p>First, the replicas capture their partitions: each replica remembers its items as they are at that moment. Until
+ * all partitions are captured, no transaction can begin. So the backup has either all writes of a transaction or none.
+ * Then the backup reads the captured items of each partition, usually from the leader.
+ *
+ * <p>If the leader dies, stops or hangs meanwhile, the backup reads the partition from another replica. This replica
+ * may have captured its items a few log entries before or after the leader, but its items contain the same
+ * transactions. If no replica is left that has captured the partition, the whole backup begins again. If it captured
+ * only this partition again, it could get only a part of a transaction that was committed since the other partitions
+ * were captured.
+ */
+final class RunningCluster {
+    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int ATTEMPTS = 20;
+    private static final long PAUSE_MILLIS = 1_000;
+    /**
+     * While the replicas capture their partitions, new transactions wait, but at most this long in the first attempt.
+     * This time doubles with each further attempt, up to {@link #HELD_MAX_MILLIS}.
+     */
+    private static final int HELD_MILLIS = 2_000;
+
+    /**
+     * The backup begins at most this many times. It must begin again if every replica that has captured a partition is
+     * lost before the partition is copied.
+     */
+    private static final int BACKUPS = 5;
+
+    /**
+     * How long to wait until the followers have captured their partitions. Before that, a follower must apply the hold,
+     * the command that stops new transactions. It learns only from the next heartbeat that the hold is committed.
+     */
+    private static final long FOLLOWERS_NANOS = 300_000_000L;
+
+    private static final int HELD_MAX_MILLIS = 16_000;
+    private static final int MAX_HOLDER = 999_999_999;
+
+    /** Thrown if a node does not answer any more. */
+    private static final class NodeLostException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NodeLostException(String message, IOException cause) {
+            super(message, cause);
+        }
+    }
+
+    /** A replica that has captured its partition, and the connection on which it sends the captured items. */
+    private record Source(
+            int partition, long index, long items, long lastCas, NodeTarget node, NodeConnection connection) {
+        /** Returns the next items; null at the end. */
+        byte[] next() throws IOException {
+            try {
+                String line = connection.line();
+                if (line.equals("END")) {
+                    return null;
+                } else if (line.startsWith("ITEMS ")) {
+                    return connection.bytes(Integer.parseInt(line.substring("ITEMS ".length())));
+                }
+                throw new IOException("it answers " + line);
+            } catch (IOException e) {
+                throw new NodeLostException(
+                        "partition " + partition + " cannot be read from " + node.name() + ": " + Reason.of(e), e);
+            }
+        }
+    }
+
+    private final ClusterConfig config;
+    private final Optional<String> login;
+    /**
+     * The number of the latest hold. Each attempt to hold transactions has another number. Suppose a follower lags
+     * behind: it knows the hold of the previous attempt, but lacks all later writes. If both holds had the same number,
+     * the backup would read old items from this follower.
+     */
+    private int holder;
+
+    /** For each partition, the replicas that have captured it. If the leader is among them, it is the first. */
+    private final SortedMap<Integer, Deque<Source>> sources = new TreeMap<>();
+
+    RunningCluster(ClusterConfig config) {
+        this.config = config;
+        login = NodeTarget.login(config);
+    }
+
+    /** Writes the backup into the file, and returns the number of items. */
+    long backUp(FileOutputStream file, PrintWriter terminal) throws IOException, InterruptedException {
+        for (int attempt = 1; true; attempt++) {
+            long wallMillis = System.currentTimeMillis();
+            try {
+                fixMoments();
+                return write(wallMillis, file, terminal);
+            } catch (NodeLostException e) {
+                if (attempt == BACKUPS) {
+                    throw e;
+                }
+                terminal.println("The backup begins again: " + e.getMessage() + ".");
+                file.getChannel().truncate(0);
+            } finally {
+                closeAll();
+            }
+        }
+    }
+
+    /** Lets the replicas capture their items as they are now. If this fails, tries again. */
+    private void fixMoments() throws IOException, InterruptedException {
+        RingClient ring = new RingClient(config);
+        List<NodeTarget> nodes = ring.nodes(ring.inForce());
+        int heldMillis = HELD_MILLIS;
+        for (int attempt = 1; true; attempt++) {
+            List<NodeReport> reports = NodeTarget.ask(nodes, login, TIMEOUT_MILLIS);
+            List<NodeTarget> serving = NodeTarget.serving(nodes, reports);
+            try {
+                if (serving.isEmpty()) {
+                    throw new IOException("no node serves");
+                }
+                // use another node in each attempt, because the previous one may not have reached all partitions
+                fixMoments(replicas(nodes, reports), serving.get(attempt % serving.size()), heldMillis);
+                return;
+            } catch (IOException e) {
+                closeAll();
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+            heldMillis = Math.min(2 * heldMillis, HELD_MAX_MILLIS);
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private record Replica(int partition, NodeTarget node, boolean leads) {}
+
+    /**
+     * Returns the replicas on those nodes that are up. A partition may have no leader among them. Suppose node 4 was
+     * removed from the ring. It leads its partitions until other nodes have copied them. But the ring and the new
+     * configuration file do not name node 4 any more, so this command does not ask it.
+     */
+    private List<Replica> replicas(List<NodeTarget> nodes, List<NodeReport> reports) {
+        List<Replica> replicas = new ArrayList<>();
+        ClusterFacts cluster = new ClusterReport(reports, Optional.of(config.ringRecord())).facts(Optional.empty());
+        for (ClusterFacts.Partition each : cluster.partitions()) {
+            int partition = each.partition();
+            sources.put(partition, new ArrayDeque<>());
+            nodes.stream()
+                    .filter(node -> reports.stream()
+                            .anyMatch(report -> report.id() == node.id() && report.hasReplica(partition)))
+                    .forEach(node -> replicas.add(new Replica(partition, node, node.id() == each.leader())));
+        }
+        return replicas;
+    }
+
+    /**
+     * Stops new transactions, lets the replicas capture their items as they are now, and allows transactions again.
+     * {@code TransactionHolds} explains why the backup then has either all writes of a transaction or none.
+     *
+     * @param node passes the hold on to all partitions
+     */
+    private void fixMoments(List<Replica> replicas, NodeTarget node, int heldMillis) throws IOException {
+        holder = ThreadLocalRandom.current().nextInt(1, MAX_HOLDER);
+        try (NodeConnection first = connect(node)) {
+            String reply = first.ask("backup hold " + holder + " " + heldMillis);
+            if (reply.equals("OK")) {
+                reply = openAll(replicas);
+            }
+            // end the hold even if a partition could not be captured, because new transactions wait until the hold ends
+            String ended = first.ask("backup hold " + holder + " 0");
+            if (!reply.equals("OK") || !ended.equals("OK")) {
+                throw new IOException(reply.equals("OK") ? ended : reply);
+            }
+        }
+    }
+
+    /**
+     * Lets the replicas capture their items as they are now, first the leaders and then the followers. Returns OK if
+     * each partition has a replica that has captured it, and no leader has failed. Otherwise returns the reason.
+     */
+    private String openAll(List<Replica> replicas) {
+        try {
+            for (Replica replica : replicas) {
+                if (replica.leads()) {
+                    open(replica);
+                }
+            }
+        } catch (IOException e) {
+            return Reason.of(e);
+        }
+        openFollowers(replicas);
+        return sources.keySet().stream()
+                .filter(partition -> sources.get(partition).isEmpty())
+                .findFirst()
+                .map(partition -> "partition " + partition + " can be read on no node of the ring. If the ring has just"
+                        + " changed, use the former configuration file, or try again when the data has moved")
+                .orElse("OK");
+    }
+
+    /**
+     * Lets the followers capture their partitions, if they can do so in time. The backup needs a follower only if the
+     * leader is lost, or is not among the nodes that this command knows.
+     */
+    private void openFollowers(List<Replica> replicas) {
+        List<Replica> missing = new ArrayList<>(replicas);
+        missing.removeIf(Replica::leads);
+        long beganNanos = System.nanoTime();
+        missing.removeIf(this::isOpened);
+        while (!missing.isEmpty() && System.nanoTime() - beganNanos < FOLLOWERS_NANOS) {
+            LockSupport.parkNanos(FOLLOWERS_NANOS / 30);
+            missing.removeIf(this::isOpened);
+        }
+    }
+
+    private boolean isOpened(Replica follower) {
+        try {
+            open(follower);
+            return true;
+        } catch (IOException e) {
+            return false; // the follower has not applied the hold yet, or is lost
+        }
+    }
+
+    private NodeConnection connect(NodeTarget node) throws IOException {
+        return new NodeConnection(node, login, NodeConnection.PATIENT_MILLIS);
+    }
+
+    /** Lets the replica capture its items, and adds it to the {@link #sources}. */
+    private void open(Replica replica) throws IOException {
+        NodeTarget node = replica.node();
+        NodeConnection connection = connect(node);
+        try {
+            String command = "backup " + replica.partition() + " " + holder;
+            String line = connection.ask(command + " cas");
+            if (line.equals("ERROR")) { // a node of release 0.1.0 does not tell its last cas id
+                if (!replica.leads()) {
+                    // such a follower may not know yet how the last transactions have ended
+                    connection.close();
+                    return;
+                }
+                line = connection.ask(command);
+            }
+            String[] words = line.split(" ");
+            if (!words[0].equals("PARTITION")) {
+                throw new IOException(node.name() + " answers " + line);
+            }
+            long lastCas = words.length > 4 ? Long.parseLong(words[4]) : 0;
+            sources.get(replica.partition())
+                    .add(new Source(
+                            replica.partition(),
+                            Long.parseLong(words[2]),
+                            Long.parseLong(words[3]),
+                            lastCas,
+                            node,
+                            connection));
+        } catch (IOException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    private long write(long wallMillis, FileOutputStream file, PrintWriter terminal) throws IOException {
+        long expected = sources.values().stream()
+                .mapToLong(replicas -> replicas.peek().items())
+                .sum();
+        OutputStream out = new BufferedOutputStream(file, 1 << 20);
+        Progress progress = new Progress(terminal, "backup");
+        BackupWriter backup = new BackupWriter(out);
+        backup.begin(config.name(), wallMillis);
+        Runnable shown = () -> progress.show(Math.min(backup.items(), expected - 1), expected, backup.items());
+        for (Deque<Source> replicas : sources.values()) {
+            out.flush();
+            long begin = file.getChannel().position();
+            Optional<NodeLostException> failure = copy(replicas.peek(), backup, shown);
+            while (failure.isPresent()) {
+                close(replicas.poll());
+                if (replicas.isEmpty()) {
+                    throw failure.get();
+                }
+                terminal.println(
+                        "The backup reads from " + replicas.peek().node().name() + " now, because "
+                                + failure.get().getMessage() + ".");
+                out.flush();
+                file.getChannel().truncate(begin);
+                backup.dropPartition();
+                failure = copy(replicas.peek(), backup, shown);
+            }
+            close(replicas);
+        }
+        backup.end();
+        progress.show(expected, expected, backup.items());
+        return backup.items();
+    }
+
+    /** Copies a partition from this replica. Returns the failure if the replica cannot send the whole partition. */
+    private static Optional<NodeLostException> copy(Source source, BackupWriter backup, Runnable shown)
+            throws IOException {
+        backup.beginPartition(source.partition(), source.index(), source.lastCas());
+        try {
+            for (byte[] items = source.next(); items != null; items = source.next()) {
+                backup.items(items);
+                shown.run();
+            }
+        } catch (NodeLostException e) {
+            return Optional.of(e);
+        }
+        backup.endPartition();
+        return Optional.empty();
+    }
+
+    private void closeAll() {
+        sources.values().forEach(RunningCluster::close);
+        sources.clear();
+    }
+
+    private static void close(Deque<Source> replicas) {
+        replicas.forEach(RunningCluster::close);
+    }
+
+    private static void close(Source source) {
+        try {
+            source.connection().close();
+        } catch (IOException e) {
+            // the connection is not used any more, so this failure does no harm
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.ringleader.cli.client;
+
+import io.ringleader.config.RingRecord;
+import io.ringleader.loop.Reason;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The statistics of one node, from the commands that every client can send.
+ *
+ * @param id id of the node; 0 if unknown
+ * @param address client address of the node, for messages
+ * @param problem why the node did not answer; empty if it did
+ * @param settings the node's reply to {@code stats settings}
+ * @param raft the node's reply to {@code stats raft}
+ * @param general the node's reply to {@code stats}
+ * @param ring the ring that the node uses; empty if the node did not answer or has not joined a cluster yet
+ */
+public record NodeReport(
+        int id,
+        String address,
+        Optional<String> problem,
+        Map<String, String> settings,
+        Map<String, String> raft,
+        Map<String, String> general,
+        Optional<RingRecord> ring) {
+    private static final long MIB = 1 << 20;
+
+    /** @param login see {@link NodeConnection} */
+    static NodeReport ask(NodeTarget target, Optional<String> login, int timeoutMillis) {
+        try (NodeConnection node = new NodeConnection(target, login, timeoutMillis)) {
+            Map<String, String> settings = node.stats("stats settings");
+            int id = Integer.parseInt(settings.getOrDefault("node_id", "0"));
+            return new NodeReport(
+                    id,
+                    target.name(),
+                    Optional.empty(),
+                    settings,
+                    node.stats("stats raft"),
+                    node.stats("stats"),
+                    Optional.ofNullable(node.stats("stats ring").get("record"))
+                            .map(record -> RingRecord.decode(Base64.getDecoder().decode(record))));
+        } catch (IOException | IllegalArgumentException e) {
+            return silent(target.id(), target.name(), Reason.of(e));
+        }
+    }
+
+    public static NodeReport silent(int id, String address, String problem) {
+        return new NodeReport(id, address, Optional.of(problem), Map.of(), Map.of(), Map.of(), Optional.empty());
+    }
+
+    /** Returns the newest ring that any of the nodes knows. */
+    public static Optional<RingRecord> ringOf(List<NodeReport> nodes) {
+        return nodes.stream().flatMap(node -> node.ring().stream()).max(Comparator.comparingLong(RingRecord::version));
+    }
+
+    /** Whether the node has no replicas and is not in the ring. */
+    public boolean mayBeStopped() {
+        return general("may_be_stopped", 0) > 0;
+    }
+
+    public boolean isUp() {
+        return problem.isEmpty();
+    }
+
+    /** Returns the release that the node runs; empty if the node is down. */
+    public String version() {
+        return general.getOrDefault("version", "").replaceFirst(".*-", "");
+    }
+
+    /** Returns the commit from which the node's program was built; empty if the node does not tell it. */
+    public String commit() {
+        return general.getOrDefault("commit", "");
+    }
+
+    /** Returns the problem with the node's disk; empty if the node reports none. */
+    public Optional<String> diskTrouble() {
+        long usableBytes = general("disk_usable_bytes", Long.MAX_VALUE);
+        long wantedBytes = general("disk_wanted_bytes", 0);
+        if (general("disk_hangs_millis", 0) > 0) {
+            return Optional.of("its disk hangs, for " + general("disk_hangs_millis", 0) + " ms now");
+        } else if (general("disk_full", 0) > 0 && wantedBytes > 0 && usableBytes >= wantedBytes) {
+            // For example, the process has no free file descriptor for the next file of the log.
+            return Optional.of("it cannot write, although its disk has room: read what it has logged");
+        } else if (general("disk_full", 0) > 0) {
+            return Optional.of("its disk is full: " + usableBytes / MIB + " MiB are left");
+        } else if (usableBytes < wantedBytes) {
+            return Optional.of("its disk is nearly full: " + usableBytes / MIB + " MiB are left, and it should have "
+                    + wantedBytes / MIB);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the time at which the node found damaged files and set them aside; empty if it has no such files. */
+    public Optional<Instant> damage() {
+        return Optional.of(general("damage_set_aside_millis", 0))
+                .filter(millis -> millis > 0)
+                .map(Instant::ofEpochMilli);
+    }
+
+    /** Whether the disk of the node works, so that the node can take part in writes. */
+    public boolean canWrite() {
+        return isUp() && general("disk_hangs_millis", 0) == 0 && general("disk_full", 0) == 0;
+    }
+
+    /** Whether the node asks clients to use another node. */
+    public boolean sendsClientsAway() {
+        return isUp() && general("accepting_conns", 1) == 0;
+    }
+
+    /** Whether another process with the same node id was started later. */
+    public boolean isReplaced() {
+        return general("replaced", 0) == 1;
+    }
+
+    /** Returns the limit for the memory of the node's items in its configuration; 0 if unknown. */
+    public long memoryBytes() {
+        return Long.parseLong(settings.getOrDefault("memory_bytes", "0"));
+    }
+
+    /**
+     * Returns the share of {@link #memoryBytes} that the node can fill with items like its present ones, from 0 to 1.
+     * Large values need more memory than their size: if each value takes twice its size, the share is 0.5. If the node
+     * has few items, the share is 1.
+     */
+    public double usableShare() {
+        return memoryBytes() == 0 ? 1 : (double) general("fitting_bytes", memoryBytes()) / memoryBytes();
+    }
+
+    private long general(String name, long fallback) {
+        String value = general.get(name);
+        return value == null ? fallback : Long.parseLong(value);
+    }
+
+    /** Returns a number that the node reports about a partition, or {@code fallback} if the node does not report it. */
+    public long number(int partition, String name, long fallback) {
+        String value = raft.get(partition + ":" + name);
+        return value == null ? fallback : Long.parseLong(value);
+    }
+
+    public boolean hasReplica(int partition) {
+        return !text(partition, "role").isEmpty();
+    }
+
+    public boolean leads(int partition) {
+        return text(partition, "role").equals("leader");
+    }
+
+    /**
+     * Returns the other nodes that have a replica of the partition. Only the leader reports them, so the list is empty
+     * if this node does not lead the partition.
+     */
+    public List<Integer> followers(int partition) {
+        String prefix = partition + ":lag_";
+        return raft.keySet().stream()
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> Integer.parseInt(name.substring(prefix.length())))
+                .sorted()
+                .toList();
+    }
+
+    public String text(int partition, String name) {
+        return raft.getOrDefault(partition + ":" + name, "");
+    }
+}

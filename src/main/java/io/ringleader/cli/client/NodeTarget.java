@@ -1,0 +1,106 @@
+package io.ringleader.cli.client;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.RingRecord;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The address of a node that a command asks.
+ *
+ * @param id id of the node; 0 if unknown
+ * @param name the client address as it is written in the configuration or on the command line
+ */
+public record NodeTarget(int id, String name, InetSocketAddress address) {
+    /**
+     * {@link #ask} waits for its timeout plus this time, because looking up a host name takes time, and this machine
+     * may be busy.
+     */
+    private static final long SLACK_MILLIS = 200;
+
+    /** All nodes of a configuration file. */
+    public static List<NodeTarget> of(ClusterConfig config) {
+        return of(config.ringRecord());
+    }
+
+    /** All nodes of a ring. */
+    static List<NodeTarget> of(RingRecord ring) {
+        return ring.nodes().stream()
+                .map(node -> new NodeTarget(
+                        node.id(),
+                        node.client().toString(),
+                        new HostPort(node.clientHost(), node.client().port()).toDial()))
+                .toList();
+    }
+
+    /**
+     * Returns the name of the cluster's first user and the user's password, with a space between them. Empty if clients
+     * need not log in.
+     */
+    public static Optional<String> login(ClusterConfig config) {
+        return config.clientAccess().passwords().entrySet().stream()
+                .findFirst()
+                .map(user -> user.getKey() + " " + user.getValue());
+    }
+
+    /**
+     * Asks these nodes for their statistics, which contain the ring in force. Then asks the other nodes of this ring,
+     * too.
+     */
+    public static List<NodeReport> askCluster(List<NodeTarget> targets, Optional<String> login, int timeoutMillis)
+            throws InterruptedException {
+        List<NodeReport> reports = new ArrayList<>(ask(targets, login, timeoutMillis));
+        List<NodeTarget> others = NodeReport.ringOf(reports).stream()
+                .flatMap(ring -> of(ring).stream())
+                .filter(member -> reports.stream().noneMatch(report -> report.id() == member.id()))
+                .toList();
+        reports.addAll(ask(others, login, timeoutMillis));
+        return reports;
+    }
+
+    /** Asks all these nodes at once for their statistics. A node that does not answer in time counts as down. */
+    public static List<NodeReport> ask(List<NodeTarget> targets, Optional<String> login, int timeoutMillis)
+            throws InterruptedException {
+        Map<NodeTarget, CompletableFuture<NodeReport>> asked = new LinkedHashMap<>();
+        for (NodeTarget target : targets) {
+            CompletableFuture<NodeReport> report = new CompletableFuture<>();
+            Thread thread = new Thread(
+                    () -> report.complete(NodeReport.ask(target, login, timeoutMillis)), "ask " + target.name());
+            thread.setDaemon(true);
+            thread.start();
+            asked.put(target, report);
+        }
+        CompletableFuture<?> all = CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new));
+        try {
+            all.get(timeoutMillis + SLACK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            // go on: below, each node without a reply gets a report that it did not answer in time
+        }
+        List<NodeReport> reports = new ArrayList<>();
+        asked.forEach((target, report) ->
+                reports.add(report.getNow(NodeReport.silent(target.id(), target.name(), "it did not answer in time"))));
+        return reports;
+    }
+
+    /** The nodes that accept clients. */
+    public static List<NodeTarget> serving(List<NodeTarget> targets, List<NodeReport> reports) {
+        return targets.stream()
+                .filter(target -> reports.stream()
+                        .anyMatch(report -> report.id() == target.id() && report.isUp() && !report.sendsClientsAway()))
+                .toList();
+    }
+
+    /** Looks up the host name, which may block. */
+    InetSocketAddress resolved() {
+        return address.isUnresolved() ? new InetSocketAddress(address.getHostString(), address.getPort()) : address;
+    }
+}

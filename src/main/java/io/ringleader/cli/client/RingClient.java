@@ -1,0 +1,84 @@
+package io.ringleader.cli.client;
+
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingOrder;
+import io.ringleader.config.RingRecord;
+import io.ringleader.loop.Reason;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads and changes the ring of a cluster (see {@link RingRecord}), through any node that is up. */
+public final class RingClient {
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int REPORT_MILLIS = 2_000;
+
+    private final ClusterConfig config;
+    private final Optional<String> login;
+
+    /** @param config has the addresses of the nodes */
+    public RingClient(ClusterConfig config) {
+        this.config = config;
+        login = NodeTarget.login(config);
+    }
+
+    /** Returns the ring in force, which is the newest ring that any node of the configuration file knows. */
+    public RingRecord inForce() throws InterruptedException {
+        List<NodeReport> reports = NodeTarget.ask(NodeTarget.of(config), login, REPORT_MILLIS);
+        return NodeReport.ringOf(reports)
+                .orElseThrow(() -> new CommandFailedException("no node of the file knows the ring: "
+                        + reports.stream()
+                                .map(node -> "node " + node.id() + " at " + node.address() + ": "
+                                        + node.problem().orElse("it is new and has not joined a cluster yet"))
+                                .collect(Collectors.joining("; "))));
+    }
+
+    /** Puts the ring into force. The replicas move after this method has returned. */
+    public void apply(RingRecord ring) {
+        byte[] order = RingOrder.of(ring, config.name(), config.peerSecret());
+        List<NodeTarget> targets = NodeTarget.of(config);
+        List<String> refusals = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (NodeTarget target : targets) {
+            try (NodeConnection node = new NodeConnection(target, login, TIMEOUT_MILLIS)) {
+                String reply = node.store("append " + RingOrder.KEY, order);
+                if (reply.equals("STORED")) {
+                    return;
+                } else if (reply.startsWith("CLIENT_ERROR ")) {
+                    // Ask the next node, too. Suppose the disk of this node was full when the ring last changed. Then
+                    // this node knows only the former ring, and refuses the version of the new one.
+                    refusals.add(reply.substring("CLIENT_ERROR ".length()).replaceFirst("\\.$", ""));
+                }
+                problems.add("node " + target.id() + " at " + target.name() + ": " + reply);
+            } catch (IOException e) {
+                problems.add("node " + target.id() + " at " + target.name() + ": " + Reason.of(e));
+            }
+        }
+        if (refusals.size() == targets.size()) {
+            throw new CommandFailedException("the ring is not in force: "
+                    + refusals.stream().distinct().collect(Collectors.joining("; ")) + ". Nothing has changed.");
+        }
+        throw new CommandFailedException("no node could put the ring into force: " + String.join("; ", problems)
+                + ". Repeat the command. This is safe even if the ring is in force by now.");
+    }
+
+    /** Returns all nodes of these rings and of the configuration file. */
+    public List<NodeTarget> nodes(RingRecord... rings) {
+        Map<Integer, NodeTarget> targets = new TreeMap<>();
+        for (RingRecord ring : rings) {
+            NodeTarget.of(ring).forEach(target -> targets.put(target.id(), target));
+        }
+        NodeTarget.of(config).forEach(target -> targets.putIfAbsent(target.id(), target));
+        return List.copyOf(targets.values());
+    }
+
+    /** Asks all nodes of these rings and of the configuration file for their statistics. */
+    public List<NodeReport> reports(RingRecord... rings) throws InterruptedException {
+        return NodeTarget.ask(nodes(rings), login, REPORT_MILLIS);
+    }
+}

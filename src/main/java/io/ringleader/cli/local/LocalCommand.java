@@ -1,0 +1,129 @@
+package io.ringleader.cli.local;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.NodeConfig;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+
+/** {@code ringleader local}: runs a whole cluster on this machine until Ctrl-C, with one process per node. */
+@Command(
+        name = "local",
+        description = {
+            "Runs a cluster on this machine, one process per node, until Ctrl-C.",
+            "The first run writes cluster.toml into the data directory. Later runs use this file and the data again.",
+            "If you give another number of nodes, replicas or zones, the cluster moves its replicas while it serves clients."
+        },
+        mixinStandardHelpOptions = true)
+public final class LocalCommand implements Callable<Integer> {
+    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (3).")
+    private Integer nodes;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            defaultValue = "data",
+            description = "Where the configuration and the data are kept (${DEFAULT-VALUE}).")
+    private Path data;
+
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            description = "Client port of the first node (11211). Each further node has the next port."
+                    + " Peer ports are 1000 higher, HTTP ports 2000.")
+    private Integer basePort;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "How many partitions (" + ClusterConfig.DEFAULT_PARTITIONS + "); fixed by the first run.")
+    private Integer partitions;
+
+    @Option(names = "--replicas", paramLabel = "N", description = "Copies of each partition (3, or one per node).")
+    private Integer replicas;
+
+    @Option(
+            names = "--zones",
+            paramLabel = "N",
+            description =
+                    "Number of zones among which the nodes are divided (none). Replicas of a partition are in different zones.")
+    private Integer zones;
+
+    @Option(
+            names = "--restart",
+            description = "Start a node again when it dies, but not after code 3: a broken disk or a bug.")
+    private boolean restart;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        LocalCluster.Flags flags = new LocalCluster.Flags(nodes, basePort, partitions, replicas, zones);
+        LocalCluster cluster = LocalCluster.of(data, flags);
+        cluster.requireFreePorts();
+        cluster.save();
+        boolean terminal = System.console() != null && System.getenv("NO_COLOR") == null;
+        MergedLog log = new MergedLog(System.out, terminal);
+        Supervisor supervisor = new Supervisor(
+                cluster.nodes(),
+                node -> NodeCommand.of(cluster.fileOf(node), cluster.share(), node.id()),
+                node -> NodeCommand.byHand(cluster.fileOf(node), cluster.share(), node.id()),
+                log,
+                restart,
+                Supervisor.Timing.usual(cluster.config().timeouts().stopMillis()),
+                started -> banner(started, data));
+        if (cluster.isChanging()) {
+            Thread change = new Thread(new LocalChange(cluster, supervisor, log)::run, "change");
+            change.setDaemon(true);
+            change.start();
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopAtExit(supervisor), "stop"));
+        return supervisor.run() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    /** Stops all nodes. Called when the virtual machine stops, for example because of Ctrl-C or SIGTERM. */
+    private static void stopAtExit(Supervisor supervisor) {
+        if (supervisor.isFinished()) {
+            return;
+        }
+        supervisor.stop();
+        try {
+            supervisor.awaitFinished();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        System.out.flush();
+        // Exit with code 0, because a stop is the normal end of this command. Otherwise the exit code would contain the
+        // number of the signal, which looks like a failure.
+        Runtime.getRuntime().halt(ExitCode.OK);
+    }
+
+    private static String banner(List<SupervisedNode> nodes, Path data) {
+        StringBuilder text = new StringBuilder("\nThe cluster is ready. Ctrl-C stops it; the data stays.\n\n");
+        for (SupervisedNode node : nodes) {
+            NodeConfig config = node.config;
+            String pid = node.isRunning() ? "pid " + node.process.pid() : "not running";
+            text.append(String.format(Locale.ROOT, "  node %-3d %-22s %s%n", config.id(), config.client(), pid));
+        }
+        List<NodeConfig> running = nodes.stream()
+                .filter(SupervisedNode::isRunning)
+                .map(node -> node.config)
+                .toList();
+        running.stream()
+                .flatMap(node -> node.httpToReach().stream())
+                .findFirst()
+                .ifPresent(address -> text.append("\n  see it at http://" + address + "/\n"));
+        text.append("\n  data in ").append(data.toAbsolutePath().normalize()).append("\n");
+        if (!running.isEmpty()) {
+            HostPort client = running.get(0).client();
+            String host = client.isWildcard() ? "127.0.0.1" : client.host();
+            // the example needs only bash, because many machines have neither telnet nor nc
+            text.append("\nStore a value and read it back:\n\n  bash -c 'exec 3<>/dev/tcp/" + host + "/" + client.port()
+                    + "; printf \"set hello 0 0 5\\r\\nworld\\r\\nget hello\\r\\nquit\\r\\n\" >&3; cat <&3'\n");
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,42 @@
+package io.ringleader.cli.local;
+
+import io.ringleader.config.NodeConfig;
+
+/** One node of a {@link Supervisor}. The lock of the supervisor guards the fields. */
+final class SupervisedNode {
+    /** The node waits for {@link #restartAtNanos}, runs, or has stopped for good. */
+    enum State {
+        WAITING,
+        RUNNING,
+        GONE
+    }
+
+    final NodeConfig config;
+    State state = State.WAITING;
+
+    /** The latest process of the node; null before the first start. */
+    Process process;
+
+    /** Copies the output of {@link #process} until it ends. */
+    Thread copier;
+
+    /** Whether {@link #process} has accepted a connection at its client port. */
+    boolean accepts;
+
+    long startedAtNanos;
+    long restartAtNanos = System.nanoTime();
+    long backoffMillis;
+
+    SupervisedNode(NodeConfig config) {
+        this.config = config;
+    }
+
+    boolean isRunning() {
+        return state == State.RUNNING;
+    }
+
+    @Override
+    public String toString() {
+        return "node " + config.id() + (process == null ? "" : " (pid " + process.pid() + ")");
+    }
+}

@@ -1,0 +1,286 @@
+package io.ringleader.cli.local;
+
+import io.ringleader.cli.local.SupervisedNode.State;
+import io.ringleader.cli.serve.NodeProcess;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.NodeConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Runs the processes of some nodes: starts them, merges their logs, reports when all nodes are ready and when a node
+ * dies, restarts dead nodes if it was told to, and stops all nodes.
+ *
+ * <p>The thread that calls {@link #run} checks all nodes at regular intervals. Any thread may call the other methods.
+ */
+final class Supervisor {
+    /**
+     * Timeouts.
+     *
+     * @param probeMillis interval at which the supervisor looks at the nodes
+     * @param signalSpreadMillis a signal such as Ctrl-C reaches the supervisor and the nodes. The supervisor may notice
+     *     it up to this much later than a node
+     * @param stopMillis how long nodes may take to stop before they are killed
+     * @param backoffFirstMillis pause before the first restart of a node
+     * @param backoffMaxMillis longest pause before a restart
+     * @param soonMillis if a node dies within this time after its start, its next pause is twice as long. After a
+     *     longer run, the pause is {@code backoffFirstMillis} again
+     */
+    record Timing(
+            long probeMillis,
+            long signalSpreadMillis,
+            long stopMillis,
+            long backoffFirstMillis,
+            long backoffMaxMillis,
+            long soonMillis) {
+        /**
+         * @param leaveMillis how long a stopping node may take to transfer its leaderships and to answer its clients
+         */
+        static Timing usual(long leaveMillis) {
+            return new Timing(100, 500, 10_000 + leaveMillis, 500, 30_000, 10_000);
+        }
+    }
+
+    /** Exit codes of a process that was told to stop: 0, or 128 plus the number of SIGINT or SIGTERM. */
+    private static final Set<Integer> TOLD_TO_STOP = Set.of(0, 130, 143);
+
+    /** After a process has ended, its remaining output is copied for at most this long. */
+    private static final int LAST_OUTPUT_MILLIS = 2_000;
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 500;
+
+    private final List<SupervisedNode> nodes;
+    private final Function<NodeConfig, List<String>> commands;
+    private final Function<NodeConfig, String> byHand;
+    private final MergedLog log;
+    private final boolean restart;
+    private final Timing timing;
+    private final Function<List<SupervisedNode>, String> banner;
+    private final CountDownLatch stopAsked = new CountDownLatch(1);
+    private final CountDownLatch ready = new CountDownLatch(1);
+    private final CountDownLatch finished = new CountDownLatch(1);
+
+    /**
+     * @param commands returns the command line that runs a node. The process of the node must write its log to standard
+     *     output. It must exit when its standard input ends, because this is how it notices that the supervisor was
+     *     killed
+     * @param byHand returns the command with which the user can start a dead node again
+     * @param banner returns the text to print when all nodes are ready
+     */
+    Supervisor(
+            List<NodeConfig> nodes,
+            Function<NodeConfig, List<String>> commands,
+            Function<NodeConfig, String> byHand,
+            MergedLog log,
+            boolean restart,
+            Timing timing,
+            Function<List<SupervisedNode>, String> banner) {
+        this.nodes = nodes.stream().map(SupervisedNode::new).toList();
+        this.commands = commands;
+        this.byHand = byHand;
+        this.log = log;
+        this.restart = restart;
+        this.timing = timing;
+        this.banner = banner;
+    }
+
+    /** Makes {@link #run} stop all nodes and return. */
+    void stop() {
+        stopAsked.countDown();
+    }
+
+    /** Waits until {@link #run} has returned, but not longer than a stop may take. */
+    void awaitFinished() throws InterruptedException {
+        finished.await(2 * timing.stopMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Waits until all running nodes accept clients. */
+    void awaitReady() throws InterruptedException {
+        ready.await();
+    }
+
+    /** Stops these nodes for good, and returns when they have ended. */
+    synchronized void retire(List<Integer> ids) throws InterruptedException {
+        List<SupervisedNode> retired =
+                nodes.stream().filter(node -> ids.contains(node.config.id())).toList();
+        retired.forEach(node -> node.state = State.GONE);
+        end(retired);
+    }
+
+    boolean isFinished() {
+        return finished.getCount() == 0;
+    }
+
+    /**
+     * Starts all nodes and returns when all have ended.
+     *
+     * @return whether a stop was requested; false if all nodes died by themselves
+     */
+    boolean run() throws InterruptedException {
+        try {
+            do {
+                supervise();
+                if (nodes.stream().allMatch(node -> node.state == State.GONE)) {
+                    log.say("All nodes are gone.");
+                    return false;
+                }
+            } while (!stopAsked.await(timing.probeMillis, TimeUnit.MILLISECONDS));
+            return true;
+        } finally {
+            end(nodes);
+            finished.countDown();
+        }
+    }
+
+    private synchronized void supervise() throws InterruptedException {
+        for (SupervisedNode node : nodes) {
+            if (node.isRunning() && !node.process.isAlive()) {
+                if (wasStoppedWithUs(node.process.exitValue())) {
+                    return;
+                }
+                died(node);
+            }
+            if (node.state == State.WAITING && node.restartAtNanos - System.nanoTime() <= 0) {
+                start(node);
+            }
+        }
+        probe();
+    }
+
+    /**
+     * Returns whether the node ended because of a signal that also stops the supervisor. For example, Ctrl-C reaches
+     * every process in the foreground. A node may end before the supervisor notices the signal, so this method waits a
+     * moment.
+     */
+    private boolean wasStoppedWithUs(int exitCode) throws InterruptedException {
+        return TOLD_TO_STOP.contains(exitCode) && stopAsked.await(timing.signalSpreadMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void start(SupervisedNode node) {
+        node.accepts = false;
+        node.startedAtNanos = System.nanoTime();
+        try {
+            node.process = new ProcessBuilder(commands.apply(node.config))
+                    .redirectErrorStream(true)
+                    .start();
+        } catch (IOException e) {
+            node.process = null;
+            node.copier = null;
+            afterDeath(node, "node " + node.config.id() + " could not be started: " + e.getMessage(), restart);
+            return;
+        }
+        node.state = State.RUNNING;
+        Process process = node.process;
+        node.copier = new Thread(() -> log.copy(node.config.id(), process.getInputStream()), "log of " + node);
+        node.copier.setDaemon(true);
+        node.copier.start();
+    }
+
+    private void died(SupervisedNode node) throws InterruptedException {
+        awaitOutput(node);
+        double seconds = (System.nanoTime() - node.startedAtNanos) / 1e9;
+        int code = node.process.exitValue();
+        String end = String.format(Locale.ROOT, "%s died after %.1f s with %s", node, seconds, describeExit(code));
+        // With this exit code, never restart the node. For example, its disk may have lost a write, so the node must
+        // not continue with this disk.
+        afterDeath(node, end, restart && code != NodeProcess.EXIT_LOOP_FAILED);
+        if (!restart && code != NodeProcess.EXIT_LOOP_FAILED && nodes.stream().anyMatch(SupervisedNode::isRunning)) {
+            log.sayPlain("\nTo start node " + node.config.id() + " again, run this in another terminal:\n\n  "
+                    + byHand.apply(node.config) + "\n");
+        }
+    }
+
+    private void afterDeath(SupervisedNode node, String what, boolean again) {
+        if (!again) {
+            node.state = State.GONE;
+            boolean alone = nodes.stream().allMatch(other -> other.state == State.GONE);
+            log.say(what + (alone ? "." : ". The other nodes go on."));
+            return;
+        }
+        long ranMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - node.startedAtNanos);
+        boolean soon = ranMillis <= timing.soonMillis && node.backoffMillis > 0;
+        node.backoffMillis =
+                soon ? Math.min(2 * node.backoffMillis, timing.backoffMaxMillis) : timing.backoffFirstMillis;
+        node.restartAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(node.backoffMillis);
+        node.state = State.WAITING;
+        log.say(what + ". Starting it again in " + node.backoffMillis + " ms.");
+    }
+
+    static String describeExit(int code) {
+        return code > 128 && code < 160 ? "code " + code + " (signal " + (code - 128) + ")" : "code " + code;
+    }
+
+    /**
+     * Tests which nodes accept clients. When all running nodes accept clients for the first time, prints the banner.
+     */
+    private void probe() {
+        boolean all = true;
+        for (SupervisedNode node : nodes) {
+            if (node.isRunning() && !node.accepts) {
+                node.accepts = accepts(node.config.client());
+                if (node.accepts && isReady()) {
+                    log.say(node + " is back and accepts clients at " + node.config.client() + ".");
+                }
+            }
+            all &= node.accepts || node.state == State.GONE;
+        }
+        if (all && !isReady() && nodes.stream().anyMatch(SupervisedNode::isRunning)) {
+            log.sayPlain(banner.apply(nodes));
+            ready.countDown();
+        }
+    }
+
+    private boolean isReady() {
+        return ready.getCount() == 0;
+    }
+
+    private static boolean accepts(HostPort client) {
+        try (Socket socket = new Socket()) {
+            InetSocketAddress address = client.isWildcard()
+                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), client.port())
+                    : client.toSocketAddress();
+            socket.connect(address, CONNECT_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private synchronized void end(List<SupervisedNode> those) throws InterruptedException {
+        // Do not call Process.destroy: it would also close the pipe from the node, and the last lines of the node's log
+        // would be lost.
+        for (SupervisedNode node : those) {
+            if (node.process != null && node.process.isAlive()) {
+                node.process.toHandle().destroy();
+            }
+        }
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timing.stopMillis);
+        for (SupervisedNode node : those) {
+            if (node.process == null) {
+                continue;
+            }
+            if (!node.process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                log.say(node + " did not stop within " + timing.stopMillis + " ms and is killed.");
+                node.process.toHandle().destroyForcibly();
+                node.process.waitFor(timing.stopMillis, TimeUnit.MILLISECONDS);
+            }
+            awaitOutput(node);
+        }
+    }
+
+    /** Waits until the last lines of a process are printed, so that the report of its end comes after them. */
+    private void awaitOutput(SupervisedNode node) throws InterruptedException {
+        if (node.copier != null) {
+            // wait only for a limited time, because a child process of the node may still run and keep the pipe open
+            node.copier.join(LAST_OUTPUT_MILLIS);
+        }
+    }
+}

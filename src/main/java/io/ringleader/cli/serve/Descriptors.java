@@ -1,0 +1,95 @@
+package io.ringleader.cli.serve;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * How many files and sockets a node may have open ({@code ulimit -n}), and how many of them are reserved for the log,
+ * snapshots, other nodes and an operator. The rest is for clients.
+ *
+ * @param max the limit of the process
+ * @param reserved the number of descriptors that are not for clients
+ * @param passing how many of the {@code reserved} descriptors are for files and connections that are open only for a
+ *     moment
+ */
+record Descriptors(long max, long reserved, long passing) {
+    private static final Path LIMITS = Path.of("/proc/self/limits");
+    private static final String OPEN_FILES = "Max open files";
+
+    /**
+     * This many descriptors are reserved for libraries, the log, directories and listening sockets. An idle node in a
+     * cluster of three nodes needs about 20 of them.
+     */
+    private static final long OWN = 48;
+
+    /**
+     * This many descriptors are reserved for each peer: two for the connections in both directions, and two more in
+     * case the peer restarts. Then new connections may begin before this node knows that the old connections are dead.
+     */
+    private static final long PER_PEER = 4;
+
+    /**
+     * At most this many descriptors are reserved for files and connections that are open only for a moment. These are
+     * snapshots that are written, sent or received, connections before their handshake, and clients that are being
+     * refused. A quarter of these descriptors is for the HTTP port.
+     */
+    private static final long PASSING_MAX = 256;
+
+    /**
+     * When the node has as many clients as it can serve, the client port still accepts at least this many more
+     * connections. So an operator can connect and ask for statistics while the node refuses other clients.
+     */
+    private static final long BEYOND_CLIENTS_MIN = 16;
+
+    /** Divides {@code max} descriptors between the clients and everything else on a node with this many peers. */
+    static Descriptors of(long max, int peers) {
+        long passing = Math.min(max / 4, PASSING_MAX);
+        return new Descriptors(max, OWN + PER_PEER * peers + passing, passing);
+    }
+
+    /**
+     * Returns how many descriptors this process may open, from {@code /proc/self/limits}. If there is no such file,
+     * assumes that there is no limit. Java has already raised the soft limit of the process to its hard limit.
+     */
+    static long maxOfProcess() {
+        try {
+            return parse(Files.readAllLines(LIMITS));
+        } catch (IOException | RuntimeException unknown) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    /** Returns the soft limit, which is the first column of the line for open files. */
+    static long parse(List<String> limits) {
+        return limits.stream()
+                .filter(line -> line.startsWith(OPEN_FILES))
+                .map(line -> line.substring(OPEN_FILES.length()).trim().split(" +")[0])
+                .mapToLong(soft -> soft.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(soft))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns how many clients the node can serve, but at most {@code wanted}. If the result is less than 1, there are
+     * too few descriptors for this node.
+     */
+    long clientsMax(long wanted) {
+        return Math.min(wanted, max - reserved);
+    }
+
+    /**
+     * Returns how many more connections the client port accepts when the node has as many clients as it can serve.
+     * These connections are for an operator, and for clients that are being refused.
+     */
+    int connectionsBeyondClients() {
+        return (int) (BEYOND_CLIENTS_MIN + passing / 8);
+    }
+
+    /** Returns how many descriptors the process needs to serve this many clients. */
+    static long needed(long clients, int peers) {
+        long needed = OWN + PER_PEER * peers + clients;
+        return needed + Math.min((needed + 2) / 3, PASSING_MAX);
+    }
+}

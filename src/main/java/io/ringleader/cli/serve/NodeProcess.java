@@ -1,0 +1,348 @@
+package io.ringleader.cli.serve;
+
+import io.ringleader.cli.common.ProcessTimes;
+import io.ringleader.cli.common.Version;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.Limits;
+import io.ringleader.config.NodeConfig;
+import io.ringleader.http.HttpPort;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.Reason;
+import io.ringleader.loop.SystemClock;
+import io.ringleader.loop.ThreadLoop;
+import io.ringleader.net.DiskLoop;
+import io.ringleader.net.NetLimits;
+import io.ringleader.net.NetStats;
+import io.ringleader.net.SelectorLoop;
+import io.ringleader.net.TcpNetwork;
+import io.ringleader.node.Environment;
+import io.ringleader.node.Node;
+import io.ringleader.node.cluster.Healing;
+import io.ringleader.storage.DataDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one node in this process, with real threads, sockets and files. */
+public final class NodeProcess implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
+    /**
+     * The reply to a client if the client port accepts no more connections. This is rare, because the port accepts a
+     * few more connections than the node may have clients. On such an additional connection, a client can ask for
+     * statistics, and gets the same reply if it sends a command for data.
+     */
+    private static final byte[] FULL = "SERVER_ERROR too many open connections\r\n".getBytes(StandardCharsets.US_ASCII);
+    /**
+     * Exit code if a loop fails because of a bug or a broken disk. Then the process ends at once, so that the node does
+     * not acknowledge writes that are lost.
+     */
+    public static final int EXIT_LOOP_FAILED = 3;
+
+    /**
+     * If the machine has at least this many processors, there is one thread for clients, one for peers and one for
+     * items. Otherwise one thread does all of this. The configuration can set another number of threads.
+     */
+    private static final int PROCESSORS_FOR_ALL_LOOPS = 4;
+
+    /** How long {@link #stop} waits for the disk. */
+    private static final long CLOSE_MILLIS = 1_000;
+
+    private final NodeConfig self;
+    private final long stopMillis;
+    private final DataDirectory directory;
+    private final Node node;
+    /** Null if the node has no HTTP port. */
+    private HttpPort http;
+
+    private final TcpNetwork clientNetwork;
+    private final TcpNetwork peerNetwork;
+    /** The loops that serve sockets, in the order in which they must be closed. */
+    private final List<SelectorLoop> selectorLoops = new ArrayList<>();
+
+    private final List<ThreadLoop> threadLoops = new ArrayList<>();
+    /** Null if the log has a thread of its own. */
+    private DiskLoop diskLoop;
+
+    /**
+     * Opens the data directory and creates the node. The node does nothing until {@link #start}.
+     *
+     * @throws IOException if the node cannot start; the message says why
+     */
+    static NodeProcess open(ClusterConfig written, NodeConfig self) throws IOException {
+        Descriptors descriptors =
+                Descriptors.of(Descriptors.maxOfProcess(), written.nodes().size() - 1);
+        ClusterConfig config = Resources.fit(written, self, descriptors);
+        DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
+        return Healing.start(
+                config,
+                directory.disk(),
+                SystemClock.INSTANCE,
+                () -> new NodeProcess(config, self, descriptors, directory));
+    }
+
+    private NodeProcess(ClusterConfig config, NodeConfig self, Descriptors descriptors, DataDirectory directory)
+            throws IOException {
+        this.self = self;
+        this.directory = directory;
+        stopMillis = config.timeouts().stopMillis();
+        Limits limits = config.limits();
+        int loopThreads = loopThreads(limits);
+        SelectorLoop clientLoop = selectorLoop(loopThreads == 1 ? "node" : "client");
+        SelectorLoop raftLoop = loopThreads == 1 ? clientLoop : selectorLoop("raft");
+        Loop storeLoop = loopThreads < 3 ? raftLoop : threadLoop("store");
+        Loop snapshotLoop = threadLoop("snapshot");
+        Loop readLoop = threadLoop("read");
+        Loop logLoop = loopThreads == 1 ? diskLoop("log", raftLoop) : threadLoop("log");
+        peerNetwork = new TcpNetwork(raftLoop, peerLimits(limits), new byte[0]);
+        clientNetwork = new TcpNetwork(clientLoop, clientLimits(limits, descriptors.connectionsBeyondClients()), FULL);
+        ExecutorService snapshotReaders =
+                Executors.newFixedThreadPool(snapshotReaders(), task -> daemon("snapshot-reader", task));
+        Environment environment = new Environment(
+                SystemClock.INSTANCE,
+                new SecureRandom(),
+                clientLoop,
+                clientNetwork,
+                raftLoop,
+                peerNetwork,
+                logLoop,
+                storeLoop,
+                snapshotLoop,
+                readLoop,
+                directory.disk(),
+                directory.incarnation(),
+                snapshotReaders::execute,
+                this::facts,
+                NodeProcess::exit,
+                Environment.UNOBSERVED);
+        try {
+            node = new Node(config, self.id(), environment);
+        } catch (IOException e) {
+            selectorLoops.forEach(SelectorLoop::close);
+            throw e;
+        } finally {
+            snapshotReaders.shutdown();
+        }
+        // The first call of facts() loads libraries, which needs file descriptors. So call it now, because later all
+        // descriptors may be in use.
+        facts();
+        if (self.http().isPresent()) {
+            http = new HttpPort(
+                    self.id(),
+                    self.http().get(),
+                    new HttpPort.Surroundings(
+                            node::inspect,
+                            node::watchRaft,
+                            config::nodes,
+                            limits,
+                            Version.number(),
+                            Version.commit(),
+                            clientNetwork::stats,
+                            peerNetwork::stats),
+                    SystemClock.INSTANCE,
+                    descriptors.passing() / 4,
+                    Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
+        }
+        node.start(); // last, because clients wait from now on until the loops run
+    }
+
+    /**
+     * Returns how many threads serve clients, peers and items. Unless the configuration says otherwise, this depends on
+     * the number of processors: more threads than processors would only slow each other down.
+     */
+    private static int loopThreads(Limits limits) {
+        int processors = Runtime.getRuntime().availableProcessors();
+        return limits.loopThreads() > 0 ? limits.loopThreads() : processors < PROCESSORS_FOR_ALL_LOOPS ? 1 : 3;
+    }
+
+    /**
+     * Returns how many threads read snapshots when the node starts: half as many as there are processors. With more
+     * threads, several nodes on one machine start more slowly. For example, three nodes on two processors took longer
+     * with two threads each than with one.
+     */
+    private static int snapshotReaders() {
+        return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    }
+
+    /**
+     * Creates a thread that does not keep the process alive. Otherwise the process would not end if the node cannot
+     * start.
+     */
+    private static Thread daemon(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private SelectorLoop selectorLoop(String name) throws IOException {
+        SelectorLoop loop = new SelectorLoop(name, NodeProcess::stopAtOnce);
+        selectorLoops.add(loop);
+        return loop;
+    }
+
+    private ThreadLoop threadLoop(String name) {
+        ThreadLoop loop = new ThreadLoop(name, NodeProcess::stopAtOnce);
+        threadLoops.add(loop);
+        return loop;
+    }
+
+    private DiskLoop diskLoop(String name, SelectorLoop host) {
+        diskLoop = new DiskLoop(name, host, NodeProcess::stopAtOnce);
+        return diskLoop;
+    }
+
+    /**
+     * Returns the limits for the connections of clients. The input buffer of a connection has room for the largest
+     * request. The output buffer has room for {@code connectionOutputMaxBytes} and one more value, because a reply
+     * may begin below this limit and end above it.
+     */
+    private static NetLimits clientLimits(Limits limits, int connectionsBeyondClients) {
+        int requestMaxBytes = io.ringleader.memcached.Limits.ofItemMaxBytes((int) limits.itemMaxBytes())
+                .requestMaxBytes();
+        long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
+        return NetLimits.of(
+                (int) limits.maxConnections() + connectionsBeyondClients,
+                requestMaxBytes,
+                outputMaxBytes,
+                limits.clientBuffersMaxBytes());
+    }
+
+    /**
+     * Returns the limits for the connections of peers. There is no limit for the buffers of all these connections
+     * together, because peers are few, and each connection has its own limits. Before the handshake, a connection
+     * accepts only short messages, so strangers cannot fill the memory.
+     */
+    private static NetLimits peerLimits(Limits limits) {
+        int headroomBytes = 64 << 10;
+        return NetLimits.of(
+                1024,
+                (int) limits.frameMaxBytes() + headroomBytes,
+                limits.peerBacklogMaxBytes() + headroomBytes,
+                Long.MAX_VALUE);
+    }
+
+    void start() {
+        threadLoops.forEach(ThreadLoop::start);
+        if (diskLoop != null) {
+            diskLoop.start();
+        }
+        selectorLoops.forEach(SelectorLoop::start);
+        log.info(
+                "Node {} serves memcached clients at {} and peers at {}, data in {}",
+                self.id(),
+                self.client(),
+                self.peer(),
+                directory.path());
+        self.httpToReach().ifPresent(address -> log.info("See the cluster at http://{}/", address));
+    }
+
+    /** Replaces the users that may log in. Any thread may call this. */
+    void setUsers(Map<String, String> passwords) {
+        node.setUsers(passwords);
+    }
+
+    private static void stopAtOnce(String loop, Throwable cause) {
+        log.error(
+                "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
+                loop,
+                cause);
+        LogOutput.finish();
+        Runtime.getRuntime().halt(EXIT_LOOP_FAILED);
+    }
+
+    /**
+     * Ends the process. This needs a new thread, because {@code System.exit} waits until the loops have ended, and the
+     * caller may be a loop.
+     */
+    private static void exit() {
+        new Thread(() -> System.exit(0), "exit").start();
+    }
+
+    /** Returns statistics about the process, under the names that memcached gives them in {@code stats}. */
+    private SortedMap<String, String> facts() {
+        long uptimeMillis = ManagementFactory.getRuntimeMXBean().getUptime();
+        NetStats net = clientNetwork.stats();
+        SortedMap<String, String> facts = new TreeMap<>();
+        facts.put("pid", Long.toString(ProcessHandle.current().pid()));
+        facts.put("uptime", Long.toString(uptimeMillis / 1000));
+        facts.put("time", Long.toString(System.currentTimeMillis() / 1000));
+        facts.put("version", Version.forClients());
+        facts.put("commit", Version.commit());
+        facts.put("pointer_size", System.getProperty("sun.arch.data.model", "64"));
+        facts.put(
+                "threads", Integer.toString(ManagementFactory.getThreadMXBean().getThreadCount()));
+        ProcessTimes times = ProcessTimes.read();
+        facts.put("rusage_user", times.userSeconds());
+        facts.put("rusage_system", times.systemSeconds());
+        facts.put("curr_connections", Integer.toString(net.connectionsCurrent()));
+        facts.put("total_connections", Long.toString(net.connectionsTotal()));
+        facts.put("rejected_connections", Long.toString(net.connectionsRejected()));
+        facts.put("listen_disabled_num", Long.toString(net.acceptPauses()));
+        facts.put("conn_yields", Long.toString(net.readsCutShort()));
+        facts.put("bytes_read", Long.toString(net.bytesIn()));
+        facts.put("bytes_written", Long.toString(net.bytesOut()));
+        facts.put("peer_writes", Long.toString(peerNetwork.stats().writes()));
+        facts.put("log_syncs", Long.toString(node.logSyncs()));
+        return facts;
+    }
+
+    /**
+     * Transfers the leaderships of this node and answers its clients, for at most {@code timeouts.stop_millis}. Then
+     * stops cleanly.
+     */
+    void stop() throws InterruptedException {
+        CountDownLatch left = new CountDownLatch(1);
+        node.leave(left::countDown);
+        left.await(stopMillis, TimeUnit.MILLISECONDS);
+        close(this::close, CLOSE_MILLIS);
+    }
+
+    /**
+     * Closes the node on another thread, and waits for at most this time. Suppose an fsync hangs: then the log loop
+     * does not end, and the process would never end either.
+     */
+    static void close(Closeable node, long maxMillis) throws InterruptedException {
+        Thread closing = daemon("close", () -> {
+            try {
+                node.close();
+            } catch (IOException e) {
+                log.warn("Not everything could be closed: {}", Reason.of(e));
+            }
+        });
+        closing.start();
+        closing.join(maxMillis);
+        if (closing.isAlive()) {
+            log.warn(
+                    "The disk has not answered for {} ms, so the node ends without it. Everything that the node has"
+                            + " acknowledged is on the disk.",
+                    maxMillis);
+        }
+    }
+
+    /** Stops immediately. Nothing is lost, because everything that the node has acknowledged is on disk. */
+    @Override
+    public void close() throws IOException {
+        if (http != null) {
+            http.close();
+        }
+        selectorLoops.forEach(SelectorLoop::close);
+        if (diskLoop != null) {
+            diskLoop.close();
+        }
+        threadLoops.forEach(ThreadLoop::close);
+        node.close();
+        directory.close();
+    }
+}

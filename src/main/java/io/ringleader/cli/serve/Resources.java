@@ -1,0 +1,88 @@
+package io.ringleader.cli.serve;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HeapLimits;
+import io.ringleader.config.Limits;
+import io.ringleader.config.NodeConfig;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lowers the configured limits to what the heap and file descriptors of this process allow. Logs a warning if the node
+ * can have fewer clients or items than configured. With higher limits, a node would accept more than it can hold, and
+ * crash. The nodes with the other replicas would crash, too, because they store the same items.
+ */
+final class Resources {
+    private static final Logger log = LoggerFactory.getLogger(Resources.class);
+
+    /**
+     * The heap must have room for this many items of the largest allowed size. While a value is written, there are
+     * several copies of it: in messages, in the log and in the store. Also, clients may write several values at once.
+     */
+    private static final long ITEMS_PER_HEAP = 16;
+
+    private Resources() {}
+
+    /**
+     * Returns the configuration with its limits lowered to what the heap and the file descriptors of this process
+     * allow.
+     *
+     * @throws IOException if the node cannot run with so little memory or so few descriptors; the message says what it
+     *     needs
+     */
+    static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors) throws IOException {
+        Limits limits =
+                toDescriptors(written.limits(), descriptors, written.nodes().size() - 1);
+        return written.withLimits(toHeap(limits, written.ring().replicaCount(self.id())));
+    }
+
+    /** Lowers the limit for clients to what the file descriptors allow. */
+    private static Limits toDescriptors(Limits limits, Descriptors descriptors, int peers) throws IOException {
+        long clientsMax = descriptors.clientsMax(limits.maxConnections());
+        if (clientsMax < 1) {
+            throw new IOException("This process may open " + descriptors.max()
+                    + " files and sockets, and a node of this cluster needs " + Descriptors.needed(1, peers)
+                    + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd). With "
+                    + Descriptors.needed(limits.maxConnections(), peers)
+                    + ", the node can serve as many clients as limits.max_connections allows.");
+        }
+        if (clientsMax < limits.maxConnections()) {
+            log.warn(
+                    "This node serves at most {} clients instead of {} (limits.max_connections), because this process may open"
+                            + " only {} files and sockets. Raise that limit to {} (ulimit -n, or LimitNOFILE of systemd).",
+                    clientsMax,
+                    limits.maxConnections(),
+                    descriptors.max(),
+                    Descriptors.needed(limits.maxConnections(), peers));
+        }
+        return limits.withMaxConnections(clientsMax);
+    }
+
+    /** Lowers the limits for memory to what the heap allows. */
+    private static Limits toHeap(Limits limits, int partitions) throws IOException {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        if (heapBytes < ITEMS_PER_HEAP * limits.itemMaxBytes()) {
+            throw new IOException("An item may have " + (limits.itemMaxBytes() >> 20)
+                    + " MiB (limits.item_max_bytes), and the heap may"
+                    + " grow to " + (heapBytes >> 20) + " MiB, which a few such items would fill. Start with -Xmx"
+                    + (ITEMS_PER_HEAP * limits.itemMaxBytes() >> 20) + "m, or lower item_max_bytes.");
+        }
+        Limits inForce = HeapLimits.fit(limits, partitions, heapBytes);
+        if (inForce.memoryBytes() < limits.memoryBytes()) {
+            log.warn(
+                    "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
+                            + " {} MiB. Start the node with -Xmx{}m, or lower memory_bytes.",
+                    inForce.memoryBytes() >> 20,
+                    limits.memoryBytes() >> 20,
+                    heapBytes >> 20,
+                    HeapLimits.heapMiBFor(limits, partitions));
+        } else {
+            log.info(
+                    "Items may take {} MiB on this node; the heap may grow to {} MiB.",
+                    inForce.memoryBytes() >> 20,
+                    heapBytes >> 20);
+        }
+        return inForce;
+    }
+}

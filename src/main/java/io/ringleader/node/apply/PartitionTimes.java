@@ -1,0 +1,144 @@
+package io.ringleader.node.apply;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+
+/**
+ * The time of each partition, which decides which of its items have expired. This time does not follow any wall clock.
+ * Each node takes the time stamp of the last entry that it has applied, and adds the time that has passed on its
+ * monotonic clock since the entry arrived. A leader stamps its entries with the result. So the time continues under a new leader. It only
+ * loses the short time that the last entry took to arrive over the network.
+ *
+ * <p>Items may expire late. Suppose a client holds a lock for 60 s, and all nodes restart after 50 s. The nodes then
+ * know only the last time stamp, for example from second 45. So the lock is held for some seconds too long. While
+ * something can expire, a partition gets a new time stamp at least every {@link #STAMP_MILLIS}, which limits the delay.
+ * Items expire early only if the monotonic clock jumps forward, and then by at most 3 s for each jump.
+ *
+ * <p>The store loop sets the times, and any thread may read them.
+ */
+public final class PartitionTimes {
+    /**
+     * While something in a partition can expire, its leader appends an entry with a new time stamp at least this often.
+     */
+    static final long STAMP_MILLIS = 60_000;
+    /**
+     * Where the time of a new partition begins: 2020-01-01. In a command, an expiry time of up to 30 days is a
+     * duration, and a larger number is a date, counted from 1970. If the time of a partition began in 1970, a date in
+     * the first 30 days would be mistaken for a duration.
+     */
+    public static final long BEGIN_MILLIS = 1_577_836_800_000L;
+    /**
+     * The time moves forward by at most this much between two calls of {@link #look}, even if the monotonic clock jumps
+     * further. For example, the clock of a virtual machine may jump by an hour when the machine is moved to other
+     * hardware. This node cannot know whether the hour has really passed, so it counts only 3 s of it. Items may then
+     * live up to an hour too long, but none expires more than 3 s early.
+     */
+    private static final long GAP_NANOS = 3_000_000_000L;
+
+    /** A reading of the monotonic clock, and how long the process had run at that moment. */
+    private record Look(long monotonicNanos, long passedNanos) {}
+
+    /** The time of a partition at one moment, and how long the process had run at that moment. */
+    private record Stamp(long timeMillis, long passedMillis) {
+        long timeMillis(long nowPassedMillis) {
+            return timeMillis + nowPassedMillis - passedMillis;
+        }
+    }
+
+    private final Clock clock;
+    private final AtomicReferenceArray<Stamp> stamps;
+    private volatile Look look;
+    /** See {@link #setOlderTime}; null if the cluster has no nodes of release 0.1.0. */
+    private volatile Stamp ofOlderNodes;
+
+    public PartitionTimes(int partitions, Clock clock) {
+        this.clock = clock;
+        look = new Look(clock.monotonicNanos(), 0);
+        stamps = new AtomicReferenceArray<>(partitions);
+        for (int partition = 0; partition < partitions; partition++) {
+            restored(partition, BEGIN_MILLIS);
+        }
+    }
+
+    /** Reads the monotonic clock. Called by a timer every second. */
+    public void look() {
+        look = new Look(clock.monotonicNanos(), passedNanos());
+    }
+
+    private long passedNanos() {
+        Look last = look;
+        long sinceNanos = clock.monotonicNanos() - last.monotonicNanos;
+        return last.passedNanos + Math.max(0, Math.min(GAP_NANOS, sinceNanos));
+    }
+
+    /** Whether a leader has written the time of the partition into the entry. */
+    public static boolean hasStamp(Entry entry) {
+        return entry.type() == EntryType.COMMANDS && entry.length() > 0;
+    }
+
+    /** Returns how long this process has run. */
+    public long passedMillis() {
+        return passedNanos() / Clock.NANOS_PER_MILLI;
+    }
+
+    /** The time of the partition now. */
+    public long millis(int partition) {
+        long passedMillis = passedMillis();
+        long ownMillis = stamps.get(partition).timeMillis(passedMillis);
+        Stamp older = ofOlderNodes;
+        return older == null ? ownMillis : Math.max(ownMillis, older.timeMillis(passedMillis));
+    }
+
+    /** Whether the cluster has a node of release 0.1.0, even if this node is down. */
+    public boolean hasOlderNodes() {
+        return ofOlderNodes != null;
+    }
+
+    /** How much the time of the partition is ahead of the wall clock of this node. */
+    public long aheadOfWallMillis(int partition) {
+        return millis(partition) - clock.wallMillis();
+    }
+
+    /**
+     * Called when the partition has applied an entry with a time stamp, even if an earlier entry has the same stamp.
+     * Suppose node 1 restarts, and its time is 2 s behind the time of node 2. Node 1 becomes the leader, and stamps a
+     * hold of 1 s with the time of the last entry before the restart. Node 2 must go back to this stamp. Otherwise the
+     * hold would end as soon as node 2 leads.
+     *
+     * @param stampMillis the highest stamp that the partition has applied
+     * @param arrivedMillis the {@link #passedMillis} when the entry or a later one arrived in the log of this node; 0
+     *     if the entry is older than this process. Suppose the leader dies, and its last entry is applied only after an
+     *     election of 2 s. If the time continued from the moment of applying, each such election would lose 2 s
+     * @param ownStamp whether this node has stamped the entry as the leader. If so, the time of the partition has moved
+     *     on since then, and must not go back to the stamp. Otherwise the stamp is the best time that this node knows
+     */
+    void applied(int partition, long stampMillis, long arrivedMillis, boolean ownStamp) {
+        // Do not compare with millis(), which may be the time of a node of release 0.1.0. Suppose this node stamps that
+        // time, and the older node is then upgraded: the time of the partition must not fall back behind the stamp.
+        if (!ownStamp || stampMillis > stamps.get(partition).timeMillis(passedMillis())) {
+            stamps.set(partition, new Stamp(Math.max(BEGIN_MILLIS, stampMillis), arrivedMillis));
+        }
+    }
+
+    /**
+     * Sets the time of the partition, for example to the time in a snapshot. From then on, the time moves with the
+     * monotonic clock.
+     */
+    void restored(int partition, long stateMillis) {
+        stamps.set(partition, new Stamp(Math.max(BEGIN_MILLIS, stateMillis), passedMillis()));
+    }
+
+    /**
+     * Sets the time with which nodes of release 0.1.0 stamp the entries of all partitions. While the cluster has such
+     * nodes, this node must not stamp a lower time. Suppose the time of this leader is an hour behind that time, and a
+     * client stores an item for 30 minutes. If the older node leads next, the item expires at once.
+     *
+     * @param nowMillis empty if the cluster has no such nodes
+     */
+    public void setOlderTime(OptionalLong nowMillis) {
+        ofOlderNodes = nowMillis.isPresent() ? new Stamp(nowMillis.getAsLong(), passedMillis()) : null;
+    }
+}

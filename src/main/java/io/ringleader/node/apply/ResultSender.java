@@ -1,0 +1,12 @@
+package io.ringleader.node.apply;
+
+import io.ringleader.node.BatchResult;
+
+/** Sends results to the routers that have sent the requests. */
+public interface ResultSender {
+    /** @param node the node of the router */
+    void sendResult(int node, BatchResult result);
+
+    /** Sends all collected results. Called at the end of each burst of tasks. */
+    default void flush() {}
+}

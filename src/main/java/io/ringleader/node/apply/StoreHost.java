@@ -1,0 +1,648 @@
+package io.ringleader.node.apply;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.loop.Ticker;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CommandBatch;
+import io.ringleader.store.MalformedBytesException;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.StoreCounters;
+import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.StoredRing;
+import io.ringleader.store.TransactionId;
+import io.ringleader.store.Unsettled;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies committed entries to the state machines of all partitions of this node, and serves reads. A single thread
+ * does this for all partitions, so slow work is done on other loops. Only the store loop uses this class, except where
+ * a method says otherwise.
+ */
+public final class StoreHost {
+    private static final Logger log = LoggerFactory.getLogger(StoreHost.class);
+    /**
+     * A replica computes no digest for an entry that is at least this much older than the newest entry that is applied
+     * with it. Suppose a replica has just started: it applies many old entries at once, and old digests would only cost
+     * time.
+     */
+    private static final long RECENT_MILLIS = 10_000;
+
+    private static final long HOUSEKEEPING_NANOS = 1_000_000_000L;
+    /** If the sum of all partition sizes has changed by 1 / REPORT_SHARE, the sizes are reported immediately. */
+    private static final int REPORT_SHARE = 32;
+
+    private static final long REPORT_MIN_BYTES = 4 << 10;
+    /** Readers of captures must leave 1 / SPARE_SHARE of the memory for items free. */
+    private static final int SPARE_SHARE = 32;
+    /**
+     * Transactions that have not ended are reported at this interval, see {@link #whenUnsettled}. Most transactions end
+     * within one interval.
+     */
+    public static final long TRANSACTIONS_NANOS = 100_000_000L;
+
+    /**
+     * A committed entry. {@code pending} contains the requests that wait for the entry; null if this node has not
+     * proposed it.
+     */
+    public record Committed(Entry entry, Pending pending) {}
+
+    /** Is notified when the store needs a new time stamp in the log (a tick), and when partitions change their size. */
+    public interface Ticks {
+        /**
+         * Called when the leader must append an entry with the time {@code nowMillis} (a tick). Either an item has
+         * expired by then, or the last time stamp in the log is old.
+         *
+         * @param read a read to serve once the tick is applied; null if no read waits for the tick
+         */
+        void onTickNeeded(int partition, ReadWork read, long nowMillis);
+
+        /**
+         * Reports the sizes of all partitions of this node, in bytes of items. Called once a second, and also when the
+         * sum of the sizes has changed by some percent.
+         *
+         * @param heapBytes how much heap the items of all partitions need, including the holes that removed items have
+         *     left
+         */
+        void onSizes(Map<Integer, Long> sizes, long heapBytes);
+    }
+
+    /** The state of a partition after it has applied the entry at {@code point}. */
+    public record Captured(SnapshotPoint point, SnapshotCapture capture) {}
+
+    private static final class Slot {
+        PartitionStore store;
+        long appliedTerm;
+    }
+
+    private final int partitions;
+    private final Loop loop;
+    private final Clock clock;
+    /** The time of each partition. Any thread may read it. */
+    public final PartitionTimes times;
+
+    private final int readMaxResultBytes;
+    private final ResultSender resultSender;
+    private final LoopRef<? extends Ticks> raft;
+    private final TreeMap<Integer, Slot> slots = new TreeMap<>();
+    /** The sum of the counters of all stores that were deleted or replaced since the process started. */
+    private final StoreCounters ofRemoved = new StoreCounters();
+
+    private final CaptureReaders readers = new CaptureReaders();
+    /** How much heap the items of all partitions may take; 0 if unknown. */
+    private long itemHeapBytes;
+
+    private final ByteWriter results = ByteWriter.shared();
+    private final FullMemory full = new FullMemory();
+    private final LockWaiters waiters;
+    /** Reports transactions that have not ended. Runs only while there are such transactions. */
+    private final Ticker transactions;
+
+    private Digester comparison;
+    private BiConsumer<Integer, List<Unsettled>> whenUnsettled = (partition, transactions) -> {};
+    private Consumer<StoredRing> whenRingChanged = ring -> {};
+    private long ringVersion;
+    private long itemSum;
+    private long byteSum;
+    /** The value of {@link #byteSum} when the sizes were last reported. */
+    private long reportedSum;
+    /** Number of items in all partitions at the end of the last burst of tasks. Other threads read this number. */
+    private volatile long items;
+
+    private volatile long bytes;
+
+    /** @param resultSender sends the results of the store loop */
+    public StoreHost(
+            int partitions,
+            Loop loop,
+            Clock clock,
+            int readMaxResultBytes,
+            ResultSender resultSender,
+            LoopRef<? extends Ticks> raft) {
+        this.partitions = partitions;
+        this.loop = loop;
+        this.clock = clock;
+        times = new PartitionTimes(partitions, clock);
+        this.readMaxResultBytes = readMaxResultBytes;
+        this.resultSender = resultSender;
+        this.raft = raft;
+        waiters = new LockWaiters(loop, clock, this::storeOf);
+        transactions = new Ticker(loop, TRANSACTIONS_NANOS, this::reportUnsettled);
+        loop.atEndOfBurst(this::endOfBurst);
+    }
+
+    private PartitionStore storeOf(int partition) {
+        Slot slot = slots.get(partition);
+        return slot == null ? null : slot.store;
+    }
+
+    /** Adds a partition with its state. Called on the store loop, or before the loop starts. */
+    public void add(int partition, PartitionStore store, long appliedTerm) {
+        Slot slot = new Slot();
+        slot.store = store;
+        slot.appliedTerm = appliedTerm;
+        times.restored(partition, store.stateTimeMillis());
+        slots.put(partition, slot);
+        itemSum += store.itemCount();
+        byteSum += store.usedBytes();
+    }
+
+    /** Adds an empty partition. */
+    public void add(int partition) {
+        add(partition, new PartitionStore(partition, partitions), 0);
+    }
+
+    /** Drops a partition whose replica was deleted. */
+    public void remove(int partition) {
+        Slot slot = slots.remove(partition);
+        ofRemoved.add(slot.store.counters());
+        itemSum -= slot.store.itemCount();
+        byteSum -= slot.store.usedBytes();
+    }
+
+    /** Replaces the state of a partition by the state in a snapshot from its leader. */
+    public void replace(int partition, PartitionStore store, long appliedTerm) {
+        remove(partition);
+        add(partition, store, appliedTerm);
+        lookAtRing(store);
+    }
+
+    /**
+     * Returns the index of the last entry that the partition has applied; 0 if this node has no replica of the
+     * partition. Called on the store loop, or in a simulation with one thread.
+     */
+    public long appliedIndex(int partition) {
+        Slot slot = slots.get(partition);
+        return slot == null ? 0 : slot.store.appliedIndex();
+    }
+
+    /**
+     * The state of one partition. {@code outOfMemory} counts the commands that found no room since the process started,
+     * or since a snapshot from the leader last replaced the state.
+     */
+    public record State(long appliedIndex, long usedBytes, long outOfMemory) {}
+
+    /**
+     * Statistics of the partitions of this node.
+     *
+     * @param states by partition
+     * @param counters see {@link StoreHost#counters}
+     * @param lockedKeys number of keys that transactions lock, in all partitions
+     * @param memory how much heap the partitions take, apart from their items
+     */
+    public record StoreFacts(Map<Integer, State> states, StoreCounters counters, int lockedKeys, Memory memory) {
+        public State state(int partition) {
+            return states.getOrDefault(partition, new State(0, 0, 0));
+        }
+    }
+
+    /**
+     * How much heap all partitions take, apart from their present items.
+     *
+     * @param keptBytes old versions of items that only captures still read
+     * @param rememberedBytes the results of the last batch of each node, in case the batch is repeated
+     * @param preparedBytes prepared transactions, and the old versions of items that runs save
+     */
+    public record Memory(long keptBytes, long rememberedBytes, long preparedBytes, long preparedLimitBytes) {
+        static Memory of(Collection<PartitionStore> stores) {
+            return new Memory(
+                    stores.stream().mapToLong(PartitionStore::keptBytes).sum(),
+                    stores.stream().mapToLong(PartitionStore::rememberedBytes).sum(),
+                    stores.stream().mapToLong(PartitionStore::preparedBytes).sum(),
+                    stores.stream()
+                            .mapToLong(PartitionStore::preparedLimitBytes)
+                            .sum());
+        }
+    }
+
+    /** Called on the store loop. */
+    public StoreFacts facts() {
+        Map<Integer, State> states = new TreeMap<>();
+        int lockedKeys = 0;
+        for (Map.Entry<Integer, Slot> each : slots.entrySet()) {
+            PartitionStore store = each.getValue().store;
+            long outOfMemory = store.counters().get(Counter.OUT_OF_MEMORY);
+            states.put(each.getKey(), new State(store.appliedIndex(), store.usedBytes(), outOfMemory));
+            lockedKeys += store.lockedKeys();
+        }
+        Memory memory =
+                Memory.of(slots.values().stream().map(slot -> slot.store).toList());
+        return new StoreFacts(states, counters(), lockedKeys, memory);
+    }
+
+    public void start() {
+        loop.execute(this::reportSizes);
+        loop.schedule(HOUSEKEEPING_NANOS, this::housekeeping);
+    }
+
+    /**
+     * Sets the function that receives the unfinished transactions of a partition. The leader of the partition may have
+     * to find their outcome.
+     */
+    public void whenUnsettled(BiConsumer<Integer, List<Unsettled>> then) {
+        whenUnsettled = then;
+    }
+
+    /** Sets the function to call when a partition has received a newer ring, in an entry or in a snapshot. */
+    public void whenRingChanged(Consumer<StoredRing> then) {
+        whenRingChanged = then;
+    }
+
+    /** Sets who computes and compares the digests of replicas. Called before the node starts. */
+    public void compareWith(Digester compares) {
+        comparison = compares;
+    }
+
+    /**
+     * Sets how much heap the items of all partitions may take. If old versions of items, which only backups and the like
+     * still read, take the last of it, the store ends these readers. Called before the node starts.
+     */
+    public void limitHeap(long bytes) {
+        itemHeapBytes = bytes;
+    }
+
+    /** @param arrivedMillis see {@link PartitionTimes#applied} */
+    public void apply(int partition, List<Committed> committed, long arrivedMillis) {
+        Slot slot = slots.get(partition);
+        long itemsBefore = slot.store.itemCount();
+        long bytesBefore = slot.store.usedBytes();
+        for (Committed each : committed) {
+            apply(partition, slot, each);
+            if (PartitionTimes.hasStamp(each.entry())) {
+                times.applied(partition, slot.store.stateTimeMillis(), arrivedMillis, each.pending() != null);
+            }
+            compare(partition, slot.store, committed);
+        }
+        itemSum += slot.store.itemCount() - itemsBefore;
+        byteSum += slot.store.usedBytes() - bytesBefore;
+        waiters.look();
+        if (slot.store.hasUnsettled()) {
+            transactions.start();
+        }
+        lookAtRing(slot.store);
+    }
+
+    private void compare(int partition, PartitionStore store, List<Committed> committed) {
+        if (store.isDigestWanted() && newestStampMillis(committed) - store.stateTimeMillis() < RECENT_MILLIS) {
+            SnapshotCapture capture = store.beginCapture();
+            readers.add(capture, () -> comparison.drop(capture));
+            comparison.digest(capture);
+        }
+        if (!store.digests().isEmpty()) {
+            comparison.onDigests(partition, store.digests());
+        }
+    }
+
+    private static long newestStampMillis(List<Committed> committed) {
+        return committed.stream()
+                .map(Committed::entry)
+                .filter(PartitionTimes::hasStamp)
+                .mapToLong(entry -> CommandBatch.timeMillis(entry.bytes(), entry.offset()))
+                .max()
+                .orElse(0);
+    }
+
+    private void lookAtRing(PartitionStore store) {
+        if (store.ring().version() > ringVersion) {
+            ringVersion = store.ring().version();
+            whenRingChanged.accept(store.ring());
+        }
+    }
+
+    /** Reports all transactions that have not ended. Returns whether there are any. */
+    private boolean reportUnsettled() {
+        boolean any = false;
+        for (Map.Entry<Integer, Slot> each : slots.entrySet()) {
+            PartitionStore store = each.getValue().store;
+            List<Unsettled> unsettled = store.unsettled();
+            if (!unsettled.isEmpty()) {
+                any = true;
+                whenUnsettled.accept(each.getKey(), unsettled);
+            }
+        }
+        return any;
+    }
+
+    private void apply(int partition, Slot slot, Committed committed) {
+        Entry entry = committed.entry();
+        results.clear();
+        long refusalsBefore = slot.store.counters().get(Counter.OUT_OF_MEMORY);
+        int commandBytes = entry.type() == EntryType.COMMANDS ? entry.length() : 0;
+        PartitionStore.Outcome outcome =
+                slot.store.apply(entry.index(), entry.bytes(), entry.offset(), commandBytes, results);
+        if (slot.store.counters().get(Counter.OUT_OF_MEMORY) > refusalsBefore) {
+            long maxBytes = CommandBatch.partitionMaxBytes(entry.bytes(), entry.offset());
+            full.refused(partition, slot.store.usedBytes(), maxBytes, byteSum, clock.monotonicNanos());
+        }
+        slot.appliedTerm = entry.term();
+        Pending pending = committed.pending();
+        if (pending == null) {
+            return;
+        }
+        if (pending.write != null) {
+            BatchRequest request = pending.write;
+            BatchResult result = outcome == PartitionStore.Outcome.STALE
+                    ? BatchResult.stale(
+                            request.id(),
+                            slot.store.incarnationOf(CommandBatch.sessionNode(entry.bytes(), entry.offset())))
+                    : BatchResult.ok(request.id(), slot.store.answered(), results.toByteArray())
+                            .at(entry.index(), 0, BatchResult.NO_CHANGES);
+            if (slot.store.isStopped() && slot.store.answered() == 0) {
+                waiters.add(partition, slot.store.obstacle(), () -> resultSender.sendResult(request.from(), result));
+            } else {
+                resultSender.sendResult(request.from(), result);
+            }
+        }
+        for (ReadWork read : pending.reads) {
+            read(partition, slot, read, true);
+        }
+    }
+
+    /** Serves a read. All entries up to its read index were passed to {@link #apply} before. */
+    public void read(int partition, ReadWork read) {
+        read(partition, slots.get(partition), read, true);
+    }
+
+    private void read(int partition, Slot slot, ReadWork read, boolean mayWait) {
+        // The time may have gone back since the read arrived. Suppose a new leader, whose time is 10 s behind, has
+        // stored an item meanwhile: with the earlier time, the item would seem to be 10 s old.
+        long nowMillis = Math.min(read.nowMillis(), times.millis(partition));
+        if (slot.store.dueAt(nowMillis)) {
+            // Items expire only by the time stamps in the log. So the leader must append an entry with the time of this
+            // read before the read is served. Suppose this replica used its own clock instead: another replica, whose
+            // clock is behind, could still return the item to a later read.
+            raft.run(ticks -> ticks.onTickNeeded(partition, read, nowMillis));
+            return;
+        }
+        BatchRequest request = read.request();
+        results.clear();
+        try {
+            int answered = slot.store.read(
+                    nowMillis,
+                    request.bytes(),
+                    0,
+                    request.bytes().length,
+                    request.commandCount(),
+                    results,
+                    readMaxResultBytes);
+            if (answered == 0 && mayWait) {
+                long sinceIndex = slot.store.appliedIndex();
+                waiters.add(partition, slot.store.obstacle(), () -> readAgain(partition, read, sinceIndex));
+            } else {
+                BatchResult result = BatchResult.ok(request.id(), answered, results.toByteArray());
+                resultSender.sendResult(
+                        request.from(),
+                        result.at(slot.store.appliedIndex(), times.millis(partition), slot.store.changes()));
+            }
+        } catch (MalformedBytesException e) {
+            log.warn("Node {} sent a malformed read for partition {}: {}", request.from(), partition, e.getMessage());
+            resultSender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.REFUSED));
+        }
+    }
+
+    /**
+     * Serves a read that has waited for a lock, unless the replica was deleted meanwhile. Suppose this node already has
+     * a new, empty replica of the partition: the new replica would not find the key. So the router gets no result, and
+     * asks another node.
+     *
+     * @param sinceIndex the last entry that the replica had applied when the read began to wait
+     */
+    private void readAgain(int partition, ReadWork read, long sinceIndex) {
+        Slot slot = slots.get(partition);
+        if (slot != null && slot.store.appliedIndex() >= sinceIndex) {
+            read(partition, slot, read, false);
+        }
+    }
+
+    // ---- snapshots
+
+    /** Captures the partition for a snapshot. */
+    public Captured capture(int partition) {
+        Slot slot = slots.get(partition);
+        SnapshotPoint point = new SnapshotPoint(slot.store.appliedIndex(), slot.appliedTerm);
+        return new Captured(point, slot.store.beginCapture());
+    }
+
+    /**
+     * Runs {@code then} on the store loop when captures show all entries up to these indexes, or when the time is up. For
+     * that, the replicas must have applied the entries, and the transactions that the entries have prepared must have
+     * ended. Any thread may call this.
+     *
+     * @param indexes by partition
+     */
+    public void whenVisible(long[] indexes, long patienceNanos, Runnable then) {
+        long untilNanos = clock.monotonicNanos() + patienceNanos;
+        BooleanSupplier isApplied =
+                () -> slots.entrySet().stream().allMatch(e -> e.getValue().store.appliedIndex() >= indexes[e.getKey()]);
+        loop.execute(() -> await(isApplied, untilNanos, () -> {
+            Set<TransactionId> prepared = prepared();
+            await(() -> Collections.disjoint(prepared, prepared()), untilNanos, then);
+        }));
+    }
+
+    private Set<TransactionId> prepared() {
+        return slots.values().stream()
+                .flatMap(slot -> slot.store.unsettled().stream())
+                .filter(Unsettled::holdsKeys)
+                .map(Unsettled::id)
+                .collect(Collectors.toSet());
+    }
+
+    private void await(BooleanSupplier condition, long untilNanos, Runnable then) {
+        if (condition.getAsBoolean() || clock.monotonicNanos() - untilNanos >= 0) {
+            then.run();
+        } else {
+            loop.schedule(Clock.NANOS_PER_MILLI, () -> await(condition, untilNanos, then));
+        }
+    }
+
+    /** Receives the captured state of a partition. {@code capture} is null after the last partition. */
+    public interface CaptureTaker {
+        void accept(int partition, SnapshotCapture capture);
+    }
+
+    /**
+     * Finds the next partition of this node after the given number, and captures its state. Any thread may call this.
+     *
+     * @param end called on the store loop, after the taker, if there is no memory for the old versions of items that the
+     *     capture still refers to. The reader must then release the capture soon
+     */
+    public void captureAfter(int partition, CaptureTaker taker, Runnable end) {
+        loop.execute(() -> {
+            Map.Entry<Integer, Slot> next = slots.higherEntry(partition);
+            if (next == null) {
+                taker.accept(partition, null);
+            } else {
+                SnapshotCapture capture = next.getValue().store.beginCapture();
+                readers.add(capture, end);
+                taker.accept(next.getKey(), capture);
+            }
+        });
+    }
+
+    /**
+     * Returns the counters of this node since the process started, summed over all partitions. Includes replicas that
+     * were deleted meanwhile, so that no counter ever falls. Called on the store loop.
+     */
+    public StoreCounters counters() {
+        StoreCounters sum = new StoreCounters();
+        sum.add(ofRemoved);
+        slots.values().forEach(slot -> sum.add(slot.store.counters()));
+        return sum;
+    }
+
+    /**
+     * Describes the transactions that have not ended, and how many keys they lock. For tests; empty if there are none.
+     */
+    public String unfinished() {
+        StringBuilder text = new StringBuilder();
+        slots.forEach((partition, slot) -> {
+            List<Unsettled> unsettled = slot.store.unsettled();
+            if (!unsettled.isEmpty() || slot.store.lockedKeys() > 0) {
+                text.append(" partition ").append(partition).append(" locks ").append(slot.store.lockedKeys());
+                text.append(" keys and remembers ")
+                        .append(unsettled.stream().map(Unsettled::id).toList())
+                        .append(';');
+            }
+        });
+        return text.toString();
+    }
+
+    /**
+     * Captures the state of each partition of this node, one after the other, and passes it to {@code reader} on the
+     * snapshot loop. Any thread may call this.
+     *
+     * @param reader must not keep the captured state, which is released afterwards
+     * @param done called on the snapshot loop after the last partition
+     */
+    public void readAll(Loop snapshotLoop, CaptureTaker reader, Runnable done) {
+        readAfter(-1, snapshotLoop, reader, done);
+    }
+
+    private void readAfter(int last, Loop snapshotLoop, CaptureTaker reader, Runnable done) {
+        captureAfter(
+                last,
+                (partition, capture) -> snapshotLoop.execute(() -> {
+                    if (capture == null) {
+                        done.run();
+                        return;
+                    }
+                    reader.accept(partition, capture);
+                    capture.release();
+                    readAfter(partition, snapshotLoop, reader, done);
+                }),
+                () -> {}); // it ends soon anyway
+    }
+
+    // ---- housekeeping
+
+    private void reportSizes() {
+        reportedSum = byteSum;
+        Map<Integer, Long> sizes = new TreeMap<>();
+        slots.forEach((partition, slot) -> sizes.put(partition, slot.store.usedBytes()));
+        long heapBytes = heapUse().bytes();
+        raft.run(ticks -> ticks.onSizes(sizes, heapBytes));
+    }
+
+    /**
+     * How much heap the items of all partitions need. {@code MemoryShares} always reserves room for a copy of the largest
+     * partition. Old versions of items, which only captures still read, use this room first.
+     *
+     * @param excessBytes old versions that do not fit into this room
+     */
+    private record HeapUse(long presentBytes, long excessBytes) {
+        long bytes() {
+            return presentBytes + excessBytes;
+        }
+    }
+
+    private HeapUse heapUse() {
+        long presentBytes = 0;
+        long keptBytes = 0;
+        long largestBytes = 0;
+        for (Slot slot : slots.values()) {
+            presentBytes += slot.store.heapBytes() - slot.store.keptBytes();
+            keptBytes += slot.store.keptBytes();
+            largestBytes = Math.max(largestBytes, slot.store.usedBytes());
+        }
+        return new HeapUse(presentBytes, Math.max(0, keptBytes - largestBytes));
+    }
+
+    /**
+     * Ends the oldest backup, or another reader of a capture, if old versions of items take the last of the memory.
+     * Otherwise clients could add no items until the backup has ended. If they overwrite items with values of the same
+     * size, no limit for items would stop them, and the heap would overflow.
+     */
+    private void limitReaders() {
+        if (itemHeapBytes > 0 && !readers.isEmpty()) {
+            HeapUse use = heapUse();
+            if (use.excessBytes() > 0 && use.bytes() > itemHeapBytes - itemHeapBytes / SPARE_SHARE) {
+                readers.endOldest();
+            }
+        }
+    }
+
+    /**
+     * Asks for a new time stamp in the log, because a follower has connected. Suppose the follower receives a stamp 30 s
+     * late, and then becomes the leader: without a newer stamp, items would live 30 s too long.
+     */
+    public void renewStamp(int partition) {
+        if (slots.get(partition).store.canExpire()) {
+            long nowMillis = times.millis(partition);
+            raft.run(ticks -> ticks.onTickNeeded(partition, null, nowMillis));
+        }
+    }
+
+    private void housekeeping() {
+        times.look();
+        reportSizes();
+        slots.forEach((partition, slot) -> {
+            long nowMillis = times.millis(partition);
+            long sinceStampMillis = nowMillis - slot.store.stateTimeMillis();
+            boolean needsStamp = slot.store.canExpire() && sinceStampMillis >= PartitionTimes.STAMP_MILLIS;
+            if (needsStamp || slot.store.dueAt(nowMillis)) {
+                raft.run(ticks -> ticks.onTickNeeded(partition, null, nowMillis));
+            }
+        });
+        loop.schedule(HOUSEKEEPING_NANOS, this::housekeeping);
+    }
+
+    private void endOfBurst() {
+        if (Math.abs(byteSum - reportedSum) > Math.max(REPORT_MIN_BYTES, reportedSum / REPORT_SHARE)) {
+            reportSizes();
+        }
+        limitReaders();
+        items = itemSum;
+        bytes = byteSum;
+        resultSender.flush();
+    }
+
+    /** Returns the number of items in all partitions of this node. Any thread may call this. */
+    public long items() {
+        return items;
+    }
+
+    /** Returns the size of all items of this node, as counted against the memory limit. Any thread may call this. */
+    public long bytes() {
+        return bytes;
+    }
+}

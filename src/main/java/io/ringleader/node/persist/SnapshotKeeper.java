@@ -1,0 +1,307 @@
+package io.ringleader.node.persist;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Message.InstallSnapshot;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.CorruptSnapshotException;
+import io.ringleader.storage.DiskFullException;
+import io.ringleader.storage.NoDescriptorException;
+import io.ringleader.storage.SnapshotFiles;
+import io.ringleader.storage.SnapshotFiles.SnapshotId;
+import io.ringleader.storage.SnapshotReader;
+import io.ringleader.storage.SnapshotReceiver;
+import io.ringleader.store.MalformedBytesException;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.StoreSnapshot;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes, reads, receives and loads the snapshot files of this node's partitions. Only the snapshot loop uses this
+ * class, because its methods may wait for the disk. Before this loop runs, several threads may call {@link #load} at
+ * the same time.
+ */
+public class SnapshotKeeper {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotKeeper.class);
+
+    private static final String OTHER_RELEASE =
+            "The file is as it was written. Start the release that wrote it. Or, if the other nodes run this release,"
+                    + " move this node's data directory away as a whole and start it with an empty one: they let it in and"
+                    + " fill it (docs/operations.md, \"Replacing a disk\").";
+
+    /** A piece of a snapshot file, and whether it is the last. */
+    public record Chunk(byte[] data, boolean last) {}
+
+    /**
+     * The progress of a snapshot from the leader: the offset of the next chunk, or the loaded snapshot if the file is
+     * complete.
+     */
+    public record Received(long nextOffset, Optional<Loaded> loaded) {
+        static Received upTo(long nextOffset) {
+            return new Received(nextOffset, Optional.empty());
+        }
+    }
+
+    /**
+     * A snapshot from the leader whose file is complete, verified and durable.
+     *
+     * @param configuration the configuration of the group at the snapshot
+     * @param store the state that the file holds
+     */
+    public record Loaded(long fileBytes, Configuration configuration, PartitionStore store) {}
+
+    private final SnapshotFiles files;
+    private final int chunkBytes;
+    private final int partitions;
+    private final Map<SnapshotId, SnapshotReceiver> receivers = new HashMap<>();
+    /** By partition: the last snapshot that was sent completely. */
+    private final Map<Integer, SnapshotId> sentWhole = new HashMap<>();
+    /** By partition: indexes of older snapshots that were still being sent when the newest snapshot was taken. */
+    private final Map<Integer, Set<Long>> sending = new HashMap<>();
+
+    /** The snapshot that is partly written; null if there is none. A complete one would keep old items in memory. */
+    private SnapshotWriting writing;
+
+    public SnapshotKeeper(SnapshotFiles files, int chunkBytes, int partitions) {
+        this.files = files;
+        this.chunkBytes = chunkBytes;
+        this.partitions = partitions;
+    }
+
+    /** See {@link SnapshotWriting#writePiece}. */
+    public Optional<SnapshotWriting.Progress> writePiece(SnapshotWriting snapshot) {
+        Optional<SnapshotWriting.Progress> progress = snapshot.writePiece(files);
+        boolean isUnfinished = progress.isPresent() && !progress.get().whole();
+        writing = isUnfinished ? snapshot : null;
+        return progress;
+    }
+
+    /**
+     * Protects these snapshots from {@link #deleteOlder}, because they are being sent. The next call for the partition
+     * replaces this set.
+     */
+    public void spare(int partition, Set<SnapshotPoint> beingSent) {
+        sending.put(partition, beingSent.stream().map(SnapshotPoint::index).collect(toUnmodifiableSet()));
+    }
+
+    /**
+     * Deletes the partition's snapshots before this point. Called when the log says that recovery starts from this
+     * point.
+     *
+     * <p>Also deletes incomplete files that this node was receiving, unless their snapshots are newer than this point.
+     * Suppose a leader died while it sent a snapshot, and the next leader has sent entries instead. Then the rest of
+     * the snapshot never arrives.
+     */
+    public void deleteOlder(int partition, SnapshotPoint point) {
+        giveUp(partition, point.index());
+        try {
+            files.deleteOlder(partition, point.index(), sending.getOrDefault(partition, Set.of()));
+        } catch (NoDescriptorException e) {
+            log.warn("Old snapshots of partition {} stay until there is a newer one. {}", partition, e.getMessage());
+        } catch (IOException e) {
+            throw new UncheckedIOException("Old snapshots of partition " + partition + " cannot be deleted.", e);
+        }
+    }
+
+    /** Whether there is a file of this snapshot. Somebody may have deleted it. */
+    public boolean exists(int partition, SnapshotPoint point) {
+        try {
+            return files.exists(new SnapshotId(partition, point));
+        } catch (IOException e) {
+            throw new UncheckedIOException("The snapshots of partition " + partition + " cannot be listed.", e);
+        }
+    }
+
+    /** Deletes all snapshots of a deleted replica, so that a later replica of the partition cannot find them. */
+    public void deleteAll(int partition) throws IOException {
+        if (writing != null && writing.partition == partition) {
+            writing.giveUp();
+            writing = null;
+        }
+        giveUp(partition, Long.MAX_VALUE);
+        sentWhole.remove(partition);
+        sending.remove(partition);
+        files.deleteAll(partition);
+    }
+
+    public long fileBytes(int partition, SnapshotPoint point) throws IOException {
+        return files.fileBytes(new SnapshotId(partition, point));
+    }
+
+    /**
+     * Loads the state of the partition from the snapshot.
+     *
+     * @throws io.ringleader.storage.CorruptSnapshotException if the file was damaged after it was written
+     * @throws IOException if the file is undamaged but this release cannot read it; the message names the file and says
+     *     what to do
+     */
+    public PartitionStore load(int partition, SnapshotPoint point) throws IOException {
+        try (SnapshotReader reader = files.open(new SnapshotId(partition, point))) {
+            try {
+                return StoreSnapshot.restore(partition, partitions, reader::read);
+            } catch (MalformedBytesException e) {
+                throw new IOException(
+                        "A snapshot cannot be used: " + reader.file() + ": " + e.getMessage() + " " + OTHER_RELEASE, e);
+            }
+        }
+    }
+
+    /**
+     * Reads a chunk of the snapshot file, to send it to a follower. The result is empty if the file does not exist any
+     * more, is damaged, or cannot be opened now.
+     *
+     * <p>If a follower finds after the last chunk that the file is damaged, it requests the first chunk again. The
+     * damage may be on the disk of this node. So once this node has sent the whole file, it verifies the file before it
+     * sends the first chunk again.
+     *
+     * @param damaged is called if the file is damaged, missing or unreadable, so that a new snapshot can replace it. If
+     *     the file is missing because there is a newer snapshot, {@code damaged} must do nothing
+     */
+    public Optional<Chunk> read(int partition, SnapshotPoint point, long offset, Runnable damaged) {
+        SnapshotId id = new SnapshotId(partition, point);
+        try {
+            if (!files.exists(id)) {
+                damaged.run();
+                return Optional.empty();
+            }
+            if (offset == 0 && id.equals(sentWhole.get(partition))) {
+                sentWhole.remove(partition);
+                files.verify(id);
+            }
+            long size = files.fileBytes(id);
+            if (offset >= size) {
+                return Optional.empty();
+            }
+            byte[] data = files.readChunk(id, offset, chunkBytes);
+            boolean last = offset + data.length >= size;
+            if (last) {
+                sentWhole.put(partition, id);
+            }
+            return Optional.of(new Chunk(data, last));
+        } catch (NoDescriptorException e) {
+            log.warn("{} is sent later. {}", id, e.getMessage()); // Raft requests the chunk again
+            return Optional.empty();
+        } catch (IOException e) {
+            log.error(
+                    "{} cannot be read. The node takes a new snapshot from memory. Check the disk. {}",
+                    id,
+                    e.getMessage());
+            damaged.run();
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Stores a chunk from the leader, and loads the snapshot after the last chunk. If the file turns out to be damaged,
+     * the transfer begins again at offset 0.
+     *
+     * @return empty if the disk is full or no file can be opened. The leader then gets no reply, and sends the chunk
+     *     again later
+     */
+    public Optional<Received> receive(int partition, InstallSnapshot chunk) {
+        SnapshotId id = new SnapshotId(partition, chunk.snapshot());
+        try {
+            // The file may be complete already: an earlier attempt may have stored the last chunk, and then failed to
+            // open the file.
+            if (!files.exists(id)) {
+                SnapshotReceiver receiver = receiver(id);
+                boolean wanted = chunk.offset() == receiver.nextOffset();
+                receiver.append(chunk.offset(), chunk.data(), 0, chunk.data().length);
+                if (!wanted || !chunk.done()) {
+                    return Optional.of(Received.upTo(receiver.nextOffset()));
+                }
+                receivers.remove(id);
+                commit(receiver);
+            }
+        } catch (CorruptSnapshotException e) {
+            log.warn("Snapshot {} of partition {} was damaged: {}", chunk.snapshot(), partition, e.getMessage());
+            return Optional.of(Received.upTo(0));
+        } catch (DiskFullException e) {
+            log.warn(
+                    "Snapshot {} of partition {} cannot be received yet. {}: {}",
+                    chunk.snapshot(),
+                    partition,
+                    e.problem(),
+                    e.getMessage());
+            giveUp(partition, Long.MAX_VALUE);
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException("Storing a snapshot of partition " + partition + " failed.", e);
+        }
+        return readBack(id);
+    }
+
+    /**
+     * Loads a snapshot from its file. Must be called in the same task that has made the file durable. Before the next
+     * task, a newer snapshot could replace the file.
+     */
+    private Optional<Received> readBack(SnapshotId id) {
+        try {
+            PartitionStore store = load(id.group(), id.point());
+            return Optional.of(
+                    new Received(0, Optional.of(new Loaded(files.fileBytes(id), files.configuration(id), store))));
+        } catch (NoDescriptorException e) {
+            log.warn("{} is loaded later. {}", id, e.getMessage());
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException("It cannot be read back: " + id + ".", e);
+        }
+    }
+
+    private static void commit(SnapshotReceiver receiver) throws IOException {
+        try {
+            receiver.commit();
+        } catch (DiskFullException e) {
+            abort(receiver);
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the receiver that writes the file of this snapshot. If this snapshot is new, first deletes the incomplete
+     * file of any other snapshot that was being received for the partition.
+     */
+    private SnapshotReceiver receiver(SnapshotId id) throws IOException {
+        SnapshotReceiver receiver = receivers.get(id);
+        if (receiver == null) {
+            giveUp(id.group(), Long.MAX_VALUE);
+            receiver = files.receive(id);
+            receivers.put(id, receiver);
+        }
+        return receiver;
+    }
+
+    /**
+     * Deletes the incomplete files that were received for the partition, because other files may need the space. Keeps
+     * the files of snapshots after the index {@code last}.
+     */
+    private void giveUp(int partition, long last) {
+        Iterator<Map.Entry<SnapshotId, SnapshotReceiver>> all =
+                receivers.entrySet().iterator();
+        while (all.hasNext()) {
+            Map.Entry<SnapshotId, SnapshotReceiver> each = all.next();
+            SnapshotId id = each.getKey();
+            if (id.group() == partition && id.point().index() <= last) {
+                all.remove();
+                abort(each.getValue());
+            }
+        }
+    }
+
+    private static void abort(SnapshotReceiver receiver) {
+        try {
+            receiver.abort();
+        } catch (IOException e) {
+            throw new UncheckedIOException("A snapshot that was received in part cannot be removed.", e);
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package io.ringleader.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.RingRecord;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the report about a cluster of three nodes with one partition. Often, only some of the nodes have answered. */
+class ClusterReportTest {
+    private final NodeReport second = node(2, "follower", 1, 7);
+    private final NodeReport third = node(3, "follower", 1, 7);
+
+    private static NodeReport node(int id, String role, int leader, int term) {
+        Map<String, String> raft = new TreeMap<>();
+        raft.put("0:role", role);
+        raft.put("0:standing", "voter");
+        raft.put("0:leader", Integer.toString(leader));
+        raft.put("0:term", Integer.toString(term));
+        return new NodeReport(
+                id, "node-" + id, Optional.empty(), Map.of("partitions", "1"), raft, Map.of(), Optional.empty());
+    }
+
+    private static NodeReport with(NodeReport node, Map<String, String> general) {
+        return new NodeReport(
+                node.id(), node.address(), node.problem(), node.settings(), node.raft(), general, node.ring());
+    }
+
+    private static NodeReport leaderOfThree() {
+        NodeReport leader = node(1, "leader", 1, 7);
+        leader.raft().putAll(Map.of("0:lag_2", "0", "0:sync_2", "replicate", "0:lag_3", "0", "0:sync_3", "replicate"));
+        return leader;
+    }
+
+    private static String print(NodeReport... nodes) {
+        StringWriter text = new StringWriter();
+        new ClusterReport(List.of(nodes), Optional.empty()).print(new PrintWriter(text), Optional.empty());
+        return text.toString();
+    }
+
+    private static boolean isWell(NodeReport... nodes) {
+        return new ClusterReport(List.of(nodes), Optional.empty()).isWell();
+    }
+
+    @Test
+    void followersReportALeaderThatWasNotAsked() {
+        NodeReport follower = node(1, "follower", 2, 7);
+
+        assertThat(isWell(follower)).isTrue();
+        assertThat(print(follower))
+                .contains("1 of 1 partitions have a leader\n0 of 0 partitions that these nodes lead")
+                .containsPattern("\n +0 +2 +7 +- ");
+    }
+
+    @Test
+    void withoutAnswersPartitionsAreNotReported() {
+        assertThat(print(NodeReport.silent(0, "127.0.0.1:12211", "it closed the connection")))
+                .startsWith("None of these nodes answers. Check that these are the addresses for clients.\n")
+                .contains("it closed the connection")
+                .doesNotContain("partition");
+    }
+
+    @Test
+    void aNodeWithDamagedFilesIsNamedUntilTheyAreDeleted() {
+        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
+        String found = "Node 2 found DAMAGED files and set them aside at 1970-01-01T00:00:01Z. Check its disk. ";
+
+        assertThat(print(leaderOfThree(), damaged, third))
+                .contains(found + "The other nodes have copied the data back: delete");
+        NodeReport filling = leaderOfThree();
+        filling.raft().put("0:sync_2", "snapshot");
+        assertThat(print(filling, damaged, third)).contains(found + "The other nodes copy the data back. Keep the");
+        assertThat(print(leaderOfThree(), second, third)).doesNotContain("DAMAGED");
+    }
+
+    @Test
+    void damagedFilesAreKeptWhileALeaderHasNotReportedItsReplicas() {
+        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
+
+        assertThat(print(damaged)).contains("Keep the directory damaged-... in its data directory until all");
+    }
+
+    @Test
+    void damagedFilesAreKeptIfAPartitionHasNoLeader() {
+        NodeReport damaged = with(node(2, "follower", 0, 7), Map.of("damage_set_aside_millis", "1000"));
+
+        assertThat(print(damaged, node(3, "follower", 0, 7)))
+                .contains("Partitions without a leader cannot copy their data back. Keep the directory damaged-...");
+    }
+
+    /** The leader already sends new entries to the follower, but the follower still lacks older ones. */
+    @Test
+    void aFollowerThatIsNotCaughtUpIsNotInStep() {
+        second.raft().put("0:caught_up", "true");
+        assertThat(print(leaderOfThree(), second, third)).contains("1 of 1 partitions have all replicas in step\n");
+
+        second.raft().put("0:caught_up", "false");
+        assertThat(print(leaderOfThree(), second, third)).contains("0 of 1 partitions have all replicas in step;");
+    }
+
+    @Test
+    void programsReceiveTheSameReport() {
+        NodeReport dead = NodeReport.silent(3, "node-3", "Connection refused");
+
+        NodeReport leader = with(leaderOfThree(), Map.of("version", "1.6.45-ringleader-0.2.0", "commit", "1a2b3c4"));
+
+        ClusterFacts facts = new ClusterReport(List.of(leader, second, dead), Optional.empty()).facts(Optional.empty());
+
+        assertThat(facts.well()).isFalse();
+        assertThat(facts.nodes())
+                .containsExactly(
+                        new ClusterFacts.Node(1, "node-1", true, "up", 1, 1, "0.2.0", "1a2b3c4"),
+                        new ClusterFacts.Node(2, "node-2", true, "up", 1, 0, "", ""),
+                        new ClusterFacts.Node(3, "node-3", false, "down: Connection refused", 0, 0, "", ""));
+        assertThat(facts.partitions())
+                .containsExactly(new ClusterFacts.Partition(
+                        0,
+                        1,
+                        true,
+                        false,
+                        7,
+                        0,
+                        0,
+                        0,
+                        0,
+                        "",
+                        List.of(
+                                new ClusterFacts.Follower(2, true, 0, "replicate"),
+                                new ClusterFacts.Follower(3, false, 0, "replicate"))));
+    }
+
+    static List<RingRecord.Member> members(IntStream ids) {
+        return ids.mapToObj(id -> new RingRecord.Member(
+                        id, new HostPort("10.0.0." + id, 1), new HostPort("10.0.0." + id, 2), Optional.empty()))
+                .toList();
+    }
+
+    /** A ring of these nodes. It has one partition, with replicas on the first three nodes. */
+    private static RingRecord ring(int version, int... ids) {
+        return new RingRecord(version, 1, 3, 16, 1.25, members(IntStream.of(ids)));
+    }
+
+    /** The report of a node in a ring of these nodes. */
+    private static NodeReport inRing(NodeReport node, int... ids) {
+        return new NodeReport(
+                node.id(),
+                node.address(),
+                node.problem(),
+                node.settings(),
+                node.raft(),
+                node.general(),
+                Optional.of(ring(8, ids)));
+    }
+
+    /**
+     * Suppose a cluster began before the operator wrote the last nodes into the file. Then the cluster does not use these
+     * nodes, and everything else looks well.
+     */
+    @Test
+    void aRingOfTheFileThatIsNotInForceIsReported() {
+        List<NodeReport> nodes = List.of(inRing(leaderOfThree(), 1, 2, 3), second, third);
+
+        for (RingRecord good : List.of(ring(8, 1, 2, 3), ring(7, 1, 2, 4))) {
+            assertThat(new ClusterReport(nodes, Optional.of(good)).isWell()).isTrue();
+        }
+        for (RingRecord other : List.of(ring(8, 1, 2, 3, 4), ring(9, 1, 2, 3, 4))) {
+            ClusterReport report = new ClusterReport(nodes, Optional.of(other));
+            StringWriter text = new StringWriter();
+            report.print(new PrintWriter(text), Optional.empty());
+            assertThat(report.isWell()).isFalse();
+            assertThat(report.facts(Optional.empty()).fileDiffers()).isTrue();
+            assertThat(text.toString())
+                    .contains(
+                            "Ring 8 is in force, but the configuration file describes another ring. To change to the"
+                                    + " ring of the file, write \"version = 9\" under [ring], check the file with \"ringleader plan\", and use \"ringleader apply\".");
+        }
+    }
+
+    @Test
+    void aPartitionIsOnItsWayUntilItsVotersAreThoseOfTheRing() {
+        NodeReport fourth = node(4, "follower", 1, 7);
+        fourth.raft().put("0:standing", "learner");
+
+        assertThat(print(inRing(leaderOfThree(), 1, 2, 3), second, third)).doesNotContain("on their way");
+        assertThat(print(inRing(leaderOfThree(), 1, 2, 4), second, third, fourth))
+                .contains(
+                        "1 of 1 partitions are on their way to where ring 8 wants them; 1 replicas are being filled\n");
+    }
+
+    /** The new configuration file does not name node 4, so the command does not ask it. */
+    @Test
+    void aPartitionThatARemovedNodeLeadsIsOnItsWay() {
+        NodeReport first = inRing(node(1, "follower", 4, 7), 1, 2, 3);
+
+        assertThat(print(first, node(2, "follower", 4, 7), node(3, "follower", 4, 7)))
+                .contains("1 of 1 partitions are on their way to where ring 8 wants them;");
+    }
+
+    @Test
+    void aNodeThatHasLeftIsNotMissed() {
+        NodeReport first = inRing(leaderOfThree(), 1, 2, 3);
+        NodeReport left = new NodeReport(
+                4, "node-4", Optional.empty(), Map.of(), Map.of(), Map.of("may_be_stopped", "1"), Optional.empty());
+
+        assertThat(print(first, second, third, left)).contains("node-4  up, holds nothing and may be stopped");
+        assertThat(isWell(first, second, third, NodeReport.silent(4, "node-4", "Connection refused")))
+                .isTrue();
+        assertThat(isWell(first, second, NodeReport.silent(3, "node-3", "Connection refused")))
+                .isFalse();
+    }
+
+    @Test
+    void theFollowerOfTheLatestTermIsBelieved() {
+        assertThat(print(node(1, "follower", 2, 7), node(3, "follower", 4, 8))).containsPattern("\n +0 +4 +8 ");
+    }
+
+    @Test
+    void aNodeThatSaysItDoesNotLeadIsNotReportedAsLeader() {
+        NodeReport follower = node(1, "follower", 2, 7);
+        NodeReport deposed = node(2, "follower", 0, 7);
+
+        assertThat(isWell(follower, deposed)).isFalse();
+        assertThat(print(follower, deposed)).contains("0 of 1 partitions have a leader; not 0");
+    }
+
+    @Test
+    void ofTwoLeadersTheOneOfTheLaterTermIsReported() {
+        assertThat(print(node(1, "leader", 1, 7), node(2, "leader", 2, 8))).containsPattern("\n +0 +2 +8 ");
+    }
+
+    @Test
+    void aFullOrHangingDiskIsReported() {
+        Map<String, String> full = Map.of("disk_full", "1", "disk_usable_bytes", "5000000");
+        Map<String, String> hangs = Map.of("disk_hangs_millis", "1700");
+
+        assertThat(isWell(leaderOfThree(), second, third)).isTrue();
+        assertThat(isWell(leaderOfThree(), with(second, full), third)).isFalse();
+        assertThat(print(leaderOfThree(), with(second, full), third))
+                .contains("up, but its disk is full: 4 MiB are left")
+                .doesNotContain("can be written");
+        assertThat(print(leaderOfThree(), with(second, full), with(third, hangs)))
+                .contains("1 of 1 partitions have a leader\n0 of 1 partitions can be written; not 0")
+                .contains("its disk hangs, for 1700 ms now");
+    }
+
+    /** The node cannot write although its disk has room, for example because the process has too many open files. */
+    @Test
+    void aDiskWithRoomIsNotCalledFull() {
+        Map<String, String> stuck =
+                Map.of("disk_full", "1", "disk_usable_bytes", "50000000000", "disk_wanted_bytes", "268435456");
+        NodeReport follower = with(second, stuck);
+
+        assertThat(isWell(leaderOfThree(), follower)).isFalse();
+        assertThat(print(leaderOfThree(), follower))
+                .contains("up, but it cannot write, although its disk has room: read what it has logged")
+                .doesNotContain("full");
+    }
+
+    @Test
+    void aNearlyFullDiskIsReported() {
+        Map<String, String> little = Map.of("disk_usable_bytes", "50000000", "disk_wanted_bytes", "268435456");
+        NodeReport follower = with(second, little);
+
+        assertThat(isWell(leaderOfThree(), follower)).isFalse();
+        assertThat(print(leaderOfThree(), follower)).contains("its disk is nearly full: 47 MiB are left");
+    }
+
+    @Test
+    void aNodeThatSendsItsClientsAwayIsReported() {
+        NodeReport cutOff = with(node(3, "pre_candidate", 0, 7), Map.of("accepting_conns", "0"));
+
+        assertThat(isWell(leaderOfThree(), cutOff)).isFalse();
+        assertThat(print(leaderOfThree(), cutOff)).contains("up, but serves no clients");
+    }
+}

@@ -1,0 +1,144 @@
+package io.ringleader.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.config.RingRecord;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the report about a new configuration file before it is applied. Each of the four partitions has a gigabyte. */
+class RingChangeTest {
+    private static final long GIB = 1L << 30;
+    private static final RingRecord BEFORE = ring(1, 4, 3);
+
+    private static RingRecord ring(int version, int partitions, int nodes) {
+        List<RingRecord.Member> members = ClusterReportTest.members(IntStream.rangeClosed(1, nodes));
+        return new RingRecord(version, partitions, Math.min(3, nodes), 16, 1.25, members);
+    }
+
+    private static NodeReport node(int id, long memoryBytes) {
+        Map<String, String> raft = new TreeMap<>();
+        for (int partition = 0; partition < 4 && id <= 3; partition++) {
+            raft.put(partition + ":bytes", Long.toString(GIB));
+            raft.put(partition + ":leader", "1");
+        }
+        return new NodeReport(
+                id,
+                "node-" + id,
+                Optional.empty(),
+                Map.of("memory_bytes", Long.toString(memoryBytes)),
+                raft,
+                new TreeMap<>(),
+                Optional.of(BEFORE));
+    }
+
+    private static List<String> problems(RingRecord after, NodeReport... nodes) {
+        return RingChange.of(BEFORE, after, List.of(nodes)).problems();
+    }
+
+    @Test
+    void aGoodFileHasNoProblems() {
+        assertThat(problems(ring(2, 4, 4), node(1, 8 * GIB), node(2, 8 * GIB), node(3, 8 * GIB), node(4, 8 * GIB)))
+                .isEmpty();
+        assertThat(problems(BEFORE, node(1, 8 * GIB))).as("it is in force").isEmpty();
+    }
+
+    @Test
+    void aNodeWithTooLittleMemoryIsNamed() {
+        assertThat(problems(ring(2, 4, 4), node(1, 8 * GIB), node(2, 8 * GIB), node(3, 8 * GIB), node(4, GIB)))
+                .singleElement()
+                .asString()
+                .matches("Node 4 would hold [234]\\.0 GiB and has room for 1\\.0: writes would fail\\. .*");
+    }
+
+    /**
+     * Each node has three of the four partitions, before and after the change. But some nodes exchange one of their
+     * partitions for the fourth. Such a node receives the new partition before it deletes the old one, so it holds four
+     * partitions during the change.
+     */
+    @Test
+    void thePlanShowsHowMuchANodeHoldsDuringTheChange() {
+        RingRecord before = new RingRecord(1, 4, 3, 16, 1, ring(1, 4, 4).nodes());
+        RingRecord after = new RingRecord(2, 4, 3, 77, 1, before.nodes());
+        List<NodeReport> nodes = List.of(node(1, 3 * GIB), node(2, 3 * GIB), node(3, 3 * GIB), node(4, 3 * GIB));
+        StringWriter text = new StringWriter();
+        RingChange change = RingChange.of(before, after, nodes);
+        change.print(new PrintWriter(text));
+        assertThat(text.toString()).containsPattern("3 -> 3 +1.0 GiB +3.0 GiB +3.0 GiB +4.0 GiB");
+        assertThat(change.problems())
+                .isNotEmpty()
+                .allMatch(
+                        problem -> problem.matches("Node \\d may hold up to 4\\.0 GiB while replicas move, and has room"
+                                + " for 3\\.0: writes could fail meanwhile\\. .*"));
+    }
+
+    @Test
+    void aFullNodeIsNoProblemIfTheChangeAddsNothingToIt() {
+        assertThat(problems(ring(2, 4, 4), node(1, GIB), node(2, GIB), node(3, GIB), node(4, 8 * GIB)))
+                .isEmpty();
+    }
+
+    /**
+     * Large values need more memory than their size. A new node is empty and cannot show how much more. So the report
+     * estimates its room from the nodes that have such values.
+     */
+    @Test
+    void aNewNodeHasOnlyRoomForItemsLikeThoseOfTheOthers() {
+        NodeReport one = node(1, 8 * GIB);
+        one.general().put("fitting_bytes", Long.toString(4 * GIB));
+        assertThat(problems(ring(2, 4, 4), one, node(2, 8 * GIB), node(3, 8 * GIB), node(4, 2 * GIB)))
+                .singleElement()
+                .asString()
+                .matches("Node 4 would hold [234]\\.0 GiB and has room for 1\\.0: writes would fail\\. .*");
+    }
+
+    @Test
+    void aNewNodeThatDoesNotAnswerIsNamed() {
+        assertThat(problems(
+                        ring(2, 4, 4),
+                        node(1, 0),
+                        node(2, 0),
+                        node(3, 0),
+                        NodeReport.silent(4, "", "Connection refused")))
+                .containsExactly("Node 4 is new and does not answer at 10.0.0.4:1: Connection refused. Start it first,"
+                        + " with this file.");
+    }
+
+    /**
+     * Some nodes may have been down when the cluster began. They can create their first replicas only while ring 1 is
+     * in force.
+     */
+    @Test
+    void theFirstRingStaysUntilAllPartitionsHaveALeader() {
+        NodeReport one = node(1, 0);
+        one.raft().put("2:leader", "0");
+        assertThat(problems(ring(2, 4, 2), one, NodeReport.silent(2, "", ""), NodeReport.silent(3, "", "")))
+                .singleElement()
+                .asString()
+                .startsWith("Partitions [2] have no leader. Start all nodes of ring 1 before you change it")
+                .endsWith("If their data is lost for good, use apply --force.");
+        assertThat(problems(BEFORE, one)).as("it is in force").isEmpty();
+    }
+
+    /** Suppose another operator has already put a different ring into force, also with version 1. */
+    @Test
+    void aRingThatDoesNotFollowTheOneInForceIsNotJustRenumbered() {
+        assertThat(problems(ring(1, 4, 2), node(1, 0), node(2, 0)))
+                .containsExactly("ring.version is 1, but ring 1 is in force and differs. Start from what \"ringleader"
+                        + " ring\" prints, and give yours version 2 under [ring].");
+    }
+
+    @Test
+    void theNumberOfPartitionsIsFixed() {
+        assertThat(problems(ring(2, 8, 3), node(1, 0)))
+                .containsExactly("cluster.partitions is 8, and the cluster has 4: their number is fixed when a cluster"
+                        + " is created.");
+    }
+}

@@ -1,0 +1,69 @@
+package io.ringleader.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.backup.BackupReader;
+import io.ringleader.it.KeptFiles;
+import io.ringleader.store.ItemRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that this release reads the files of all earlier releases. */
+class EarlierReleasesTest {
+    @TempDir
+    Path directory;
+
+    static List<Path> releases() throws IOException {
+        return KeptFiles.ofAllReleases();
+    }
+
+    private static Map<String, String> items(byte[] backup) throws IOException {
+        Map<String, String> items = new TreeMap<>();
+        BackupReader.read(new ByteArrayInputStream(backup), item -> items.put(text(item.key()), text(item)));
+        return items;
+    }
+
+    private static String text(ItemRecord item) {
+        return text(item.value()) + " " + item.flags() + " " + item.expiresAtMillis() + (item.stale() ? " stale" : "");
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aBackupHasAllItemsOfItsDataDirectory(Path release) throws IOException {
+        KeptFiles.unpack(release, directory);
+
+        Map<String, String> items = items(Files.readAllBytes(directory.resolve("kept.backup")));
+        assertThat(items).hasSize(47).containsEntry("long40", "0".repeat(5_000) + " 0 0");
+        assertThat(items).containsEntry("plain", "world 7 0").containsEntry("counter", "42 0 0");
+        assertThat(items).containsEntry("stale", "x 0 0 stale");
+        // stored with the expiry time 2147000000. Since 0.2.0, items may live a few seconds longer
+        assertThat(items.remove("later")).startsWith("x 0 214700000");
+        assertThat(items)
+                .containsEntry("one", "1 0 0")
+                .containsEntry("two", "2 0 0")
+                .containsEntry("three", "3 0 0");
+
+        ByteArrayOutputStream again = new ByteArrayOutputStream();
+        new StoppedCluster(List.of(directory.resolve("data"))).backUp(again, new PrintWriter(new StringWriter()));
+        Map<String, String> found = items(again.toByteArray());
+        // the time of the partition has not advanced since the node was stopped
+        assertThat(found.remove("later")).startsWith("x 0 2147").isNotEqualTo("x 0 2147000000000");
+        assertThat(found).isEqualTo(items);
+    }
+}

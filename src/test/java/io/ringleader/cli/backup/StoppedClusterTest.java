@@ -1,0 +1,173 @@
+package io.ringleader.cli.backup;
+
+import static io.ringleader.node.OneThreadCluster.setKeys;
+import static io.ringleader.storage.Storage.newestSegment;
+import static io.ringleader.storage.Storage.paths;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.storage.DataDirectory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoppedClusterTest {
+    /** With so many keys, the log of each partition is read in several pieces. */
+    private static final int KEYS = 300;
+
+    @TempDir
+    Path directory;
+
+    private static SimCluster filled(long seed) {
+        ClusterOptions options = new ClusterOptions();
+        options.partitions = 2;
+        options.snapshotLogBytes = 10 << 20;
+        SimCluster cluster = new SimCluster(seed, options).start().awaitLeaders();
+        TextClient client = cluster.client(1);
+        setKeys(client, KEYS, i -> "v".repeat(3_000));
+        return cluster;
+    }
+
+    @Test
+    void aBackupTakesEachPartitionFromACopyThatIsNotDamaged() throws IOException {
+        SimCluster cluster = filled(1);
+        for (int node = 1; node <= 2; node++) {
+            cluster.node(node).takeSnapshot(node - 1);
+        }
+        cluster.runMillis(1_000);
+        for (int node = 1; node <= 2; node++) {
+            cluster.kill(node);
+            flipABitInTheSnapshot(cluster.disk(node), node - 1);
+        }
+
+        StringWriter said = new StringWriter();
+        long items = new StoppedCluster(List.of(copy(cluster, 1), copy(cluster, 2)))
+                .backUp(new ByteArrayOutputStream(), new PrintWriter(said));
+
+        assertThat(items).isEqualTo(KEYS);
+        assertThat(said.toString()).contains("1/snapshots/0/", "2/snapshots/1/", "The backup does not use this copy.");
+    }
+
+    @Test
+    void aBackupHasAllPartitionsOfWhichAnUndamagedCopyIsLeft() throws IOException {
+        SimCluster cluster = filled(1);
+        cluster.node(1).takeSnapshot(0);
+        cluster.runMillis(1_000);
+        cluster.kill(1);
+        flipABitInTheSnapshot(cluster.disk(1), 0);
+
+        StringWriter said = new StringWriter();
+        StoppedCluster stopped = new StoppedCluster(List.of(copy(cluster, 1)));
+        long items = stopped.backUp(new ByteArrayOutputStream(), new PrintWriter(said));
+
+        assertThat(items)
+                .isEqualTo(IntStream.range(0, KEYS)
+                        .filter(i -> cluster.partitionOf("key" + i) == 1)
+                        .count());
+        assertThat(stopped.missing()).containsExactly(0);
+        assertThat(said.toString()).contains("WARNING: all items are missing in partitions [0]");
+    }
+
+    @Test
+    void twoClustersWithTheSameNameAreNotMixed() throws IOException {
+        SimCluster old = filled(1);
+        SimCluster next = filled(2);
+        old.kill(1);
+        next.kill(2);
+        StoppedCluster mixed = new StoppedCluster(List.of(copy(old, 1), copy(next, 2)));
+
+        assertThatThrownBy(() -> mixed.backUp(new ByteArrayOutputStream(), new PrintWriter(new StringWriter())))
+                .hasMessageContaining("belong to different clusters");
+    }
+
+    @Test
+    void aReplicaThatWasReplacedDoesNotCountAsAVoter() throws IOException {
+        SimCluster cluster = filled(1);
+        cluster.kill(3);
+        MemoryDisk old = cluster.wipe(3);
+        cluster.start(3);
+        cluster.awaitPlacement();
+        cluster.runMillis(1_000);
+        cluster.kill(1);
+        cluster.kill(3);
+        Path first = copy(cluster, 1);
+        Path replaced = copy(cluster, old, 3, "old");
+
+        assertThat(warnings(first, replaced)).contains("the last writes may be missing in partitions [0, 1]");
+        assertThat(warnings(first, copy(cluster, 3))).doesNotContain("WARNING");
+    }
+
+    private static String warnings(Path... directories) throws IOException {
+        StringWriter said = new StringWriter();
+        new StoppedCluster(List.of(directories)).backUp(new ByteArrayOutputStream(), new PrintWriter(said));
+        return said.toString();
+    }
+
+    /** Follows "Damaged files" in docs/operations.md. */
+    @Test
+    void dataThatAllNodesHaveSetAsideCanBeRead() throws IOException {
+        SimCluster cluster = filled(1);
+        cluster.nodes().forEach(cluster::kill);
+        List<Path> rests = new ArrayList<>();
+        for (int node : cluster.nodes()) {
+            MemoryDisk disk = cluster.disk(node);
+            String newest = newestSegment(disk);
+            disk.resize(newest, disk.content(newest).length - 1);
+            cluster.mayFail(node);
+            cluster.start(node);
+            cluster.kill(node);
+            Path data = copy(cluster, node);
+            Path rest = directory.resolve("rest" + node);
+            try (Stream<Path> files = Files.list(data)) {
+                Files.move(
+                        files.filter(file -> file.getFileName().toString().startsWith("damaged-"))
+                                .findFirst()
+                                .orElseThrow(),
+                        rest);
+            }
+            Files.copy(data.resolve("identity"), rest.resolve("identity"));
+            Files.copy(data.resolve("cluster"), rest.resolve("cluster"));
+            rests.add(rest);
+        }
+
+        StringWriter said = new StringWriter();
+        long items = new StoppedCluster(rests).backUp(new ByteArrayOutputStream(), new PrintWriter(said));
+
+        assertThat(items).isEqualTo(KEYS);
+        assertThat(said.toString()).contains("The newest segment ends here", "The backup uses the rest of the log.");
+    }
+
+    private static void flipABitInTheSnapshot(MemoryDisk disk, int partition) {
+        String path = paths(disk, "snapshots/" + partition + "/.*").get(0);
+        disk.flipBit(path, 3_000, 3);
+    }
+
+    /** Copies the files of a simulated node to the real disk. */
+    private Path copy(SimCluster cluster, int node) throws IOException {
+        return copy(cluster, cluster.disk(node), node, String.valueOf(node));
+    }
+
+    private Path copy(SimCluster cluster, MemoryDisk disk, int node, String name) throws IOException {
+        Path target = directory.resolve(name);
+        DataDirectory.open(target, cluster.config().name(), node, new Random(1)).close();
+        for (String path : disk.paths()) {
+            Files.createDirectories(target.resolve(path).getParent());
+            Files.write(target.resolve(path), disk.content(path));
+        }
+        return target;
+    }
+}

@@ -1,0 +1,36 @@
+package io.ringleader.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DescriptorsTest {
+    @Test
+    void descriptorsForFilesAreNotGivenToClients() {
+        Descriptors few = Descriptors.of(1_024, 2);
+        assertThat(few.clientsMax(10_000)).isBetween(600L, 800L);
+        assertThat(few.clientsMax(10_000) + few.connectionsBeyondClients()).isLessThan(1_024 - 100);
+        assertThat(Descriptors.of(1 << 20, 2).clientsMax(10_000)).isEqualTo(10_000);
+    }
+
+    @Test
+    void theRecommendedLimitIsEnough() {
+        for (long clients : new long[] {1, 50, 1_000, 10_000}) {
+            assertThat(Descriptors.of(Descriptors.needed(clients, 4), 4).clientsMax(clients))
+                    .isEqualTo(clients);
+        }
+    }
+
+    @Test
+    void theLimitOfTheProcessIsTheSoftOne() {
+        List<String> limits = List.of(
+                "Limit                     Soft Limit           Hard Limit           Units",
+                "Max processes             10                   10                   processes",
+                "Max open files            1024                 4096                 files");
+        assertThat(Descriptors.parse(limits)).isEqualTo(1_024);
+        assertThat(Descriptors.parse(
+                        List.of("Max open files            unlimited            unlimited            files")))
+                .isEqualTo(Long.MAX_VALUE);
+    }
+}

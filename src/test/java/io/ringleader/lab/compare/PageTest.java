@@ -1,0 +1,126 @@
+package io.ringleader.lab.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PageTest {
+    private static final Ringleader CLUSTER = new Ringleader(3);
+    private static final Candidate OLD = CLUSTER.of("old", "old/ringleader");
+    private static final Candidate NEW = CLUSTER.of("new", "bin/ringleader");
+    private static final Figures.Row RATE = new Figures.Row("set", "per second", true);
+    private static final Figures.Row TIME = new Figures.Row("set, p50", "us", false);
+
+    private final Figures figures = new Figures();
+    private final Map<String, String> commands = new LinkedHashMap<>();
+
+    private Page page(int rounds, Candidate... candidates) {
+        return new Page("make bench", figures, List.of(candidates), commands, List.of(), rounds, false);
+    }
+
+    @Test
+    void theDetailsHaveNoEmptyCells() {
+        figures.add(RATE, "memcached", 1, 2000);
+        figures.add(RATE, "Redis", 1, 1000);
+        figures.add(TIME, "Redis", 1, 500);
+        assertThat(page(1, new Memcached(64), new Redis(false)).render(List.of()))
+                .contains("""
+                        | load             | memcached | Redis |
+                        | ---------------- | --------: | ----: |
+                        | set (per second) |     2,000 | 1,000 |
+
+                        | load          | Redis |
+                        | ------------- | ----: |
+                        | set, p50 (us) |   500 |
+                        """);
+    }
+
+    @Test
+    void aLoadShowsOnlyTheOptionsThatDifferFromTheFirstLoad() {
+        commands.put("one", "bench --connections 1 --keys 5 --verify");
+        commands.put("many", "bench --connections 50 --keys 5 --mixed-writes --verify");
+        assertThat(page(1).render(List.of()))
+                .contains("    bench --connections 1 --keys 5 --verify\n")
+                .contains("- many: `--connections 50 --mixed-writes`\n");
+    }
+
+    @Test
+    void everyLineOfTheSummaryIsAMeasuredRow() {
+        Rows.ALL.forEach(row -> figures.add(row, CLUSTER.name, 1, 7));
+        figures.add(Rows.CAPACITY, CLUSTER.name, 1, 7);
+        figures.add(Rows.FAIL_OVER, CLUSTER.name, 1, 7);
+        assertThat(Summary.table(figures).lines().filter(line -> line.endsWith("7.00 |")))
+                .hasSize(12);
+    }
+
+    @Test
+    void aNewLineOfTheSummaryLeavesTheOtherLinesAsTheyAre() {
+        figures.add(Rows.FAIL_OVER, "etcd", 1, 1_500);
+        assertThat(Summary.intoPage("""
+                        # Benchmarks
+                        | what | memcached | etcd |
+                        | --- | --: | --: |
+                        | items in 2 GiB | 11,200,000 | – |
+                        Text
+                        """, figures)).isEqualTo("""
+                        # Benchmarks
+                        | what                              |  memcached |  etcd |
+                        | --------------------------------- | ---------: | ----: |
+                        | items in 2 GiB                    | 11,200,000 |     – |
+                        | ms without writes after `kill -9` |          – | 1,500 |
+                        Text
+                        """);
+    }
+
+    @Test
+    void theReadmeGetsNewFiguresBetweenItsMarks() throws IOException {
+        figures.add(Rows.matching("^set, 50 connections$").get(0), CLUSTER.name, 1, 12_345);
+        assertThat(Summary.intoReadme(Files.readString(Path.of("README.md")), figures))
+                .startsWith("# Ringleader\n")
+                .contains("""
+                        <!-- benchmarks: begin -->
+                        | what                                  | Ringleader R=3 |
+                        | ------------------------------------- | -------------: |
+                        | sets per second, 50 clients that wait |         12,300 |
+                        <!-- benchmarks: end -->
+                        """);
+    }
+
+    @Test
+    void aFasterBuildIsBetterInRatesAndInTimes() {
+        figures.add(RATE, OLD.name, 1, 1000);
+        figures.add(RATE, NEW.name, 1, 1250);
+        figures.add(TIME, OLD.name, 1, 500);
+        figures.add(TIME, NEW.name, 1, 400);
+        assertThat(page(1, OLD, NEW).table()).startsWith("""
+                        | load     | unit       | Ringleader R=3, old | Ringleader R=3, new | times better |
+                        | -------- | ---------- | ------------------: | ------------------: | -----------: |
+                        | set      | per second |               1,000 |               1,250 |         1.25 |
+                        | set, p50 | us         |                 500 |                 400 |         1.25 |
+                        """);
+    }
+
+    @Test
+    void buildsAreComparedWithinEachRoundThatBothHaveFinished() {
+        double[][] rounds = {{1000, 1100}, {2000, 2000}, {500, 600}};
+        for (int round = 0; round < rounds.length; round++) {
+            figures.add(RATE, OLD.name, round, rounds[round][0]);
+            figures.add(RATE, NEW.name, round, rounds[round][1]);
+        }
+        figures.add(RATE, NEW.name, rounds.length, 9000);
+        assertThat(figures.better(RATE, NEW.name, OLD.name)).isEqualTo("1.10 (1.00–1.20)");
+    }
+
+    @Test
+    void onlyBuildsOfTheSameClusterAreCompared() {
+        figures.add(RATE, CLUSTER.name, 1, 1000);
+        figures.add(RATE, "Ringleader R=1", 1, 2000);
+        assertThat(page(1, CLUSTER, new Ringleader(1)).table()).doesNotContain("times better");
+    }
+}

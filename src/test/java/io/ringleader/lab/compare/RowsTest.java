@@ -1,0 +1,85 @@
+package io.ringleader.lab.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.lab.compare.Figures.Row;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RowsTest {
+    private static final Ringleader CLUSTER = new Ringleader(3);
+
+    private static List<String> loads(String regex, Candidate candidate) {
+        return Rows.loads(Rows.matching(regex), candidate).stream()
+                .map(Load::name)
+                .toList();
+    }
+
+    @Test
+    void rowsAreFoundByAPartOfTheirTitles() {
+        assertThat(Rows.matching("^set, 50 connections, p(50|99)$"))
+                .extracting(Row::title)
+                .containsExactly("set, 50 connections, p50", "set, 50 connections, p99");
+    }
+
+    @Test
+    void withoutAPatternAllRowsAreMeasured() {
+        assertThat(Rows.matching("")).isEqualTo(Rows.ALL);
+    }
+
+    @Test
+    void noTwoRowsHaveTheSameTitle() {
+        assertThat(Rows.ALL).extracting(Row::title).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aPatternWithoutARowIsRefusedWithAListOfTheRows() {
+        assertThatThrownBy(() -> Rows.matching("sets"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("No row matches ROWS=\"sets\". The rows are:\n")
+                .hasMessageContaining("\n  set, 50 connections, p99\n");
+    }
+
+    @Test
+    void aWrongPatternIsRefusedWithItsFault() {
+        assertThatThrownBy(() -> Rows.matching("set("))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("Unclosed group");
+    }
+
+    @Test
+    void onlyTheLoadsOfTheRowsRun() {
+        assertThat(loads("^set, 50 connections, p", CLUSTER))
+                .containsExactly("set, 50 connections", "set, 50 connections, pipeline 16");
+    }
+
+    @Test
+    void aLoadAtHalfOfThePeakNeedsThePeak() {
+        assertThat(loads("^get at half", CLUSTER))
+                .containsExactly("get, 50 connections, pipeline 16", "get at half of the peak rate");
+    }
+
+    @Test
+    void aSystemRunsOnlyLoadsThatSuitIt() {
+        assertThat(loads("transaction", new Memcached(64))).isEmpty();
+        assertThat(loads("^get", Ringleader.withClientsAtLeader(3))).isEmpty();
+        assertThat(loads("one partition", new Etcd())).isEmpty();
+        assertThat(loads("mixed", new Redis(false))).isEmpty();
+    }
+
+    @Test
+    void onlyScaledClustersFillTheRowsOfScaleOut() {
+        Candidate scaled = ScaledCluster.ALL.get(0);
+        assertThat(Rows.areFor(scaled, Rows.matching("^scale-out"))).isTrue();
+        assertThat(Rows.areFor(scaled, Rows.matching("^(?!scale-out)"))).isFalse();
+        assertThat(Rows.areFor(CLUSTER, Rows.matching("^scale-out"))).isFalse();
+    }
+
+    @Test
+    void similarLoadsShareAWarmUp() {
+        Stream<Load> loads = Rows.loads(Rows.matching("^[sg]et, 50 connections, p50"), CLUSTER).stream();
+        assertThat(loads.map(Load::warmUp).distinct()).hasSize(1);
+    }
+}

@@ -1,0 +1,37 @@
+package io.ringleader.lab.learn;
+
+import io.ringleader.lab.browser.Chromium;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/** The page that {@code make play} has built. */
+final class BuiltPage {
+    static final Path FILE = Path.of("target", "play", "index.html").toAbsolutePath();
+
+    private BuiltPage() {}
+
+    /** Starts a browser. Skips the test if there is no browser, or if the page is missing or older than the sources. */
+    static Chromium startBrowser() throws IOException, InterruptedException {
+        Optional<Path> program = Chromium.program();
+        Assumptions.assumeTrue(program.isPresent(), Chromium.MISSING);
+        if (!isNew()) {
+            String reason = FILE + " is missing or older than the sources. \"make play\" builds it.";
+            System.out.println("SKIPPED: no test opens the page to play with Raft. " + reason);
+            Assumptions.abort(reason);
+        }
+        return Chromium.start(program.get(), Path.of("target", "chromium").toAbsolutePath());
+    }
+
+    private static boolean isNew() throws IOException {
+        long built = FILE.toFile().lastModified(); // 0 if it is missing
+        try (Stream<Path> sources = Files.walk(Path.of("src"))) {
+            return sources.map(Path::toFile)
+                    .filter(file -> file.isFile() && !file.getName().endsWith(".md"))
+                    .allMatch(file -> file.lastModified() <= built);
+        }
+    }
+}

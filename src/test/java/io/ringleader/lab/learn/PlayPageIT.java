@@ -1,0 +1,381 @@
+package io.ringleader.lab.learn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ringleader.lab.browser.Chromium;
+import io.ringleader.lab.script.Script;
+import io.ringleader.lab.script.ScriptCommands;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Opens the page of {@code make play} in a browser, plays lessons and levels, and types lines. */
+class PlayPageIT {
+    private static final String TWO_LEADERS_SOLVED =
+            "#level/two-leaders/nodes+3;start+1+2+3;cut+1+3;timeout+1;timeout+3;stabilize";
+
+    private static Chromium browser;
+
+    @BeforeAll
+    static void startTheBrowser() throws Exception {
+        browser = BuiltPage.startBrowser();
+        browser.still();
+    }
+
+    @AfterAll
+    static void endTheBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void openAnEmptyPage() throws Exception {
+        // The browser would not load the page again if only the part of the address after the # is new.
+        browser.open(URI.create("about:blank"));
+    }
+
+    @AfterEach
+    void thePageLoadsNothingFromTheNetwork() {
+        assertThat(browser.requests()).as("addresses asked for").isEmpty();
+        assertThat(browser.complaints()).as("errors of the page").isEmpty();
+    }
+
+    @Test
+    void theFirstButtonCrashesTheLeader() throws Exception {
+        open("");
+        assertThat(all("#picture .role")).containsExactly("leader", "follower", "follower");
+
+        click("#guide .large");
+
+        assertThat(all("#picture .role")).startsWith("down");
+        assertThat(all("#lines code")).contains("crash 1");
+    }
+
+    @Test
+    void aLessonGoesToItsEnd() throws Exception {
+        open("#lesson/lost-leader/");
+        playToTheEnd();
+
+        assertThat(all("#lines code")).isEqualTo(commandsOf("lost-leader"));
+        assertThat(all("#picture .role")).containsExactly("follower", "leader", "follower");
+        assertThat(all("#properties .holds")).hasSizeGreaterThanOrEqualTo(5);
+    }
+
+    @Test
+    void aReaderLeavesThePathAndComesBack() throws Exception {
+        open("#lesson/lost-leader/");
+        next();
+        type("crash 2");
+        assertThat(text("#guide")).contains("You have left the path");
+
+        click("[data-work=back]");
+
+        assertThat(all("#picture .role")).containsExactly("leader", "follower", "follower");
+        assertThat(has("[data-work=next]")).isTrue();
+    }
+
+    @Test
+    void aLevelIsBrokenByItsSolutionOnly() throws Exception {
+        open("");
+        browser.evaluate("app.openLevel(app.levels.all[0].variant)");
+        for (Object line : (List<?>) browser.evaluate("app.level.steps.flatMap(step => step.commands)")) {
+            type((String) line);
+        }
+        assertThat(text("#guide h2")).isEqualTo("You broke it");
+        assertThat(text("#guide .broken")).startsWith((String) browser.evaluate("app.level.property"));
+        assertThat(all("#properties .broken b")).contains((String) browser.evaluate("app.level.property"));
+
+        click("[data-work=real]");
+
+        assertThat(text("#guide h2")).isEqualTo("The real Raft holds");
+        assertThat(all("#properties .broken")).isEmpty();
+    }
+
+    @Test
+    void theMissingRuleAppearsOnlyOnRequest() throws Exception {
+        open(TWO_LEADERS_SOLVED);
+        assertThat(text("#guide")).doesNotContain("at most one candidate", "isVoteFree");
+
+        click("[data-work=reveal]");
+
+        assertThat(text("#guide")).contains("at most one candidate", "isVoteFree");
+    }
+
+    @Test
+    void aChallengeFromAWebServerOpensTheUnsolvedLevelThere() throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            boolean isPage = exchange.getRequestURI().getPath().equals("/course/raft.html");
+            exchange.sendResponseHeaders(isPage ? 200 : 204, isPage ? 0 : -1);
+            if (isPage) {
+                Files.copy(BuiltPage.FILE, exchange.getResponseBody());
+            }
+            exchange.close();
+        });
+        server.start();
+        try {
+            String page = "http://localhost:" + server.getAddress().getPort() + "/course/raft.html";
+            browser.open(URI.create(page + TWO_LEADERS_SOLVED));
+            assertThat(text("blockquote p")).isEqualTo("I made Raft elect two leaders in 4 steps. Can you?");
+            String link = text("blockquote a");
+            assertThat(link).isEqualTo(page + "#challenge/two-leaders/4");
+
+            openAnEmptyPage();
+            browser.open(URI.create(link));
+
+            assertThat(text("#guide")).contains("Your goal", "needed 4 steps");
+            assertThat(all("#lines code")).containsExactly("nodes 3", "start 1 2 3");
+        } finally {
+            server.stop(0);
+            browser.requests().removeIf(address -> address.endsWith("/favicon.ico"));
+        }
+    }
+
+    /** After the choice, node 1 is down. So the page must leave out the command for its disk. */
+    @Test
+    void aReaderSavesAnIncidentAndSeesWhatRingleaderDoes() throws Exception {
+        open("#incident/the-disk-that-hangs/");
+        choose("choice 0");
+        assertThat(text("#guide .broken")).startsWith("The outage goes on");
+
+        choose("again");
+        choose("choice 2");
+        assertThat(text("#guide")).contains("You saved it", "no promise is broken");
+
+        choose("ringleader");
+        assertThat(text("#guide .saved")).startsWith("The real Raft");
+    }
+
+    @Test
+    void theLectureViewGoesThroughALessonWithoutTheGuide() throws Exception {
+        open("?stage#lesson/lost-leader/");
+
+        click("#lead");
+
+        assertThat(text("#news")).contains("Node 1 sends entry 2 to nodes 2 and 3.");
+        assertThat(browser.evaluate(
+                        "[...document.querySelectorAll('.top, #guide, aside')].some(each => each.checkVisibility())"))
+                .isEqualTo(false);
+        assertThat(browser.evaluate("document.documentElement.scrollHeight <= innerHeight"))
+                .isEqualTo(true);
+    }
+
+    @Test
+    void theClusterOfTheReaderWaitsWhileALessonIsOpen() throws Exception {
+        open("#free//nodes+5;start+1+2+3");
+        click("[data-open=lessons]");
+        choose("lesson election");
+
+        click("[data-open=free]");
+
+        assertThat(all("#lines code")).containsExactly("nodes 5", "start 1 2 3");
+    }
+
+    @Test
+    void aPhoneShowsAllOfFigure7() throws Exception {
+        browser.size(390, 844, true);
+        open("#lesson/figure-7/");
+        Object covered = browser.evaluate("""
+                [...document.querySelectorAll('.node .role, .node .facts')].filter(label => {
+                  const a = label.getBoundingClientRect();
+                  return [...document.querySelectorAll('.node .track')].map(node => node.getBoundingClientRect())
+                    .some(b => a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top < a.bottom - 2);
+                }).map(label => label.textContent)""");
+        List<String> indexes = all("#logs .index");
+        browser.size(1440, 900, false);
+
+        assertThat(covered).as("labels under nodes").isEqualTo(List.of());
+        assertThat(indexes).hasSize(12).startsWith("1");
+    }
+
+    @Test
+    void aWrongLineChangesNothing() throws Exception {
+        open("#free//nodes+3;start+1+2+3");
+
+        type("crash 7");
+
+        assertThat(text("#error")).contains("7");
+        assertThat(all("#lines code")).containsExactly("nodes 3", "start 1 2 3");
+    }
+
+    @Test
+    void afterUndoTheEngineGoesBackByItself() throws Exception {
+        open("#free//nodes+3;start+1+2+3;timeout+1;stabilize");
+
+        click("#undo");
+
+        browser.evaluate("new Promise(done => { const look = () => app.session.done === app.session.at"
+                + " ? done() : setTimeout(look, 5); look(); })");
+        assertThat(browser.evaluate("JSON.parse(engine.run('status 1')).trace[0]")
+                        .toString())
+                .startsWith("1 PRE_CANDIDATE");
+    }
+
+    /** These two logs can never exist together in Raft, so the checks stop the second node while it starts. */
+    @Test
+    void aLineThatFailsInTheMiddleChangesNothing() throws Exception {
+        open("#free//nodes+2;disk-of+1+term+2+log+1+2;disk-of+2+term+2+log+2+2;start+1");
+        Object before = browser.evaluate("JSON.stringify(app.session.state)");
+
+        type("start 2");
+        assertThat(text("#error")).contains("Log Matching");
+        type("status");
+
+        assertThat(all("#lines code")).endsWith("start 1", "status");
+        assertThat(browser.evaluate("JSON.stringify(app.session.state)")).isEqualTo(before);
+    }
+
+    @Test
+    void aLineFeedInAnAddressIsASpace() throws Exception {
+        open("#free//nodes+3;start+1%0A2+3");
+
+        assertThat(all("#lines code")).containsExactly("nodes 3", "start 1 2 3");
+    }
+
+    @Test
+    void theAddressHoldsTheSession() throws Exception {
+        open("#free//nodes+3;start+1+2+3;timeout+2;stabilize;propose+2+50%25%3B");
+        browser.evaluate("app.writeAddress()");
+        String address = (String) browser.evaluate("location.hash");
+        openAnEmptyPage();
+        open(address);
+
+        assertThat(all("#lines code")).last().isEqualTo("propose 2 50%;");
+        assertThat(all("#picture .role")).containsExactly("follower", "leader", "follower");
+    }
+
+    @Test
+    void aCopiedSessionPassesAsATest() throws Exception {
+        open("#lesson/lost-leader/");
+        playToTheEnd();
+        String copied = (String) browser.evaluate("app.session.script('A copy.')");
+
+        Script script = Script.parse(copied);
+        ScriptCommands commands = new ScriptCommands();
+        List<List<String>> traces = new ArrayList<>();
+        for (Script.Block block : script.blocks()) {
+            traces.add(commands.run(block.commands()));
+        }
+        assertThat(script.rewritten(traces)).isEqualTo(copied);
+    }
+
+    /**
+     * In slow motion, the page shows one message after the other. Then it adds a command such as "pass" to the script,
+     * which must lead to the same state.
+     */
+    @Test
+    void slowMotionDoesWhatItsLineDoes() throws Exception {
+        open("#free//nodes+5;start+1+2+3+4+5");
+        browser.evaluate("app.clock.speed = 0; for (let i = 0; i < 300; i++) { app.clock.pass(); }"
+                + " while (app.session.state.messages.length > 0) { app.clock.pass(); }");
+        assertThat(all("#lines code")).hasSizeLessThan(20).anyMatch(line -> line.startsWith("quiet pass "));
+
+        assertThat(browser.evaluate("(() => { const again = new Session(engine, '');"
+                        + " app.session.lines.forEach(line => again.run(line));"
+                        + " return JSON.stringify(again.state) === JSON.stringify(app.session.state); })()"))
+                .isEqualTo(true);
+    }
+
+    /** A single line must not simulate hours: the command "pass" has a limit, and undo runs all earlier lines again. */
+    @Test
+    void aLineHasAtMostTenSecondsOfSlowMotion() throws Exception {
+        open("#free//nodes+3;start+1+2+3;quiet+pass+9950");
+        browser.evaluate("for (let i = 0; i < 20; i++) { app.clock.pass(); }"
+                + " while (app.session.state.messages.length > 0) { app.clock.pass(); }");
+
+        assertThat((List<?>) browser.evaluate("app.session.lines"))
+                .hasSize(4)
+                .asString()
+                .contains("quiet pass 10000, quiet pass ");
+    }
+
+    @Test
+    void noTextIsSmallerThanTwelvePixels() throws Exception {
+        for (int width : new int[] {1280, 390}) {
+            browser.size(width, 844, width == 390);
+            open("#lesson/lost-leader/");
+            next();
+            assertThat(browser.evaluate("[...document.querySelectorAll('body *')].filter(each => each.checkVisibility()"
+                            + " && [...each.childNodes].some(child => child.nodeType === 3 && child.data.trim())"
+                            + " && parseFloat(getComputedStyle(each).fontSize) < 12).map(each => each.outerHTML)"))
+                    .isEqualTo(List.of());
+            assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+                    .as("nothing is wider than the window")
+                    .isEqualTo(true);
+            openAnEmptyPage();
+        }
+        browser.size(1440, 900, false);
+    }
+
+    // ---- what a reader does and sees
+
+    private static void open(String fragment) throws InterruptedException {
+        browser.open(URI.create(BuiltPage.FILE.toUri() + fragment));
+    }
+
+    /** Carries out the next step of a lesson, and does not wait until all its messages have been shown. */
+    private static void next() throws InterruptedException {
+        browser.press("n");
+        browser.evaluate("app.clock.finish()");
+        browser.drawn();
+    }
+
+    private static void playToTheEnd() throws InterruptedException {
+        while (has("[data-work=next]")) {
+            next();
+        }
+    }
+
+    /** Types a line, and does not wait until all its messages have been shown. */
+    private static void type(String line) throws InterruptedException {
+        browser.evaluate("document.getElementById('line').focus()");
+        browser.evaluate("document.getElementById('line').value = " + quoted(line));
+        browser.evaluate("document.getElementById('prompt').requestSubmit(), app.clock.finish()");
+        browser.drawn();
+    }
+
+    private static String quoted(String text) {
+        return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
+    }
+
+    private static void click(String selector) throws InterruptedException {
+        browser.evaluate("document.querySelector(" + quoted(selector) + ").click()");
+        browser.drawn();
+    }
+
+    /** Presses a button of the guide, and does not wait until all its messages have been shown. */
+    private static void choose(String work) throws InterruptedException {
+        click("[data-work='" + work + "']");
+        browser.evaluate("app.clock.finish()");
+    }
+
+    private static boolean has(String selector) throws InterruptedException {
+        return (Boolean) browser.evaluate("document.querySelector(" + quoted(selector) + ") !== null");
+    }
+
+    private static String text(String selector) throws InterruptedException {
+        return (String) browser.evaluate("document.querySelector(" + quoted(selector) + ").textContent");
+    }
+
+    private static List<String> all(String selector) throws InterruptedException {
+        List<?> texts = (List<?>) browser.evaluate(
+                "[...document.querySelectorAll(" + quoted(selector) + ")].map(each => each.textContent)");
+        return texts.stream().map(Object::toString).toList();
+    }
+
+    private static List<String> commandsOf(String script) throws Exception {
+        return Script.parse(Files.readString(Script.file(script))).blocks().stream()
+                .flatMap(block -> block.commands().stream())
+                .toList();
+    }
+}

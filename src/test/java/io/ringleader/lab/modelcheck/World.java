@@ -1,0 +1,108 @@
+package io.ringleader.lab.modelcheck;
+
+import static io.ringleader.lab.modelcheck.Budget.CHANGES;
+import static io.ringleader.lab.modelcheck.Budget.CRASHES;
+import static io.ringleader.lab.modelcheck.Budget.DUPLICATES;
+import static io.ringleader.lab.modelcheck.Budget.FOLLOWER_READS;
+import static io.ringleader.lab.modelcheck.Budget.LOSSES;
+import static io.ringleader.lab.modelcheck.Budget.MEETINGS;
+import static io.ringleader.lab.modelcheck.Budget.PROPOSALS;
+import static io.ringleader.lab.modelcheck.Budget.READS;
+import static io.ringleader.lab.modelcheck.Budget.RECONNECTS;
+import static io.ringleader.lab.modelcheck.Budget.SILENCES;
+import static io.ringleader.lab.modelcheck.Budget.SNAPSHOTS;
+import static io.ringleader.lab.modelcheck.Budget.TICKS;
+import static io.ringleader.lab.modelcheck.Budget.TRANSFERS;
+
+import io.ringleader.lab.modelcheck.ModelChecker.Reached;
+import java.util.Set;
+
+/**
+ * The small clusters that the model checker explores. Each cluster tests a feature that the other clusters do not have.
+ * The number of states is exact: if it changes, Raft behaves differently.
+ */
+enum World {
+    CRASHES_OF_TWO(
+            Bounds.of(2, 2, 2).with(PROPOSALS, 1).with(CRASHES, 1).withSlowDisks(),
+            357_724,
+            Set.of(Reached.ELECTED_IN_A_LATER_TERM, Reached.COMMITTED, Reached.RESTARTED, Reached.WRITES_LOST)),
+    REPLICATION(
+            Bounds.of(3, 2, 1).with(PROPOSALS, 1).with(DUPLICATES, 1),
+            205_508,
+            Set.of(Reached.TWO_LEADERS, Reached.COMMITTED, Reached.TRUNCATED)),
+    SNAPSHOTS_OF_THREE(
+            Bounds.of(3, 2, 1).with(SNAPSHOTS, 1).with(TICKS, 1),
+            423_246,
+            Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED, Reached.SNAPSHOT_INSTALLED)),
+    READS_OF_THREE(Bounds.of(3, 2, 1).with(READS, 1), 155_178, Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED)),
+    FOLLOWER_READS_OF_THREE(
+            Bounds.of(3, 2, 1).with(FOLLOWER_READS, 1),
+            194_214,
+            Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED_BY_FOLLOWER)),
+    CRASHES_OF_THREE(
+            Bounds.of(3, 2, 1).with(CRASHES, 1),
+            327_666,
+            Set.of(Reached.RESTARTED, Reached.TWO_LEADERS, Reached.COMMITTED)),
+    /** A new voter replaces the only voter. */
+    CHANGE_OF_ONE(
+            Bounds.of(1, 3, 1)
+                    .withLeader()
+                    .withChangeTo(2)
+                    .with(CHANGES, 1)
+                    .with(MEETINGS, 1)
+                    .with(CRASHES, 1)
+                    .with(TICKS, 1),
+            12_304,
+            Set.of(Reached.HANDED_OVER, Reached.VOTERS_CHANGED, Reached.RESTARTED, Reached.SERVER_DELETED)),
+    /** A new server replaces one of three voters. At any moment, one of the four servers may be lost for good. */
+    CHANGE_OF_THREE(
+            changeOfThree().with(LOSSES, 1).with(TICKS, 1),
+            166_093,
+            Set.of(
+                    Reached.TWO_LEADERS,
+                    Reached.CHANGE_TAKEN_BACK,
+                    Reached.CHANGE_COMPLETED_BY_ANOTHER_LEADER,
+                    Reached.DISK_LOST,
+                    Reached.SERVER_DELETED)),
+
+    LARGE_CHANGE_NETWORK(
+            Bounds.of(3, 2, 2).withLeader().withChangeTo(1, 2, 4).with(CHANGES, 1),
+            353_535,
+            Set.of(Reached.HANDED_OVER, Reached.CHANGE_TAKEN_BACK, Reached.CHANGE_COMPLETED_BY_ANOTHER_LEADER)),
+    LARGE_CHANGE_SNAPSHOTS(
+            changeOfThree().with(SNAPSHOTS, 1).with(TICKS, 1),
+            363_339,
+            Set.of(Reached.SNAPSHOT_INSTALLED, Reached.CHANGE_TAKEN_BACK, Reached.VOTERS_CHANGED)),
+    LARGE_CHANGE_REMOVAL(
+            changeOfThree().with(MEETINGS, 1).with(TICKS, 1),
+            103_197,
+            Set.of(Reached.CHANGE_TAKEN_BACK, Reached.VOTERS_CHANGED, Reached.SERVER_DELETED)),
+    LARGE_TRANSFERS(
+            Bounds.of(3, 2, 1).with(TRANSFERS, 1).with(RECONNECTS, 1),
+            677_382,
+            Set.of(Reached.HANDED_OVER, Reached.TWO_LEADERS)),
+    LARGE_ELECTIONS(Bounds.of(3, 3, 1), 1_044_573, Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED)),
+    LARGE_NETWORK(Bounds.of(3, 2, 2), 2_359_812, Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED)),
+    LARGE_DISKS(
+            Bounds.of(3, 2, 1).with(CRASHES, 1).withSlowDisks(),
+            5_555_019,
+            Set.of(Reached.WRITES_LOST, Reached.TWO_LEADERS, Reached.TRUNCATED)),
+    LARGE_READS(
+            Bounds.of(3, 2, 1).with(READS, 1).with(TICKS, 1).with(SILENCES, 1),
+            5_441_562,
+            Set.of(Reached.READ_SERVED, Reached.TWO_LEADERS));
+
+    final Bounds bounds;
+    final int states;
+    final Set<Reached> mustBeReached;
+
+    World(Bounds bounds, int states, Set<Reached> mustBeReached) {
+        this.bounds = bounds;
+        this.states = states;
+        this.mustBeReached = mustBeReached;
+    }
+
+    private static Bounds changeOfThree() {
+        return Bounds.of(3, 2, 1).withLeader().withChangeTo(1, 2, 4).with(CHANGES, 1);
+    }
+}

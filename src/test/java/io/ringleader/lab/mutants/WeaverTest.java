@@ -1,0 +1,39 @@
+package io.ringleader.lab.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WeaverTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void severalMutantsOfOneMethodCompile() throws IOException {
+        weave("vote-forgotten-on-restart", "term-not-persisted", "vote-before-its-fsync", "conflicting-entry-kept");
+
+        try (Stream<Path> classes = Files.list(directory.resolve("io/ringleader/raft"))) {
+            assertThat(classes.map(each -> each.getFileName().toString()))
+                    .contains("RaftState.class", "Message.class", "Replication.class", "Invariants.class")
+                    .doesNotContain("Raft.class");
+        }
+    }
+
+    @Test
+    void anUnknownMutantIsRefused() {
+        assertThatThrownBy(() -> weave("three-votes-in-one-term"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("There is no mutant \"three-votes-in-one-term\" in [vote-before-its-fsync, ");
+    }
+
+    private void weave(String... names) throws IOException {
+        Weaver.weave(List.of(names), ChangedClasses.CLASS_PATH, directory);
+    }
+}

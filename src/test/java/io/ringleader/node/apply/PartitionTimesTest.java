@@ -1,0 +1,101 @@
+package io.ringleader.node.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.loop.Clock;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** Tests what a node knows about the time of a partition. The test sets the clocks of the machine. */
+class PartitionTimesTest {
+    private static final long STAMP = 1_700_000_000_000L;
+
+    private long monotonicMillis = 5_000;
+    private long wallMillis = 1_000;
+    private final Clock machine = new Clock() {
+        @Override
+        public long monotonicNanos() {
+            return monotonicMillis * 1_000_000;
+        }
+
+        @Override
+        public long wallMillis() {
+            return wallMillis;
+        }
+    };
+    private final PartitionTimes times = new PartitionTimes(2, machine);
+
+    private void pass(long millis) {
+        for (long left = millis; left > 0; left -= 1_000) {
+            monotonicMillis += Math.min(left, 1_000);
+            times.look();
+        }
+    }
+
+    @Test
+    void timeGoesOnFromTheLastStamp() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        pass(90_500);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 90_500);
+        assertThat(times.millis(1)).isEqualTo(PartitionTimes.BEGIN_MILLIS + 90_500);
+    }
+
+    @Test
+    void theWallClockDoesNotMatter() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        wallMillis += 7_200_000;
+        assertThat(times.millis(0)).isEqualTo(STAMP);
+    }
+
+    @Test
+    void aStampOfAnotherLeaderCountsEvenIfItIsEarlier() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        pass(10_000);
+        times.applied(0, STAMP + 9_000, times.passedMillis(), false);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 9_000);
+    }
+
+    @Test
+    void aLeaderDoesNotLoseTheTimeItsEntryTook() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        pass(10_000);
+        times.applied(0, STAMP + 9_000, times.passedMillis(), true);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 10_000);
+    }
+
+    @Test
+    void aJumpOfTheMonotonicClockCountsForThreeSeconds() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        monotonicMillis += 3_600_000;
+        assertThat(times.millis(0)).isEqualTo(STAMP + 3_000);
+        times.look();
+        pass(1_000);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 4_000);
+    }
+
+    @Test
+    void besideOlderNodesTimeIsNotBehindTheirs() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        times.setOlderTime(OptionalLong.of(STAMP + 3_600_000));
+        pass(2_000);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 3_602_000);
+    }
+
+    @Test
+    void timeDoesNotFallBehindOwnStampsWhenTheLastOlderNodeIsUpgraded() {
+        times.applied(0, STAMP, times.passedMillis(), false);
+        times.setOlderTime(OptionalLong.of(STAMP + 3_600_000));
+        times.applied(0, times.millis(0), times.passedMillis(), true);
+        times.setOlderTime(OptionalLong.empty());
+        pass(60_000);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 3_660_000);
+    }
+
+    @Test
+    void timeGoesOnFromTheArrivalOfAnEntryEvenIfItIsAppliedLater() {
+        long arrivedMillis = times.passedMillis();
+        pass(2_000);
+        times.applied(0, STAMP, arrivedMillis, false);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 2_000);
+    }
+}

@@ -1,0 +1,170 @@
+package io.ringleader.node.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.sim.VirtualProcess;
+import io.ringleader.lab.sim.VirtualWorld;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.StoreHost.Committed;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.Command;
+import io.ringleader.store.CommandBatch;
+import io.ringleader.store.Part;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.TransactionCommands;
+import io.ringleader.store.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the store loop while replicas are created and deleted. */
+class StoreHostTest {
+    private final VirtualWorld world = new VirtualWorld(1, 0);
+    private final VirtualProcess process = world.process("node1");
+    private final Loop storeLoop = process.loop("store", 0);
+    private final Loop snapshotLoop = process.loop("snapshot", 0);
+    private final List<Integer> seen = new ArrayList<>();
+    private final List<Long> answered = new ArrayList<>();
+    private final LoopRef<StoreHost.Ticks> raft = new LoopRef<>(process.loop("raft", 0));
+    private final StoreHost host =
+            new StoreHost(3, storeLoop, world, 1_000, (node, response) -> answered.add(response.requestId()), raft);
+
+    @BeforeEach
+    void start() {
+        raft.set(new StoreHost.Ticks() {
+            @Override
+            public void onTickNeeded(int partition, Pending.ReadWork read, long nowMillis) {}
+
+            @Override
+            public void onSizes(Map<Integer, Long> sizes, long heapBytes) {}
+        });
+    }
+
+    @Test
+    void digestsGoOnIfAReplicaIsDeletedMeanwhile() {
+        for (int partition = 0; partition < 3; partition++) {
+            host.add(partition);
+        }
+        host.readAll(
+                snapshotLoop,
+                (partition, capture) -> {
+                    seen.add(partition);
+                    storeLoop.execute(() -> host.remove(partition));
+                },
+                () -> seen.add(-1));
+        world.runMillis(10);
+        assertThat(seen).containsExactly(0, 1, 2, -1);
+    }
+
+    /** Sets 40 items of 10 KB, each in an entry of its own. */
+    private void fill(long firstIndex) {
+        for (int i = 0; i < 40; i++) {
+            byte[] batch = Command.batch(1, 1, firstIndex + i, List.of(Command.set("k" + i, "v".repeat(10_000))));
+            byte[] payload = CommandBatch.stamp(batch, 0, batch.length, world.wallMillis(), 1 << 30, 10_000);
+            Entry entry = new Entry(firstIndex + i, 1, EntryType.COMMANDS, payload);
+            storeLoop.execute(() -> host.apply(0, List.of(new Committed(entry, null)), host.times.passedMillis()));
+            world.runMillis(1);
+        }
+    }
+
+    @Test
+    void readersOfCapturesEndWhenOldVersionsTakeTheLastOfTheMemory() {
+        host.add(0);
+        host.add(1);
+        host.limitHeap(1 << 20);
+        fill(1);
+        for (int reader = 1; reader <= 3; reader++) {
+            int number = reader;
+            SnapshotCapture[] captured = new SnapshotCapture[1];
+            host.captureAfter(-1, (partition, capture) -> captured[0] = capture, () -> {
+                seen.add(number);
+                captured[0].release();
+            });
+            world.runMillis(1);
+            fill(1 + 40 * reader);
+        }
+        fill(161);
+        assertThat(seen).as("the readers that were ended").startsWith(1).doesNotContain(3);
+    }
+
+    private void storeAnItem(int partition) {
+        applyFirst(partition, Command.batch(1, 1, 1, List.of(Command.set("k", "v"))));
+    }
+
+    private void applyFirst(int partition, byte[] batch) {
+        Entry entry = new Entry(1, 1, EntryType.COMMANDS, Command.stamped(batch, world.wallMillis()));
+        host.apply(partition, List.of(new Committed(entry, null)), host.times.passedMillis());
+    }
+
+    @Test
+    void countersNeverFallWhenReplicasAreDeletedOrReplaced() {
+        for (int partition = 0; partition < 3; partition++) {
+            host.add(partition);
+            storeAnItem(partition);
+        }
+        host.remove(0);
+        host.replace(1, new PartitionStore(1), 1);
+        assertThat(host.counters().get(Counter.ITEMS_STORED)).isEqualTo(3);
+    }
+
+    private void applyTick(long index, long stampMillis) {
+        Entry tick = new Entry(index, 1, EntryType.COMMANDS, CommandBatch.tick(stampMillis));
+        host.apply(0, List.of(new Committed(tick, null)), host.times.passedMillis());
+    }
+
+    @Test
+    void aFollowerTakesTheTimeOfItsLeaderEvenIfTheStampIsNotNew() {
+        long stampMillis = PartitionTimes.BEGIN_MILLIS + 60_000;
+        host.add(0);
+        applyTick(1, stampMillis);
+        world.runMillis(1_500);
+        applyTick(2, stampMillis);
+        assertThat(host.times.millis(0)).isEqualTo(stampMillis);
+    }
+
+    /** Begins a transaction that changes the key and does not end. */
+    private void lock(int partition) {
+        byte[] key = {'k'};
+        ByteWriter parts = new ByteWriter();
+        new Part().begin(key, 0, 1).store(0, 0, key, 0, 1).writeTo(parts);
+        TransactionId id = new TransactionId(1, 1, 1);
+        int[] participants = {partition, 2};
+        applyFirst(
+                partition,
+                Command.batch(
+                        CommandBatch.TRANSACTION_SESSIONS + 1,
+                        1,
+                        1,
+                        1,
+                        out -> TransactionCommands.prepare(out, id, 0, 2_000, participants, parts)));
+    }
+
+    private void read(int partition, long requestId) {
+        byte[] get = Command.encode(List.of(Command.get("k")));
+        BatchRequest request = new BatchRequest(1, requestId, partition, false, 1, get);
+        host.read(partition, new ReadWork(request, world.wallMillis()));
+    }
+
+    @Test
+    void aNewReplicaDoesNotAnswerReadsOfItsPredecessor() {
+        for (int partition = 0; partition < 2; partition++) {
+            host.add(partition);
+            lock(partition);
+            read(partition, 10 + partition);
+        }
+        assertThat(answered).as("both reads wait for the lock").isEmpty();
+        host.remove(0);
+        host.add(0);
+        world.runMillis(100);
+        assertThat(answered).containsExactly(11L);
+    }
+}

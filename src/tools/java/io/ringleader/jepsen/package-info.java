@@ -1,6 +1,0 @@
-/**
- * Runs in the manner of Jepsen: clients of real nodes in network namespaces, a nemesis that injects faults, and checks
- * of all answers. {@code make jepsen} runs {@link io.ringleader.jepsen.Jepsen}. docs/jepsen.md says what the result
- * means.
- */
-package io.ringleader.jepsen;

@@ -1,5 +1,0 @@
-/**
- * The faults of a simulation. Each kind of fault is a {@link io.ringleader.verify.sim.fault.Fault}, and
- * {@link io.ringleader.verify.sim.fault.Faults} draws the faults of a run.
- */
-package io.ringleader.verify.sim.fault;
