@@ -4,78 +4,42 @@
 MVN ?= mvn -q -B
 ARGS ?=
 JAR := target/ringleader.jar
+# A program of src/lab follows after a dot. The jar supplies the libraries.
+LAB := java -cp target/classes:$(JAR) io.ringleader.lab
+# the same, for programs that run tests
+LAB_WITH_TESTS = java -cp target/test-classes:target/classes:$$(cat target/test.classpath) io.ringleader.lab
+# the value of a variable as it was typed, as one word for the shell. Otherwise, make would replace the "$|" in ROWS="p50$|p99$"
+typed = '$(subst ','\'',$(value $1))'
 
 .DEFAULT_GOAL := help
-.PHONY: help build package release-files run sim show play play-copy always exercise handout grade picture soak test test-long model-check mutants put-back test-differential test-clients test-failover jepsen bench bench-memory bench-restart bench-micro \
-	format check-config clean
+.PHONY: help always test-classes $(shell sed -n 's/^\([a-z-]*\):.*\#\# .*/\1/p' Makefile)
 
-help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+help:
+	@awk -F ':.*## ' '/^##@ / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
+		/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+test-classes:
+	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile=target/test.classpath
+
+##@ Run
+
+# exec: Ctrl-C goes to the program itself, which stops its nodes and ends without an error
+run: build ## Run a cluster on this machine until Ctrl-C (ARGS="--nodes 5")
+	@exec bin/ringleader local $(ARGS)
 
 build: $(JAR) ## Make target/ringleader.jar, without tests
 
 $(JAR): pom.xml $(shell find src/main src/lab/java src/lab/resources -type f)
 	$(MVN) -Dmaven.test.skip=true package
 
-package: build ## Make a tarball and a Debian package with a Java of their own, in target/package
-	@deploy/package/make.sh
+FILE ?= data/cluster.toml
+check-config: build ## Check a configuration file (FILE=data/cluster.toml)
+	@bin/ringleader check "$(FILE)"
 
-# exec: Ctrl-C goes to the program itself, which stops its nodes and ends without an error
-run: build ## Run a cluster on this machine until Ctrl-C (ARGS="--nodes 5")
-	@exec bin/ringleader local $(ARGS)
+clean: ## Remove what was built; data stays
+	$(MVN) clean
 
-release-files: build ## Keep what this release writes to disk, for the tests of later ones: once, at its tag
-	@src/lab/bin/release-files.sh
-
-test: ## Build, run the tests that find most for their time, and check the format
-	$(MVN) verify
-
-# Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority.
-test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
-	$(MVN) -DskipTests package
-	nice -n 15 $(MVN) -Plong surefire:test & \
-		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real
-
-model-check: ## Visit all states of small clusters
-	$(MVN) -DargLine=-Xmx3g -Dtest=ModelCheckerTest test
-
-SECONDS_LONG ?= 300
-test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCACHED=path), installing it if that is possible
-	@src/lab/bin/install-memcached.sh
-	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='*DifferentialIT' \
-		-Dringleader.differential.seconds=$(SECONDS_LONG) -Dringleader.differential.seed=$$(date +%s) verify
-
-ONLY ?=
-test-clients: build ## Let client libraries loose on a cluster, and kill a node under them (ARGS=--write: tables into docs, ONLY=regex: kill only, ONLY=locks: lock libraries)
-	@ONLY='$(ONLY)' src/lab/clients/run.sh $(ARGS)
-
-mutants: ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
-	$(MVN) -Dtest=$(if $(TABLE),MutantTableGate,MutantGate) -Dringleader.mutants.only="$(ONLY)" -Dringleader.mutants.seconds=$(or $(SECONDS),0.5) test
-
-put-back: ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 each)
-	$(MVN) -Dtest=PutBackGate -Dringleader.mutants.only="$(ONLY)" -Dringleader.putback.minutes=$(MINUTES) test
-
-test-failover: build ## Measure what clients notice of faults, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: tables into docs)
-	$(MVN) -Dtest='FailoverGate,OverloadGate,FairnessGate,KubernetesGate' -Dringleader.failover.only="$(ONLY)" -Dringleader.failover.seconds=$(or $(SECONDS),15) \
-		-Dtest.forks=1 -Dringleader.failover.write=$(if $(filter --write,$(ARGS)),true,false) test
-
-WORKLOAD ?= .*
-NEMESIS ?= .*
-MUTANT ?=
-jepsen: MINUTES = 60
-jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
-	$(MVN) test-compile
-	@java -cp target/classes:$(JAR) io.ringleader.lab.faults.jepsen.Jepsen --minutes $(MINUTES) \
-		--workload '$(WORKLOAD)' --nemesis '$(NEMESIS)' --mutant '$(MUTANT)' $(ARGS)
-
-SEED ?= 1
-sim: build ## Run one simulated cluster, with everything that goes wrong in it (SEED=1, ARGS="--html run.html")
-	@bin/ringleader simulate --seed $(SEED) $(ARGS)
-
-SCRIPT ?= election
-show: ## Run a narrated script of src/lab/course/lessons and make a page for a browser of it (SCRIPT=election, figure-7, lost-leader, ...)
-	$(MVN) test-compile
-	@java -cp target/classes io.ringleader.lab.learn.ShowScript $(SCRIPT) target/show/$(SCRIPT).html
+##@ Learn
 
 PLAY := target/play/index.html
 # where the files of this project are on the web, such as https://example.org/ringleader/blob/main/. The page then links to the code
@@ -83,12 +47,9 @@ REPOSITORY ?=
 play: $(PLAY) ## Make a page for a browser, in which you play with the Raft of this project, and break it (REPOSITORY=address for links to the code)
 	@echo "Open this in a browser: file://$(abspath $(PLAY))"
 
-play-copy: $(PLAY) ## Renew docs/play.html, the copy of that page which needs no build
-	cp $(PLAY) docs/play.html
-
 # The order of TeaVM's output depends on the identity hashes of objects. hashCode=2 makes them constant, so that each build gives
 # the same bytes.
-$(PLAY): pom.xml target/play/repository $(shell find src -type f ! -name '*.md')
+$(PLAY): pom.xml target/play/repository $(shell find src/main src/lab -type f ! -name '*.md')
 	$(MVN) -Pplay compile
 	@java -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 \
 		-cp target/classes:$$(cat target/play.classpath) io.ringleader.lab.play.PlayPage $(PLAY) '$(REPOSITORY)'
@@ -97,6 +58,14 @@ $(PLAY): pom.xml target/play/repository $(shell find src -type f ! -name '*.md')
 target/play/repository: always
 	@mkdir -p $(@D)
 	@echo '$(REPOSITORY)' | cmp -s - $@ || echo '$(REPOSITORY)' > $@
+
+SCRIPT ?= election
+show: build ## Run a narrated script of src/lab/course/lessons and make a page for a browser of it (SCRIPT=election, figure-7, lost-leader, ...)
+	@$(LAB).learn.ShowScript $(SCRIPT) target/show/$(SCRIPT).html
+
+SEED ?= 1
+sim: build ## Run one simulated cluster, with everything that goes wrong in it (SEED=1, ARGS="--html run.html")
+	@bin/ringleader simulate --seed $(SEED) $(ARGS)
 
 RULE ?=
 exercise: ## Write a rule of Raft yourself, without it in a copy of the code (RULE=name; without a name, lists the exercises)
@@ -111,34 +80,65 @@ handout: ## Make the folder "handout" for students: all exercises, and no soluti
 
 FROM ?= exercise
 POINTS ?= target/points.json
-grade: ## Run the tests of all exercises in a folder, and write the points as JSON (FROM=exercise, POINTS=target/points.json)
-	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile=target/grade.classpath
-	@java -cp target/test-classes:target/classes:$$(cat target/grade.classpath) io.ringleader.lab.learn.Grade '$(FROM)' '$(POINTS)'
+grade: test-classes ## Run the tests of all exercises in a folder, and write the points as JSON (FROM=exercise, POINTS=target/points.json)
+	@$(LAB_WITH_TESTS).learn.Grade '$(FROM)' '$(POINTS)'
 
-picture: SCRIPT = lost-leader
-picture: PLAYED = free//nodes+3;start+1+2+3;timeout+1;stabilize;propose+1+a;stabilize;propose+1+b;drop+1+3;deliver+1+2;drop;crash+1;timeout+2;deliver;deliver;deliver;deliver
-picture: show $(PLAY) ## Take the pictures in the README anew, with Chromium
-	@src/lab/bin/install-chromium.sh
-	@java -cp target/classes io.ringleader.lab.browser.Screenshot target/show/$(SCRIPT).html docs/trace.png -nnnnnn
-	@java -cp target/classes io.ringleader.lab.browser.Screenshot '$(PLAY)#$(PLAYED)' docs/play.png ''
+##@ Test
+
+test: ## Build, run the main tests, and check the format: five minutes
+	@src/lab/bin/tests.sh $(MVN) verify
+
+# Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority.
+test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
+	@$(MVN) -DskipTests package
+	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong surefire:test & \
+		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real'
+
+format: ## Format the sources
+	$(MVN) spotless:apply
 
 MINUTES ?= 10
 soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
 	@bin/ringleader simulate --minutes $(MINUTES)
 
+model-check: ## Visit all states of small clusters
+	$(MVN) -DargLine=-Xmx3g -Dtest=ModelCheckerTest test
+
+mutants: test-classes ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
+	@$(LAB_WITH_TESTS).mutants.Trials --only=$(call typed,ONLY) $(if $(TABLE),--table) --seconds $(or $(SECONDS),0.5)
+
+put-back: build ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 each)
+	@$(LAB).mutants.PutBack --only=$(call typed,ONLY) --minutes $(MINUTES)
+
+SECONDS_LONG ?= 300
+test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCACHED=path), installing it if that is possible
+	@src/lab/bin/install-memcached.sh
+	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='*DifferentialIT' \
+		-Dringleader.differential.seconds=$(SECONDS_LONG) -Dringleader.differential.seed=$$(date +%s) verify
+
+ONLY ?=
+test-clients: build ## Let client libraries loose on a cluster, and kill a node under them (ARGS=--write: tables into docs, ONLY=regex: kill only, ONLY=locks: lock libraries)
+	@ONLY='$(ONLY)' src/lab/clients/run.sh $(ARGS)
+
+WORKLOAD ?= .*
+NEMESIS ?= .*
+MUTANT ?=
+jepsen: MINUTES = 60
+jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
+	@$(LAB).faults.jepsen.Jepsen --minutes $(MINUTES) \
+		--workload '$(WORKLOAD)' --nemesis '$(NEMESIS)' --mutant '$(MUTANT)' $(ARGS)
+
+##@ Measure
+
 ROUNDS ?= 5
-MEASURE = java -cp target/classes:$(JAR) io.ringleader.lab.compare
-# the value of a variable as it was typed, as one word for the shell. Otherwise, make would replace the "$|" in ROWS="p50$|p99$"
-typed = '$(subst ','\'',$(value $1))'
+MEASURE = $(LAB).compare
 bench: build ## Measure beside memcached, Redis and etcd for more than 90 minutes, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
-	$(MVN) test-compile
 	@$(MEASURE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)
 
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)
 	@src/lab/bin/install-databases.sh
-	$(MVN) test-compile
 	@$(MEASURE).MemoryComparison --items $(ITEMS)
 	@$(MEASURE).Capacity
 	@$(MEASURE).FullNodes
@@ -146,7 +146,6 @@ bench-memory: build ## Measure the memory that an item takes, how many fit into 
 		-cp target/classes:$(JAR) io.ringleader.lab.compare.StoreStalls # the heap as in bin/ringleader
 
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
-	$(MVN) test-compile
 	@$(MEASURE).RestartBench $(ARGS)
 
 MICRO ?= .*
@@ -156,12 +155,23 @@ bench-micro: ## Measure single parts with JMH: time and bytes allocated per oper
 	@java -cp target/bench-micro-classes:target/classes:$$(cat target/bench-micro.classpath) org.openjdk.jmh.Main '$(MICRO)' \
 		-bm avgt -tu ns -prof gc -foe true $(MICRO_ARGS)
 
-format: ## Format the sources
-	$(MVN) spotless:apply
+test-failover: build ## Measure what clients notice of faults, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: tables into docs)
+	@$(LAB).faults.failover.Failover --only=$(call typed,ONLY) --seconds $(or $(SECONDS),15) $(ARGS)
 
-FILE ?= data/cluster.toml
-check-config: build ## Check a configuration file (FILE=data/cluster.toml)
-	@bin/ringleader check "$(FILE)"
+##@ Release
 
-clean: ## Remove what was built; data stays
-	$(MVN) clean
+package: build ## Make a tarball and a Debian package with a Java of their own, in target/package
+	@deploy/package/make.sh
+
+release-files: build ## Keep what this release writes to disk, for the tests of later ones: once, at its tag
+	@src/lab/bin/release-files.sh
+
+play-copy: $(PLAY) ## Renew docs/play.html, the copy of that page which needs no build
+	cp $(PLAY) docs/play.html
+
+picture: SCRIPT = lost-leader
+picture: PLAYED = free//nodes+3;start+1+2+3;timeout+1;stabilize;propose+1+a;stabilize;propose+1+b;drop+1+3;deliver+1+2;drop;crash+1;timeout+2;deliver;deliver;deliver;deliver
+picture: show $(PLAY) ## Take the pictures in the README again, with Chromium
+	@src/lab/bin/install-chromium.sh
+	@$(LAB).browser.Screenshot target/show/$(SCRIPT).html docs/images/trace.png -nnnnnn
+	@$(LAB).browser.Screenshot '$(PLAY)#$(PLAYED)' docs/images/play.png ''

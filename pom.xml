@@ -45,8 +45,6 @@
     <!-- "make test" leaves out tests with the tag "long", and starts real nodes only in CrashIT -->
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
-    <!-- a process for each core. Measurements set 1, because they would disturb each other -->
-    <test.forks>1C</test.forks>
     <integration.tests>**/CrashIT.java</integration.tests>
   </properties>
 
@@ -287,7 +285,7 @@
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
-          <forkCount>${test.forks}</forkCount>
+          <forkCount>1C</forkCount>
           <systemPropertyVariables>
             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>

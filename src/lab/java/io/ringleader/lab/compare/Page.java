@@ -51,7 +51,7 @@ record Page(
         page.append(comparesBuilds() ? table() + "\n" : details());
         if (!plots.isEmpty()) {
             page.append("## Plots\n\nFrom the first round.\n\n");
-            plots.forEach(name -> page.append("![%s](benchmarks-%s.svg)\n\n".formatted(name, name)));
+            plots.forEach(name -> page.append("![%s](images/benchmarks-%s.svg)\n\n".formatted(name, name)));
         }
         page.append(method()).append(systems()).append(loads());
         if (!problems.isEmpty()) {

@@ -56,9 +56,10 @@ final class Plots {
     }
 
     void write(Path directory) throws IOException {
+        Path images = Files.createDirectories(directory.resolve("images"));
         for (String name : names()) {
             Files.writeString(
-                    directory.resolve("benchmarks-" + name + ".svg"),
+                    images.resolve("benchmarks-" + name + ".svg"),
                     plots.get(name).render());
         }
     }

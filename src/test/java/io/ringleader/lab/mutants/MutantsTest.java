@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the lists of mutants fit the source. {@link MutantGate} checks that tests notice the mutants. */
+/** Checks that the lists of mutants fit the source. {@link Trials} checks that tests notice the mutants. */
 class MutantsTest {
     @TempDir
     Path directory;

@@ -8,11 +8,15 @@ import java.nio.file.Path;
 final class Page {
     private static final Path PAGE = Path.of("docs/failover.md");
 
-    private Page() {}
+    private final boolean writes;
+
+    Page(boolean writes) {
+        this.writes = writes;
+    }
 
     /** @param name of the table, as in {@code <!-- name: begin -->} */
-    static void write(String name, String table) throws IOException {
-        if (!Boolean.getBoolean("ringleader.failover.write")) {
+    void write(String name, String table) throws IOException {
+        if (!writes) {
             return;
         }
         String page = Files.readString(PAGE);

@@ -1,11 +1,7 @@
 package io.ringleader.lab.faults.failover;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import io.ringleader.lab.faults.namespaces.NamespaceCluster;
 import io.ringleader.lab.faults.namespaces.NamespaceNode;
-import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,16 +11,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /**
  * Sends three times as many commands as the cluster can handle, for a minute. Memory must stay limited, the number of
  * successful answers must hardly fall, and the cluster must recover soon. Part of {@code make test-failover} ({@code
  * ONLY=overload}).
  */
-class OverloadGate {
+final class Overload {
     private static final Duration WARM_UP = Duration.ofSeconds(10);
     private static final Duration PEAK = Duration.ofSeconds(8);
     private static final Duration OVERLOAD = Duration.ofSeconds(Integer.getInteger("ringleader.overload.seconds", 60));
@@ -33,7 +26,7 @@ class OverloadGate {
     private static final int RECOVERY_SAMPLES = 20;
     private static final int CONNECTIONS = 16;
     /**
-     * The numbers of commands under way on each connection. The test tries each, and the highest rate is the capacity.
+     * The numbers of commands under way on each connection. This class tries each, and the highest rate is the capacity.
      */
     private static final List<Integer> PIPELINES = List.of(64, 256, 1024);
 
@@ -42,30 +35,20 @@ class OverloadGate {
     /** The cluster has recovered when its latency is at most this many times as high as before the overload. */
     private static final double AS_BEFORE = 2;
 
-    private NamespaceCluster cluster;
+    private final NamespaceCluster cluster;
 
-    @BeforeEach
-    void start() throws IOException {
-        boolean wanted = "overload".matches(".*(" + System.getProperty("ringleader.failover.only", "") + ").*");
-        if (!wanted) {
-            abort("Not asked for.");
-        }
-        try {
-            cluster = NamespaceCluster.started(3, Map.of("cluster.partitions", 64));
-        } catch (UnavailableException e) {
-            abort(e.getMessage());
+    private Overload(NamespaceCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns what failed. */
+    static List<String> run(Page page) throws Exception {
+        try (NamespaceCluster cluster = NamespaceCluster.started(3, Map.of("cluster.partitions", 64))) {
+            return new Overload(cluster).measure(page);
         }
     }
 
-    @AfterEach
-    void stop() throws IOException {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
-    @Test
-    void anOverloadHarmsNothingForLong() throws Exception {
+    private List<String> measure(Page page) throws Exception {
         Load.Result peak = peak();
         double quietMillis = Victims.run(cluster.nodes(), QUIET).latencyMillis()[1];
         long memoryBefore = residentMiB();
@@ -106,15 +89,15 @@ class OverloadGate {
                         AS_BEFORE,
                         recovered < 0 ? "more than " + RECOVERY_SAMPLES : recovered);
         System.out.print(table);
-        Page.write("overload", table);
+        page.write("overload", table);
         List<String> failures = new ArrayList<>();
         if (over.perSecond() < GOODPUT_LEAST * best) {
-            failures.add("goodput");
+            failures.add("An overload lowers the rate of successful commands.");
         }
         if (recovered < 0) {
-            failures.add("recovery");
+            failures.add("The cluster does not recover from an overload.");
         }
-        assertThat(failures).as("what an overload has harmed").isEmpty();
+        return failures;
     }
 
     private Load.Result peak() throws IOException {

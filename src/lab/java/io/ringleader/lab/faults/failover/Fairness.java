@@ -1,14 +1,10 @@
 package io.ringleader.lab.faults.failover;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.namespaces.Fault;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster;
 import io.ringleader.lab.faults.namespaces.NamespaceNode;
 import io.ringleader.lab.faults.namespaces.Standings;
-import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -21,14 +17,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /**
  * Measures how much one bad client or node disturbs all others, compared with a quiet run just before. There must be no
  * errors, and no delay above the limit of the scenario. Part of {@code make test-failover} ({@code ONLY=fairness}).
  */
-class FairnessGate {
+final class Fairness {
     private static final Duration MEASURED = Duration.ofSeconds(8);
     private static final Duration SETTLED = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -79,26 +73,20 @@ class FairnessGate {
     /** Clients that ask for as much as possible may take their share of the processors, but not the share of others. */
     private static final Bound A_SHARE = new Bound(0.25, 10);
 
-    private NamespaceCluster cluster;
+    private final NamespaceCluster cluster;
 
-    @AfterEach
-    void stop() throws IOException {
-        if (cluster != null) {
-            cluster.close();
+    private Fairness(NamespaceCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns what failed. */
+    static List<String> run(Page page) throws Exception {
+        try (NamespaceCluster cluster = NamespaceCluster.started(3, Map.of())) {
+            return new Fairness(cluster).measure(page);
         }
     }
 
-    @Test
-    void otherClientsKeepTheirShare() throws Exception {
-        boolean wanted = "fairness".matches(".*(" + System.getProperty("ringleader.failover.only", "") + ").*");
-        if (!wanted) {
-            abort("Not asked for.");
-        }
-        try {
-            cluster = NamespaceCluster.started(3, Map.of());
-        } catch (UnavailableException e) {
-            abort(e.getMessage());
-        }
+    private List<String> measure(Page page) throws Exception {
         List<String> failures = new ArrayList<>();
         StringBuilder table = new StringBuilder(HEAD);
         System.out.print(HEAD);
@@ -115,8 +103,8 @@ class FairnessGate {
         compare("is a follower that stands still", pause, others, NO_HARM, table, failures);
         Offence kill = () -> fault(new Fault.Killed(follower));
         compare("is a follower that is dead", kill, others, NO_HARM, table, failures);
-        Page.write("fairness", table.toString());
-        assertThat(failures).isEmpty();
+        page.write("fairness", table.toString());
+        return failures;
     }
 
     private void compare(

@@ -1,7 +1,5 @@
 package io.ringleader.lab.mutants;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -12,9 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Puts the faults of {@code faults.toml} back, one at a time, and runs {@code ringleader simulate} until it notices the
@@ -23,9 +24,8 @@ import org.junit.jupiter.api.Test;
  * <p>A failure counts only if the unchanged program passes with the same seed. Time is processor time divided by the
  * number of cores. So the result does not depend on what else the machine does.
  */
-class PutBackGate {
-    private static final String ONLY = System.getProperty("ringleader.mutants.only", "");
-    private static final double MINUTES = Double.parseDouble(System.getProperty("ringleader.putback.minutes", "10"));
+@Command(name = "make put-back", mixinStandardHelpOptions = true)
+final class PutBack implements Callable<Integer> {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final String ENDLESS_MINUTES = "1000000";
     /** The lines of a failure are this line, the plan of the run, and the message. */
@@ -42,16 +42,28 @@ class PutBackGate {
 
     private record Found(double seconds, String seed, String message) {}
 
-    @Test
-    void theSimulatorNoticesEveryFault() throws IOException, InterruptedException {
-        List<Mutant> faults = Mutant.faults().stream()
-                .filter(each -> each.name().matches(".*(" + ONLY + ").*"))
-                .toList();
-        assertThat(faults).as("faults that match " + ONLY).isNotEmpty();
-        if (ONLY.isEmpty()) {
-            assertThat(search(ChangedClasses.CLASS_PATH, false))
-                    .as("what the simulator finds without a fault")
-                    .isEmpty();
+    @Option(names = "--only", description = "A regular expression for a part of the names of the faults.")
+    private String only = "";
+
+    @Option(names = "--minutes", description = "How long the simulator may search for each fault.")
+    private double minutes = 10;
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new PutBack()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<Mutant> faults =
+                Mutant.faults().stream().filter(each -> each.isSelectedBy(only)).toList();
+        if (faults.isEmpty()) {
+            System.err.println("No name in src/lab/mutants/faults.toml matches \"" + only + "\".");
+            return 2;
+        }
+        Optional<Found> withoutFault = only.isEmpty() ? search(ChangedClasses.CLASS_PATH, false) : Optional.empty();
+        if (withoutFault.isPresent()) {
+            System.err.println("The simulator fails even without a fault: " + withoutFault.get());
+            return 1;
         }
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "mutants")), "put-back");
         List<String> unnoticed = new ArrayList<>();
@@ -68,9 +80,10 @@ class PutBackGate {
                 unnoticed.add(fault.name());
             }
         }
-        assertThat(unnoticed)
-                .as("faults that the simulator does not notice within " + MINUTES + " minutes")
-                .isEmpty();
+        if (!unnoticed.isEmpty()) {
+            System.err.println("The simulator does not notice within " + minutes + " minutes: " + unnoticed);
+        }
+        return unnoticed.isEmpty() ? 0 : 1;
     }
 
     /**
@@ -78,12 +91,12 @@ class PutBackGate {
      *
      * @param compares whether to ignore runs that also fail with the classes of this process
      */
-    private static Optional<Found> search(String classPath, boolean compares) throws IOException, InterruptedException {
+    private Optional<Found> search(String classPath, boolean compares) throws IOException, InterruptedException {
         Process process = simulate(classPath, "--minutes", ENDLESS_MINUTES).start();
         try (BufferedReader output = process.inputReader()) {
             List<String> failure = new ArrayList<>();
             double seconds = 0;
-            while (seconds < MINUTES * 60) {
+            while (seconds < minutes * 60) {
                 String line = output.readLine(); // the simulator reports at least every ten seconds
                 if (line == null) {
                     throw new IllegalStateException("The simulator ended: " + String.join("\n", failure));

@@ -1,8 +1,5 @@
 package io.ringleader.lab.faults.failover;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import io.ringleader.lab.faults.namespaces.NamespaceCluster;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster.Feature;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
@@ -13,50 +10,50 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import java.util.function.Predicate;
 
 /**
- * Measures the effects of faults on clients, and prints a table. It takes minutes and needs root, so it runs only on
- * request: {@code make test-failover}. {@code ONLY=regex} selects faults by name, and {@code SECONDS} is the duration
- * of each. Fails if an acknowledged write is lost, was applied twice, or was not visible afterwards.
+ * Measures the effects of faults on clients, and prints a table. A scenario fails if an acknowledged write is lost, was
+ * applied twice, or was not visible afterwards.
  */
-class FailoverGate {
-    private static final String ONLY = System.getProperty("ringleader.failover.only", "");
-    private static final Duration HOLD = Duration.ofSeconds(Integer.getInteger("ringleader.failover.seconds", 15));
-
+final class FaultTables implements AutoCloseable {
     /** Scenarios with an equal shape use the same cluster. */
     private record Shape(int nodes, Set<Feature> features, int fillMiB) {}
 
+    private final Predicate<String> isChosen;
+    private final Duration hold;
+    private final Page page;
     private NamespaceCluster cluster;
     private Shape shape;
     /** The longest wait in the scenario without a fault; 0 if that scenario was not chosen. */
     private long nothingMillis;
 
-    @AfterEach
-    void removeTheCluster() throws IOException {
+    /** @param hold the duration of each fault */
+    FaultTables(Predicate<String> isChosen, Duration hold, Page page) {
+        this.isChosen = isChosen;
+        this.hold = hold;
+        this.page = page;
+    }
+
+    /** Removes the cluster. */
+    @Override
+    public void close() throws IOException {
         if (cluster != null) {
             cluster.close();
+            cluster = null;
         }
     }
 
-    @Test
-    void nothingIsLostOrDoubledWhateverFails() throws Exception {
-        run("failover", Scenario.faults());
-    }
-
-    @Test
-    void nothingIsLostOrDoubledWhileTheRingChanges() throws Exception {
-        run("ring", Scenario.rings());
-    }
-
-    /** @param table its name in the documentation */
-    private void run(String table, List<Scenario> scenarios) throws Exception {
+    /**
+     * @param table its name in the documentation
+     * @return what failed
+     */
+    List<String> run(String table, List<Scenario> scenarios) throws Exception {
         List<Scenario> chosen = scenarios.stream()
-                .filter(scenario -> scenario.name().matches(".*(" + ONLY + ").*"))
+                .filter(scenario -> isChosen.test(scenario.name()))
                 .toList();
         if (chosen.isEmpty()) {
-            return;
+            return List.of();
         }
         StringBuilder rows = new StringBuilder(Noticed.HEAD);
         System.out.print(Noticed.HEAD);
@@ -67,15 +64,15 @@ class FailoverGate {
             System.out.println(row);
             rows.append(row).append('\n');
         }
-        Page.write(table, rows.toString());
-        assertThat(failures).isEmpty();
+        page.write(table, rows.toString());
+        return failures;
     }
 
     private String row(int number, Scenario scenario, List<String> failures) throws Exception {
         try {
             NamespaceCluster before = cluster;
             prepare(scenario);
-            Noticed noticed = new FaultRun(number, scenario, cluster, HOLD).run(cluster != before);
+            Noticed noticed = new FaultRun(number, scenario, cluster, hold).run(cluster != before);
             failures.addAll(noticed.violations());
             cluster.awaitReady();
             if (scenario.name().equals(Scenario.NOTHING)) {
@@ -86,8 +83,7 @@ class FailoverGate {
             return "| " + scenario + " | not measured: " + e.getMessage() + " | | | | | | | | |";
         } catch (IOException | AssertionError e) {
             failures.add(scenario + ": " + e);
-            removeTheCluster();
-            cluster = null;
+            close();
             return "| " + scenario + " | **failed**: " + e.getMessage() + " | | | | | | | | |";
         }
     }
@@ -98,8 +94,7 @@ class FailoverGate {
         if (cluster != null && needed.equals(shape)) {
             return;
         }
-        removeTheCluster();
-        cluster = null;
+        close();
         Map<String, Object> settings = new HashMap<>();
         settings.put("cluster.replicas", needed.nodes());
         settings.put("cluster.partitions", 64);
@@ -107,11 +102,7 @@ class FailoverGate {
             // more than the items need, because each partition has the same share of the memory, but not of the keys
             settings.put("limits.memory_bytes", (long) needed.fillMiB() * 3 / 2 << 20);
         }
-        try {
-            cluster = NamespaceCluster.started(needed.nodes(), settings, needed.features());
-            shape = needed;
-        } catch (UnavailableException e) {
-            abort(e.getMessage());
-        }
+        cluster = NamespaceCluster.started(needed.nodes(), settings, needed.features());
+        shape = needed;
     }
 }

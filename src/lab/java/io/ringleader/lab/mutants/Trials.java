@@ -1,7 +1,5 @@
 package io.ringleader.lab.mutants;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,19 +9,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * Runs a {@link Trial} of every mutant, and prints a table. It takes
- * minutes, so it runs only on request: {@code make mutants}. {@code ONLY=regex} selects mutants by name.
- */
-class MutantGate {
+/** The program of {@code make mutants}: runs a {@link Trial} of every mutant, and prints a table. */
+@Command(name = "make mutants", mixinStandardHelpOptions = true)
+final class Trials implements Callable<Integer> {
+    private static final File TABLE_OUTPUT = new File("target/mutants.log");
     private static final int REASON_CHARS_MAX = 110;
     private static final long LIMIT_MINUTES = 15;
 
@@ -44,27 +43,69 @@ class MutantGate {
         }
     }
 
-    @TempDir
-    Path directory;
+    @Option(names = "--only", description = "A regular expression for a part of the names of the mutants.")
+    private String only = "";
 
-    @Test
-    void everyMutantIsCaught() throws Exception {
-        String only = System.getProperty("ringleader.mutants.only", "");
-        List<Mutant> mutants =
-                Mutant.all().stream().filter(each -> each.isSelectedBy(only)).toList();
+    @Option(names = "--table", description = "Writes the table of mutants and the tests that notice them.")
+    private boolean writesTable;
+
+    @Option(names = "--seconds", description = "For the table: how long to look for more tests that notice a mutant.")
+    private double seconds = 0.5;
+
+    private Path directory;
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new Trials()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (writesTable) {
+            return writeTable();
+        }
+        directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "mutants")), "trials");
         if (only.isEmpty()) {
-            assertThat(trial(Optional.empty()))
-                    .as("without a mutation nothing fails")
-                    .containsExactly(Trial.SURVIVED);
+            String[] original = trial(Optional.empty());
+            if (!original[0].equals(Trial.SURVIVED)) {
+                System.err.println("A test fails even without a mutant: " + String.join(" ", original));
+                return 1;
+            }
         }
         System.out.println("| mutant | breaks | caught by | seeds | seconds | as |");
         System.out.println("| --- | --- | --- | --- | --- | --- |");
-        List<Verdict> verdicts = judge(mutants);
-        assertThat(verdicts.stream()
-                        .filter(each -> !each.caught())
-                        .map(each -> each.mutant().name()))
-                .as("mutants that nothing notices")
-                .isEmpty();
+        List<Mutant> chosen =
+                Mutant.all().stream().filter(each -> each.isSelectedBy(only)).toList();
+        List<Mutant> unnoticed = judge(chosen).stream()
+                .filter(each -> !each.caught())
+                .map(Verdict::mutant)
+                .toList();
+        if (!unnoticed.isEmpty()) {
+            System.err.println("Nothing notices these mutants: " + unnoticed);
+        }
+        return unnoticed.isEmpty() ? 0 : 1;
+    }
+
+    /** Starts {@link TableRun} until the table is complete. */
+    private int writeTable() throws IOException, InterruptedException {
+        ProcessBuilder run = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-ea",
+                        "-Xmx2g",
+                        // Each mutant has new classes, and runs too briefly for the optimising compiler.
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        ChangedClasses.CLASS_PATH,
+                        TableRun.class.getName(),
+                        only,
+                        Double.toString(seconds))
+                .redirectErrorStream(true)
+                .redirectOutput(TABLE_OUTPUT);
+        System.out.println("Writing " + MutantTable.FILE + ". The output of the tests goes to " + TABLE_OUTPUT + ".");
+        int exit;
+        do {
+            exit = run.start().waitFor();
+        } while (exit == TableRun.AGAIN);
+        return exit;
     }
 
     private List<Verdict> judge(List<Mutant> mutants) throws Exception {
@@ -87,7 +128,7 @@ class MutantGate {
     }
 
     private String[] trial(Optional<Mutant> mutant) throws IOException, InterruptedException {
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        String classPath = ChangedClasses.CLASS_PATH;
         if (mutant.isPresent()) {
             Path classes = directory.resolve(mutant.get().name());
             new MutantCompiler(classPath).compile(mutant.get(), classes);

@@ -1,88 +1,97 @@
 package io.ringleader.lab.faults.failover;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.namespaces.Pods;
-import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /**
  * Clients get no error while Kubernetes changes the pods of {@code deploy/kubernetes/ringleader.yaml}. Part of {@code
  * make test-failover} ({@code ONLY=kubernetes}).
  */
-class KubernetesGate {
+final class PodChanges {
     private static final Duration PATIENCE = Duration.ofSeconds(8);
     private static final long PAUSE_NANOS = 5_000_000L;
     private static final int CLIENTS = 8;
 
-    private Pods pods;
-    private String three;
+    private final Pods pods;
+    private final String three;
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     /** How many values each client has stored. */
     private final AtomicInteger[] stored = new AtomicInteger[CLIENTS];
 
     private volatile boolean stopping;
 
-    @BeforeEach
-    void startThreePods() throws IOException {
-        assumeTrue("kubernetes".matches(".*(" + System.getProperty("ringleader.failover.only", "") + ").*"));
-        try {
-            pods = new Pods();
-        } catch (UnavailableException e) {
-            abort(e.getMessage());
-        }
+    private PodChanges(Pods pods) throws IOException {
+        this.pods = pods;
         three = pods.configuration();
         pods.start(0, 3, three);
         pods.awaitReady();
     }
 
-    @AfterEach
-    void removeThem() throws IOException {
-        if (pods != null) {
-            pods.close();
+    /** Returns what failed. */
+    static List<String> run() throws Exception {
+        List<String> failures = new ArrayList<>();
+        failures.addAll(run("a rolling update", PodChanges::rollingUpdate));
+        failures.addAll(run("an outage of all pods", PodChanges::totalOutage));
+        failures.addAll(run("scaling by the steps of the manifest", PodChanges::scaling));
+        return failures;
+    }
+
+    private interface Trial {
+        void run(PodChanges changes) throws Exception;
+    }
+
+    private static List<String> run(String name, Trial trial) throws Exception {
+        try (Pods pods = new Pods()) {
+            PodChanges changes = new PodChanges(pods);
+            trial.run(changes);
+            System.out.println("Kubernetes, " + name + ": " + changes.errors.size() + " errors");
+            return changes.errors.stream()
+                    .distinct()
+                    .limit(10)
+                    .map(error -> name + ": " + error)
+                    .toList();
         }
     }
 
-    @Test
-    void aRollingUpdateShowsClientsNoError() throws Exception {
+    private void rollingUpdate() throws Exception {
         underLoad(() -> pods.update(three));
     }
 
-    @Test
-    void allDataIsThereAfterATotalOutage() throws Exception {
+    private void totalOutage() throws Exception {
         underLoad(() -> {});
         pods.failAll(three);
         pods.awaitReady();
         requireStored();
     }
 
-    @Test
-    void scalingByTheStepsOfTheManifestShowsClientsNoError() throws Exception {
+    private void scaling() throws Exception {
         String node3 = three.substring(three.lastIndexOf("[[node]]"));
         String five = three + "\n" + like(node3, 4) + "\n" + like(node3, 5) + "\n[ring]\nversion = 2\n";
         String threeAgain = three + "\n[ring]\nversion = 3\n";
         underLoad(() -> {
             pods.start(3, 5, five);
             pods.awaitReady();
-            assertThat(pods.apply(4, five)).contains("Ring 2 is in force", "16 of 16 partitions in place");
-            assertThat(pods.apply(0, threeAgain)).contains("Ring 3 is in force", "16 of 16 partitions in place");
+            requireInForce(2, pods.apply(4, five));
+            requireInForce(3, pods.apply(0, threeAgain));
             pods.scaleDown(3);
         });
+    }
+
+    private void requireInForce(int ring, String output) {
+        if (!output.contains("Ring " + ring + " is in force") || !output.contains("16 of 16 partitions in place")) {
+            errors.add("Ring " + ring + " is not in place: " + output);
+        }
     }
 
     private static String like(String node3, int id) {
@@ -114,16 +123,20 @@ class KubernetesGate {
                 thread.join();
             }
         }
-        assertThat(errors).isEmpty();
         requireStored();
     }
 
     private void requireStored() throws IOException {
         try (SocketClient client = connect()) {
             for (int number = 0; number < CLIENTS; number++) {
-                assertThat(stored[number]).hasPositiveValue();
+                if (stored[number].get() == 0) {
+                    errors.add("Client " + number + " has stored nothing.");
+                }
                 for (int i = 0; i < stored[number].get(); i++) {
-                    assertThat(client.get("key" + number + "-" + i)).hasValue("" + i);
+                    String key = "key" + number + "-" + i;
+                    if (!client.get(key).equals(Optional.of("" + i))) {
+                        errors.add("The value of " + key + " is lost.");
+                    }
                 }
             }
         }

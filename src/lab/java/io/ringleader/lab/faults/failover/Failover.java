@@ -1,0 +1,58 @@
+package io.ringleader.lab.faults.failover;
+
+import io.ringleader.lab.faults.namespaces.UnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The program of {@code make test-failover}. Its measurements run one after the other, so that none disturbs another. */
+@Command(
+        name = "make test-failover",
+        description = "Measures what clients notice of faults. Needs root.",
+        mixinStandardHelpOptions = true)
+final class Failover implements Callable<Integer> {
+    @Option(names = "--only", description = "A part of the names of faults, or overload, fairness or kubernetes.")
+    private Pattern only = Pattern.compile("");
+
+    @Option(names = "--seconds", description = "How long each fault lasts.")
+    private int seconds = 15;
+
+    @Option(names = "--write", description = "Writes the tables into docs/failover.md.")
+    private boolean writes;
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new Failover()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Predicate<String> isChosen = only.asPredicate();
+        Page page = new Page(writes);
+        List<String> failures = new ArrayList<>();
+        try {
+            try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds), page)) {
+                failures.addAll(tables.run("failover", Scenario.faults()));
+                failures.addAll(tables.run("ring", Scenario.rings()));
+            }
+            if (isChosen.test("overload")) {
+                failures.addAll(Overload.run(page));
+            }
+            if (isChosen.test("fairness")) {
+                failures.addAll(Fairness.run(page));
+            }
+            if (isChosen.test("kubernetes")) {
+                failures.addAll(PodChanges.run());
+            }
+        } catch (UnavailableException e) {
+            System.err.println("Not measured: " + e.getMessage());
+        }
+        failures.forEach(failure -> System.err.println("FAILED: " + failure));
+        return failures.isEmpty() ? 0 : 1;
+    }
+}
