@@ -71,6 +71,9 @@ public final class BackupReader {
 
     private void magic() throws IOException {
         byte[] magic = in.readNBytes(BackupWriter.MAGIC.length);
+        if (magic.length == 0) {
+            throw new BackupException("It is empty, so it is no backup.");
+        }
         hasCasIds = Arrays.equals(magic, BackupWriter.MAGIC);
         if (!hasCasIds && !Arrays.equals(magic, BackupWriter.FIRST_MAGIC)) {
             throw new BackupException("This is no backup that this release can read.");

@@ -21,9 +21,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Reads the data directory of a stopped node. Changes nothing in it. This class is not thread-safe. */
@@ -185,21 +187,63 @@ public final class StoppedNode implements Closeable {
     }
 
     /**
-     * Loads the snapshot of the partition and applies its whole log. The node must have a replica of the partition. The
-     * log is read in pieces, because the whole log may need more memory than there is.
+     * Whether the log of the partition contains this entry, or its snapshot ends with it. Then both logs are equal up to
+     * this entry (Raft §5.3). The node must have a replica of the partition.
      */
-    public PartitionStore load(int partition) throws IOException {
+    public boolean contains(int partition, End entry) {
+        PersistentState group = seen.groups().get(partition);
+        return entry.equals(new End(group.snapshot().term(), group.snapshot().index()))
+                || group.entries().stream().anyMatch(each -> entry.equals(new End(each.term(), each.index())));
+    }
+
+    /**
+     * Returns the indexes of the entries at which a {@code flush_all} took effect, as far as the log still has them. The
+     * node must have a replica of the partition.
+     */
+    public List<Long> flushes(int partition) throws IOException {
+        if (isFirst) {
+            throw new IOException("commit 6e06ac9 wrote " + directory.path() + ", so only its last state can be read");
+        }
+        List<Long> flushes = new ArrayList<>();
+        load(partition, Long.MAX_VALUE, flushes::add);
+        return flushes;
+    }
+
+    /** Returns the time of the partition at the end of its log. The node must have a replica of the partition. */
+    public long lastMillis(int partition) throws IOException {
+        List<Entry> entries = seen.groups().get(partition).entries();
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            Entry entry = read(partition, entries.subList(i, i + 1)).get(0);
+            if (entry.type() == EntryType.COMMANDS && entry.length() > 0) {
+                return CommandBatch.timeMillis(entry.bytes(), entry.offset());
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Loads the snapshot of the partition and applies its log up to this index. The node must have a replica of the
+     * partition.
+     */
+    public PartitionStore load(int partition, long lastIndex) throws IOException {
+        return load(partition, lastIndex, flush -> {});
+    }
+
+    /** Reads the log in pieces, because the whole log may need more memory than there is. */
+    private PartitionStore load(int partition, long lastIndex, LongConsumer flushes) throws IOException {
         PersistentState group = seen.groups().get(partition);
         PartitionStore store = group.snapshot().equals(SnapshotPoint.NONE)
                 ? new PartitionStore(partition, partitionsWithCas())
                 : snapshots.load(partition, group.snapshot());
-        List<Entry> entries = group.entries();
+        List<Entry> entries = group.entries().stream()
+                .takeWhile(entry -> entry.index() <= lastIndex)
+                .toList();
         int from = 0;
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
             bytes += entries.get(i).sizeBytes();
             if (bytes >= PIECE_BYTES || i == entries.size() - 1) {
-                apply(read(partition, entries.subList(from, i + 1)), store);
+                apply(read(partition, entries.subList(from, i + 1)), store, flushes);
                 from = i + 1;
                 bytes = 0;
             }
@@ -216,16 +260,20 @@ public final class StoppedNode implements Closeable {
         return read.orElseThrow(() -> new IOException("the log in " + directory.path() + " has changed meanwhile"));
     }
 
-    private static void apply(List<Entry> entries, PartitionStore store) {
+    private static void apply(List<Entry> entries, PartitionStore store, LongConsumer flushes) {
         ByteWriter results = new ByteWriter();
         for (Entry entry : entries) {
             results.clear();
+            long flushesBefore = store.flushes();
             store.apply(
                     entry.index(),
                     entry.bytes(),
                     entry.offset(),
                     entry.type() == EntryType.COMMANDS ? entry.length() : 0,
                     results);
+            if (store.flushes() > flushesBefore) {
+                flushes.accept(entry.index());
+            }
         }
     }
 

@@ -88,7 +88,7 @@ public final class FileDisk implements Disk {
     @Override
     public void createDirectories(String directory) throws IOException {
         try {
-            Files.createDirectories(resolve(directory));
+            Files.createDirectories(resolve(directory), PrivateFiles.DIRECTORY);
         } catch (IOException failure) {
             throw translated(failure, directory, 0);
         }
@@ -102,9 +102,8 @@ public final class FileDisk implements Disk {
                     path,
                     FileChannel.open(
                             resolve(path),
-                            StandardOpenOption.CREATE_NEW,
-                            StandardOpenOption.READ,
-                            StandardOpenOption.WRITE),
+                            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                            PrivateFiles.FILE),
                     0,
                     true);
         } catch (IOException failure) {

@@ -61,6 +61,8 @@ final class Items {
     private final int partitions;
     private long lastCas;
     private long flushAtMillis;
+    /** See {@link PartitionStore#flushes}. */
+    private long flushes;
     /** Number of expired items that were removed since the last call of {@link #takeExpired}. */
     private long expired;
     /** Number of bytes that removed and replaced items have freed since the last call of {@link #compact}. */
@@ -91,6 +93,7 @@ final class Items {
         timeMillis = Math.max(timeMillis, newTimeMillis);
         boolean flushed = flushAtMillis != NO_FLUSH && flushAtMillis <= timeMillis;
         if (flushed) {
+            flushes++;
             clear();
         }
         return flushed;
@@ -259,6 +262,7 @@ final class Items {
     void flushAll(long exptime) {
         long atMillis = exptime <= 0 ? timeMillis : expiryOf(exptime);
         if (atMillis <= timeMillis) {
+            flushes++;
             clear();
         } else {
             flushAtMillis = atMillis;
@@ -303,6 +307,10 @@ final class Items {
 
     long timeMillis() {
         return timeMillis;
+    }
+
+    long flushes() {
+        return flushes;
     }
 
     long flushAtMillis() {

@@ -2,8 +2,13 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.it.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,5 +50,17 @@ class BenchCommandTest extends CommandHarness {
         assertThat(run("bench", "--pids", "2147483647", "--servers", "127.0.0.1:" + Ports.free()))
                 .isEqualTo(1);
         assertThat(err.toString()).startsWith("ringleader: the processor time of process 2147483647 cannot be read.");
+    }
+
+    @Test
+    void aResultBeginsANewLineOfACsvFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("results.csv"), "a row without a line end");
+        try (ScriptedServer server = new ScriptedServer(request -> "END")) {
+            String options =
+                    "bench --connections 1 --threads 1 --get-ratio 1 --seconds 0.05 --warmup-seconds 0 --servers ";
+            assertThat(run((options + server.target().name() + " --csv " + file).split(" ")))
+                    .isZero();
+        }
+        assertThat(Files.readString(file)).startsWith("a row without a line end\n");
     }
 }

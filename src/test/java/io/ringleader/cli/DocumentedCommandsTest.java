@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the program understands every command line in the documentation. */
 class DocumentedCommandsTest {
-    /** A command stands on a line of its own, up to a comment, or within backquotes. */
+    /** A command stands on a line of its own, up to a comment or a pipe, or within backquotes. */
     private static final Pattern COMMAND =
-            Pattern.compile("(?m)(?:^ *(?:\\$ )?|`)(?:bin/ringleader |make run ARGS=)([^`#\n]+)");
+            Pattern.compile("(?m)(?:^ *(?:\\$ )?|`)(?:bin/ringleader |make run ARGS=)([^`#|\n]+)");
 
     /** {@code make run ARGS=...} does the same as {@code bin/ringleader local ...}. */
     private static final Pattern MAKE_RUN = Pattern.compile("make run ARGS=(?:\"([^\"]*)\"|([^`\\s]+))");

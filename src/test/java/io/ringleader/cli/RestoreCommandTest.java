@@ -47,6 +47,12 @@ class RestoreCommandTest extends CommandHarness {
     }
 
     @Test
+    void escapeSequencesFromOutsideDoNotReachTheTerminal() throws IOException {
+        restore("\u001b[2Jshop");
+        assertThat(err.toString()).contains("belongs to the cluster ?[2Jshop");
+    }
+
+    @Test
     void theAdviceForAClusterWithItemsSaysWhatItDeletes() throws IOException {
         assertThat(restore("new")).allMatch(request -> request.startsWith("stats"));
         assertThat(err.toString())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,6 +67,65 @@ class BackupIT {
             client.command("flush_all");
             restore(file, next);
             assertThat(casOf(client)).isGreaterThan(restored);
+        }
+    }
+
+    /** Runs a line in a shell, in which {@code ringleader} is the program and {@code $CONFIG} describes the cluster. */
+    private String shell(ProcessCluster cluster, int exitCode, String line) throws IOException {
+        String program = "'" + String.join("' '", Processes.java(Processes.JAR.toAbsolutePath(), 128)) + "'";
+        String script = "set -eo pipefail; umask 022; cd \"$0\"; CONFIG=cluster.toml; ringleader() { " + program
+                + " \"$@\"; }; " + line;
+        return processes
+                .run(List.of("bash", "-c", script, cluster.directory.toString()))
+                .with(exitCode);
+    }
+
+    @Test
+    void backupsAndDumpsGoThroughPipesAndGzip() throws Exception {
+        ProcessCluster cluster = alone("shop");
+        try (SocketClient client = cluster.node(1).connect()) {
+            client.set("a", "1");
+            assertThat(shell(cluster, 0, "ringleader backup --config $CONFIG --out - | gzip >shop.gz"))
+                    .startsWith("The backup has 1 items");
+            client.command("flush_all");
+
+            assertThat(shell(
+                            cluster,
+                            1,
+                            "zcat shop.gz | head -c -1 | ringleader restore - --config $CONFIG --old-is-gone"))
+                    .contains("standard input: The file ends after");
+            assertThat(client.get("a")).isEmpty();
+            shell(cluster, 0, "ringleader restore <(cat shop.gz) --config $CONFIG --old-is-gone");
+            shell(cluster, 0, "printf 'add b 0 0 1\\r\\n2\\r\\n' | gzip | ringleader import - --config $CONFIG");
+            assertThat(client.getAll("a", "b")).isEqualTo(Map.of("a", "1", "b", "2"));
+            assertThat(shell(cluster, 0, "true | ringleader import - --config $CONFIG"))
+                    .contains("WARNING: the dump is empty");
+        }
+    }
+
+    /** Follows "After an accidental flush_all" in docs/operations.md. */
+    @Test
+    void aFlushIsUndoneWithoutLosingNewerWrites() throws Exception {
+        ProcessCluster cluster = alone("shop");
+        try (SocketClient client = cluster.node(1).connect()) {
+            client.set("a", "old");
+            client.set("b", "old");
+            client.set("stale", "old");
+            client.command("md stale I");
+            client.command("flush_all");
+            client.set("b", "new");
+        }
+        cluster.node(1).stop();
+        shell(cluster, 0, "ringleader backup --data data1 --before-flush --out before.backup");
+        assertThat(shell(cluster, 0, "find before.backup data1 -perm /077"))
+                .as("what others can use")
+                .isEmpty();
+        cluster.start();
+
+        assertThat(shell(cluster, 0, "ringleader restore before.backup --config $CONFIG --keep-existing"))
+                .contains("1 items are restored", "1 keys keep the item", "1 stale items were left out");
+        try (SocketClient client = cluster.node(1).connect()) {
+            assertThat(client.getAll("a", "b", "stale")).isEqualTo(Map.of("a", "old", "b", "new"));
         }
     }
 

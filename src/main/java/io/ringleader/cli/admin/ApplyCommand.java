@@ -63,7 +63,7 @@ public final class ApplyCommand extends Subcommand {
     private void await(RingClient client, RingChange change) throws InterruptedException {
         boolean isScreen = System.console() != null;
         Moves.await(client, change.before(), change.after(), line -> {
-            out().print(isScreen ? "\r" + line + "\033[K" : line + System.lineSeparator());
+            screen().print(isScreen ? "\r" + line + "\033[K" : line + System.lineSeparator());
             out().flush();
         });
         out().print(isScreen ? System.lineSeparator() : "");

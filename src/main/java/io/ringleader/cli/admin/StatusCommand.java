@@ -2,6 +2,7 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.PlainWriter;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.Version;
 import io.ringleader.config.ClusterConfig;
@@ -131,8 +132,8 @@ public final class StatusCommand extends Subcommand {
                 text.write("\n" + String.join("\n", advice.lines()) + "\n");
                 isWell = advice.mayGoOn();
             }
-            String whole = question.heading() + text;
-            out.print(watch && System.console() != null ? inPlace(whole) : whole);
+            String whole = PlainWriter.plain(question.heading() + text);
+            screen().print(watch && System.console() != null ? inPlace(whole) : whole);
         }
         out.flush();
         return isWell;

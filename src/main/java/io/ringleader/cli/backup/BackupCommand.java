@@ -7,15 +7,22 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.loop.Reason;
 import io.ringleader.storage.FileDisk;
+import io.ringleader.storage.PrivateFiles;
 import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -30,6 +37,10 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class BackupCommand extends Subcommand {
+    // The bits of a file's mode that say its type, and the type of a pipe, see inode(7).
+    private static final int S_IFMT = 0xf000;
+    private static final int S_IFIFO = 0x1000;
+
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
 
@@ -44,15 +55,27 @@ public final class BackupCommand extends Subcommand {
     private List<Path> directories = new ArrayList<>();
 
     @Option(
+            names = "--before-flush",
+            paramLabel = "N",
+            arity = "0..1",
+            fallbackValue = "1",
+            description = {
+                "With --data: the items as they were before the last flush_all, or before the Nth last.",
+                "If a snapshot has replaced that part of a partition's log, the backup lacks this partition, and the"
+                        + " exit code is 1."
+            })
+    private Integer beforeFlush;
+
+    @Option(
             names = "--out",
             required = true,
             paramLabel = "FILE",
-            description = "Path of the backup. There must be no such file yet.")
+            description = "A new file, which only you can read, or a pipe. - is standard output.")
     private Path target;
 
-    /** Writes a backup into the stream and returns the number of its items. */
+    /** Writes a backup into the file and returns the number of its items. */
     private interface Maker {
-        long make(FileOutputStream out) throws IOException, InterruptedException;
+        long make(FileChannel file) throws IOException, InterruptedException;
     }
 
     @Override
@@ -60,20 +83,56 @@ public final class BackupCommand extends Subcommand {
         if ((file == null) == directories.isEmpty()) {
             throw wrongArguments("Give either --config or --data.");
         }
-        requireNoBackup();
-        Path directory = target.toAbsolutePath().getParent();
-        if (!Files.isDirectory(directory)) {
-            throw new CommandFailedException(
-                    "there is no directory " + directory + " for the backup. Create it first.");
+        if (beforeFlush != null && (file != null || beforeFlush < 1)) {
+            throw wrongArguments("--before-flush needs --data, and its number must be at least 1.");
         }
         if (file == null) {
-            StoppedCluster cluster = new StoppedCluster(directories);
-            make(out -> cluster.backUp(new BufferedOutputStream(out, 1 << 20), err()));
+            StoppedCluster cluster = new StoppedCluster(directories, beforeFlush == null ? 0 : beforeFlush);
+            deliver(out -> cluster.backUp(new BufferedOutputStream(Channels.newOutputStream(out), 1 << 20), err()));
             return cluster.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
         ClusterConfig config = ConfigFile.load(file);
-        make(out -> new RunningCluster(config).backUp(out, err()));
+        deliver(out -> new RunningCluster(config).backUp(out, err()));
         return ExitCode.OK;
+    }
+
+    private void deliver(Maker maker) throws InterruptedException {
+        try {
+            if (List.of("-", "/dev/stdout").contains(target.toString())) {
+                if (System.console() != null) {
+                    throw wrongArguments("A backup is no text for a terminal. Send it to a file or a pipe.");
+                }
+                System.setOut(System.err); // otherwise a line of the log would damage the backup
+                send(maker, new FileOutputStream(FileDescriptor.out));
+            } else if (Files.exists(target) && isPipe(target)) {
+                try (OutputStream pipe = Files.newOutputStream(target, StandardOpenOption.WRITE)) {
+                    send(maker, pipe);
+                }
+            } else {
+                save(maker);
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException(failure(e));
+        }
+    }
+
+    private static boolean isPipe(Path path) throws IOException {
+        return ((int) Files.getAttribute(path, "unix:mode") & S_IFMT) == S_IFIFO;
+    }
+
+    /** Sends the backup only when it is complete, so a slow reader does not make the nodes keep old items. */
+    private void send(Maker maker, OutputStream pipe) throws InterruptedException {
+        try (FileChannel spool = Spool.open()) {
+            long items = maker.make(spool);
+            try {
+                Spool.read(spool).transferTo(pipe);
+            } catch (IOException e) {
+                throw new CommandFailedException(failure(e));
+            }
+            err().printf(Locale.ROOT, "The backup has %,d items, %,d bytes.%n", items, spool.size());
+        } catch (IOException e) {
+            throw new CommandFailedException(failure(e) + " " + Spool.advice());
+        }
     }
 
     private void requireNoBackup() {
@@ -88,32 +147,35 @@ public final class BackupCommand extends Subcommand {
      * {@link #target}. So an incomplete backup never has this name. The lock keeps two commands from writing into the
      * same temporary file.
      */
-    private void make(Maker maker) throws InterruptedException {
+    private void save(Maker maker) throws IOException, InterruptedException {
+        requireNoBackup();
+        Path directory = target.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            throw new CommandFailedException(
+                    "there is no directory " + directory + " for the backup. Create it first.");
+        }
         Path unfinished = target.resolveSibling(target.getFileName() + ".unfinished");
-        try (FileOutputStream out = new FileOutputStream(unfinished.toFile(), true)) {
-            if (out.getChannel().tryLock() == null) {
+        boolean isLeftOver = Files.exists(unfinished);
+        try (FileChannel out = FileChannel.open(
+                unfinished, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PrivateFiles.FILE)) {
+            if (out.tryLock() == null) {
                 throw new CommandFailedException(
                         "another command is writing " + unfinished + ". Wait for it, or choose another --out.");
             }
-            requireNoBackup(); // another command may have finished its backup in the meantime
-            write(maker, out, unfinished);
-        } catch (IOException e) {
-            throw failed(e);
-        }
-    }
-
-    private void write(Maker maker, FileOutputStream out, Path unfinished) throws InterruptedException {
-        try {
-            out.getChannel().truncate(0); // remove what a killed command may have left
-            long items = maker.make(out);
-            out.getFD().sync();
-            Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-            syncName(unfinished);
-            out().printf(Locale.ROOT, "%s has %,d items, %,d bytes.%n", target, items, Files.size(target));
-        } catch (IOException e) {
-            throw failed(e);
-        } finally {
-            unfinished.toFile().delete();
+            try {
+                requireNoBackup(); // another command may have finished its backup in the meantime
+                if (isLeftOver) { // a command was killed
+                    out.truncate(0);
+                    Files.setPosixFilePermissions(unfinished, PrivateFiles.FILE.value());
+                }
+                long items = maker.make(out);
+                out.force(true);
+                Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+                syncName(unfinished);
+                out().printf(Locale.ROOT, "%s has %,d items, %,d bytes.%n", target, items, Files.size(target));
+            } finally {
+                unfinished.toFile().delete();
+            }
         }
     }
 
@@ -130,8 +192,8 @@ public final class BackupCommand extends Subcommand {
         }
     }
 
-    private static CommandFailedException failed(IOException e) {
+    private static String failure(IOException e) {
         String reason = Reason.of(e);
-        return new CommandFailedException("no backup was made: " + reason + (reason.endsWith(".") ? "" : "."));
+        return "no backup was made: " + reason + (reason.endsWith(".") ? "" : ".");
     }
 }

@@ -11,10 +11,11 @@ import io.ringleader.cli.common.Progress;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Reason;
 import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -110,7 +111,7 @@ final class RunningCluster {
     }
 
     /** Writes the backup into the file, and returns the number of items. */
-    long backUp(FileOutputStream file, PrintWriter terminal) throws IOException, InterruptedException {
+    long backUp(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
         for (int attempt = 1; true; attempt++) {
             long wallMillis = System.currentTimeMillis();
             try {
@@ -121,7 +122,7 @@ final class RunningCluster {
                     throw e;
                 }
                 terminal.println("The backup begins again: " + e.getMessage() + ".");
-                file.getChannel().truncate(0);
+                file.truncate(0);
             } finally {
                 closeAll();
             }
@@ -281,18 +282,18 @@ final class RunningCluster {
         }
     }
 
-    private long write(long wallMillis, FileOutputStream file, PrintWriter terminal) throws IOException {
+    private long write(long wallMillis, SeekableByteChannel file, PrintWriter terminal) throws IOException {
         long expected = sources.values().stream()
                 .mapToLong(replicas -> replicas.peek().items())
                 .sum();
-        OutputStream out = new BufferedOutputStream(file, 1 << 20);
-        Progress progress = new Progress(terminal, "backup");
+        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20);
+        Progress progress = new Progress("backup");
         BackupWriter backup = new BackupWriter(out);
         backup.begin(config.name(), wallMillis);
         Runnable shown = () -> progress.show(Math.min(backup.items(), expected - 1), expected, backup.items());
         for (Deque<Source> replicas : sources.values()) {
             out.flush();
-            long begin = file.getChannel().position();
+            long begin = file.position();
             Optional<NodeLostException> failure = copy(replicas.peek(), backup, shown);
             while (failure.isPresent()) {
                 close(replicas.poll());
@@ -303,7 +304,7 @@ final class RunningCluster {
                         "The backup reads from " + replicas.peek().node().name() + " now, because "
                                 + failure.get().getMessage() + ".");
                 out.flush();
-                file.getChannel().truncate(begin);
+                file.truncate(begin);
                 backup.dropPartition();
                 failure = copy(replicas.peek(), backup, shown);
             }

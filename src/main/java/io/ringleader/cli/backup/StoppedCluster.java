@@ -11,24 +11,44 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Makes a backup from the data directories of stopped nodes, for example when too few nodes are left to start the
  * cluster.
  */
 final class StoppedCluster {
+    /**
+     * The state of a partition that goes into the backup.
+     *
+     * @param index the last entry of the node's log that is applied
+     * @param nowMillis the time of the partition at the end of its newest log; 0 if this is the time at {@code index}
+     */
+    private record Moment(StoppedNode node, int partition, long index, long nowMillis) {
+        PartitionStore load() throws IOException {
+            return node.load(partition, index);
+        }
+    }
+
     private final List<Path> directories;
+    private final int beforeFlush;
     /** See {@link #missing}. */
     private final List<Integer> missing = new ArrayList<>();
 
     StoppedCluster(List<Path> directories) {
-        this.directories = directories;
+        this(directories, 0);
     }
 
-    /** Returns the partitions that the backup lacks, because no directory has an undamaged replica of them. */
+    /** @param beforeFlush 0 for the last state, 1 for the state before the last {@code flush_all}, and so on */
+    public StoppedCluster(List<Path> directories, int beforeFlush) {
+        this.directories = directories;
+        this.beforeFlush = beforeFlush;
+    }
+
+    /** Returns the partitions that the backup lacks, because no undamaged replica has the wanted state. */
     List<Integer> missing() {
         return missing;
     }
@@ -47,55 +67,92 @@ final class StoppedCluster {
                 node.lostEnd().ifPresent(damage -> terminal.println(damage + " The backup uses the rest of the log."));
             }
             requireOneCluster(nodes);
-            int partitions = nodes.get(0).partitions();
-            BackupWriter backup = new BackupWriter(out);
-            backup.begin(nodes.get(0).cluster(), System.currentTimeMillis());
-            Progress progress = new Progress(terminal, "backup");
-            LastVotes votes = new LastVotes();
-            Map<Integer, StoppedNode> undecided = new LinkedHashMap<>();
-            List<Integer> withoutMajority = new ArrayList<>();
-            for (int partition = 0; partition < partitions; partition++) {
-                int number = partition;
-                StoppedNode newest = nodes.stream()
-                        .max(Comparator.comparing(node -> node.end(number)))
-                        .orElseThrow();
-                if (newest.end(partition).index() == 0) {
-                    missing.add(partition);
-                    continue;
-                }
-                // Ask all nodes whose log ends with the same entry, not only one of them. A new replica may be caught
-                // up, but not know the voters yet.
-                if (nodes.stream()
-                        .noneMatch(node ->
-                                node.end(number).equals(newest.end(number)) && node.isMajority(number, nodes))) {
-                    withoutMajority.add(partition);
-                }
-                PartitionStore store = newest.load(partition);
-                if (votes.add(store)) {
-                    undecided.put(partition, newest);
-                } else {
-                    write(newest, store, backup);
-                    progress.show(partition + 1, partitions + 1, backup.items());
-                }
-            }
-            if (missing.size() == partitions) {
-                throw new IOException("these directories have no undamaged partition; give those of more nodes");
-            }
-            for (Map.Entry<Integer, StoppedNode> each : undecided.entrySet()) {
-                PartitionStore store = each.getValue().load(each.getKey());
-                votes.decide(store);
-                write(each.getValue(), store, backup);
-            }
-            progress.show(partitions + 1, partitions + 1, backup.items());
-            backup.end();
-            warn(terminal, "all items are missing", missing, "undamaged replica of them");
-            warn(terminal, "the last writes may be missing", withoutMajority, "majority of undamaged voters");
-            return backup.items();
+            return backUp(nodes, new BackupWriter(out), terminal);
         } finally {
             for (StoppedNode node : nodes) {
                 node.close();
             }
         }
+    }
+
+    private long backUp(List<StoppedNode> nodes, BackupWriter backup, PrintWriter terminal) throws IOException {
+        int partitions = nodes.get(0).partitions();
+        backup.begin(nodes.get(0).cluster(), System.currentTimeMillis());
+        Progress progress = new Progress("backup");
+        LastVotes votes = new LastVotes();
+        List<Moment> undecided = new ArrayList<>();
+        List<Integer> withoutMajority = new ArrayList<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            Optional<Moment> moment = choose(nodes, partition);
+            if (moment.isEmpty()) {
+                missing.add(partition);
+                continue;
+            }
+            if (!hasMajority(nodes, partition)) {
+                withoutMajority.add(partition);
+            }
+            PartitionStore store = moment.get().load();
+            if (votes.add(store)) {
+                undecided.add(moment.get());
+            } else {
+                write(moment.get(), store, backup);
+                progress.show(partition + 1, partitions + 1, backup.items());
+            }
+        }
+        String lack = beforeFlush == 0 ? "undamaged replica" : "log with that flush_all";
+        if (missing.size() == partitions) {
+            throw new IOException("these directories have no " + lack + " of any partition; give those of more nodes");
+        }
+        for (Moment moment : undecided) {
+            PartitionStore store = moment.load();
+            votes.decide(store);
+            write(moment, store, backup);
+        }
+        progress.show(partitions + 1, partitions + 1, backup.items());
+        backup.end();
+        warn(terminal, "all items are missing", missing, lack + " of them");
+        String risk = beforeFlush == 0 ? "the last writes may be missing" : "there may have been a later flush_all";
+        warn(terminal, risk, withoutMajority, "majority of undamaged voters");
+        return backup.items();
+    }
+
+    private static StoppedNode newest(List<StoppedNode> nodes, int partition) {
+        return nodes.stream()
+                .max(Comparator.comparing(node -> node.end(partition)))
+                .orElseThrow();
+    }
+
+    /**
+     * Asks all nodes whose log ends with the newest entry, not only one of them. A new replica may be caught up, but not
+     * know the voters yet.
+     */
+    private static boolean hasMajority(List<StoppedNode> nodes, int partition) {
+        StoppedNode.End end = newest(nodes, partition).end(partition);
+        return nodes.stream().anyMatch(node -> node.end(partition).equals(end) && node.isMajority(partition, nodes));
+    }
+
+    /** Returns the wanted state of the partition; empty if no node has it. */
+    private Optional<Moment> choose(List<StoppedNode> nodes, int partition) throws IOException {
+        StoppedNode newest = newest(nodes, partition);
+        if (newest.end(partition).index() == 0) {
+            return Optional.empty();
+        } else if (beforeFlush == 0) {
+            return Optional.of(new Moment(newest, partition, Long.MAX_VALUE, 0));
+        }
+        // Each node takes snapshots at other times, so any log may be the only one that still has the flush. But a log
+        // counts only if it ends within the newest log. Suppose a node has been down since yesterday: its last flush
+        // may not be the last flush of the cluster.
+        NavigableMap<Long, StoppedNode> flushes = new TreeMap<>();
+        for (StoppedNode node : nodes) {
+            if (node.end(partition).index() > 0 && newest.contains(partition, node.end(partition))) {
+                node.flushes(partition).forEach(index -> flushes.put(index, node));
+            }
+        }
+        long nowMillis = newest.lastMillis(partition);
+        return flushes.descendingMap().entrySet().stream()
+                .skip(beforeFlush - 1)
+                .findFirst()
+                .map(flush -> new Moment(flush.getValue(), partition, flush.getKey() - 1, nowMillis));
     }
 
     /**
@@ -122,9 +179,11 @@ final class StoppedCluster {
         }
     }
 
-    private static void write(StoppedNode node, PartitionStore store, BackupWriter backup) throws IOException {
+    /** Each time to live is shortened by the time between the moment and the end of the log. */
+    private static void write(Moment moment, PartitionStore store, BackupWriter backup) throws IOException {
         backup.beginPartition(store.partition(), store.appliedIndex(), store.lastCas());
-        node.readItems(store, System.currentTimeMillis(), backup::items);
+        long sinceMillis = Math.max(0, moment.nowMillis() - store.stateTimeMillis());
+        moment.node().readItems(store, System.currentTimeMillis() - sinceMillis, backup::items);
         backup.endPartition();
     }
 }

@@ -1,15 +1,13 @@
 package io.ringleader.cli.backup;
 
 import io.ringleader.backup.BackupReader;
-import io.ringleader.backup.BackupReader.ItemTaker;
 import io.ringleader.backup.BackupReader.Summary;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Input;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.loop.Reason;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
@@ -23,16 +21,23 @@ import picocli.CommandLine.Parameters;
         description = "Reads a backup from its beginning to its end, and says whether it is whole and undamaged.",
         mixinStandardHelpOptions = true)
 public final class VerifyCommand extends Subcommand {
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE", description = "The backup, perhaps compressed with gzip. - is standard input.")
     private Path file;
 
     @Override
     public Integer call() {
-        Summary found = read(file, item -> {});
+        Input input = new Input(file);
+        requireExisting(input);
+        Summary found;
+        try (InputStream in = input.open()) {
+            found = BackupReader.read(in, item -> {});
+        } catch (IOException e) {
+            throw new CommandFailedException(input + ": " + Reason.of(e));
+        }
         out().printf(
                         Locale.ROOT,
                         "%s is whole: cluster %s at %s, %,d items of %d partitions, %,d bytes of values.%n",
-                        file,
+                        input,
                         found.cluster(),
                         Instant.ofEpochMilli(found.wallMillis()),
                         found.items(),
@@ -41,19 +46,9 @@ public final class VerifyCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    /**
-     * Reads a whole backup, and passes each item to the taker.
-     *
-     * @throws CommandFailedException if the file cannot be read, or is not a complete backup
-     */
-    static Summary read(Path file, ItemTaker taker) {
-        if (!Files.exists(file) || Files.isDirectory(file)) {
-            throw new CommandFailedException("there is no file " + file + ".");
-        }
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
-            return BackupReader.read(in, taker);
-        } catch (IOException e) {
-            throw new CommandFailedException(file + ": " + Reason.of(e));
+    static void requireExisting(Input input) {
+        if (!input.exists()) {
+            throw new CommandFailedException("there is no file " + input + ".");
         }
     }
 }

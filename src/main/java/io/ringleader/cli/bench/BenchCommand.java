@@ -178,7 +178,8 @@ public final class BenchCommand extends Subcommand {
             if (csv != null) {
                 String old = Files.exists(csv) ? Files.readString(csv) : "";
                 String rows = result.asCsv(perMillion);
-                Files.writeString(csv, (old.isEmpty() ? BenchResult.csvHeader() : old) + rows);
+                String before = old.isEmpty() ? BenchResult.csvHeader() : old.endsWith("\n") ? old : old + "\n";
+                Files.writeString(csv, before + rows);
             }
         } catch (IOException e) {
             throw new CommandFailedException("the result cannot be written: " + Reason.of(e));

@@ -1,6 +1,6 @@
 package io.ringleader.cli.common;
 
-import java.io.PrintWriter;
+import java.io.PrintStream;
 import java.util.Locale;
 
 /**
@@ -8,15 +8,17 @@ import java.util.Locale;
  * stay short.
  */
 public final class Progress {
+    /** Stands for a total that is not known, such as the size of a pipe. The bar then stays empty until the end. */
+    public static final long UNKNOWN = Long.MAX_VALUE;
+
     private static final int WIDTH = 30;
     private static final long PAUSE_NANOS = 100_000_000L;
 
-    private final PrintWriter out;
+    private final PrintStream out = System.console() == null ? null : System.err;
     private final String what;
     private long shownNanos = System.nanoTime() - PAUSE_NANOS;
 
-    public Progress(PrintWriter out, String what) {
-        this.out = System.console() == null ? null : out;
+    public Progress(String what) {
         this.what = what;
     }
 

@@ -15,12 +15,17 @@ public abstract class Subcommand implements Callable<Integer> {
 
     /** Standard output. {@code println} and {@code printf} flush it, {@code print} does not. */
     protected final PrintWriter out() {
+        return new PlainWriter(screen());
+    }
+
+    /** Standard output with control characters, for a display that is drawn again and again. */
+    public final PrintWriter screen() {
         return spec.commandLine().getOut();
     }
 
     /** Standard error. It is flushed like {@link #out}. */
     protected final PrintWriter err() {
-        return spec.commandLine().getErr();
+        return new PlainWriter(spec.commandLine().getErr());
     }
 
     /** Returns an exception for the caller to throw. The command then prints its usage and ends with exit code 2. */

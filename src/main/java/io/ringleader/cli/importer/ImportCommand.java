@@ -2,6 +2,7 @@ package io.ringleader.cli.importer;
 
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Input;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ClusterConfig;
@@ -11,7 +12,6 @@ import io.ringleader.config.HostPort;
 import io.ringleader.loop.Reason;
 import io.ringleader.store.ItemRecord;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,8 @@ public final class ImportCommand extends Subcommand {
 
     @Parameters(
             paramLabel = "HOST:PORT|FILE",
-            description = "The memcached, or a file that \"memcached-tool HOST:PORT dump\" has written.")
+            description = "The memcached, or a file that \"memcached-tool HOST:PORT dump\" has written, perhaps"
+                    + " compressed with gzip. - is standard input.")
     private String from;
 
     @Option(names = "--config", required = true, paramLabel = "FILE", description = "The cluster's configuration file.")
@@ -66,7 +67,7 @@ public final class ImportCommand extends Subcommand {
         }
         Optional<NodeTarget> address = address();
         ImportTally tally = new ImportTally();
-        Progress progress = new Progress(err(), "import");
+        Progress progress = new Progress("import");
         try (ImportBatches batches = new ImportBatches(config.ring())) {
             Optional<Memcached> memcached =
                     address.isPresent() ? Optional.of(Memcached.at(address.get())) : Optional.empty();
@@ -76,7 +77,9 @@ public final class ImportCommand extends Subcommand {
             ItemSource source = memcached.isPresent()
                     ? new MemcachedKeys(memcached.get(), tally, PAUSE_MILLIS)
                     : new MemcachedDump(
-                            Path.of(from), noExpiry == null ? OptionalLong.empty() : OptionalLong.of(noExpiry), tally);
+                            new Input(Path.of(from)),
+                            noExpiry == null ? OptionalLong.empty() : OptionalLong.of(noExpiry),
+                            tally);
             try {
                 source.list(new ItemSource.Taker() {
                     @Override
@@ -99,13 +102,16 @@ public final class ImportCommand extends Subcommand {
             throw new CommandFailedException(
                     "the import has stopped: " + Reason.of(e) + ". " + tally + " You can repeat the command.");
         }
+        if (address.isEmpty() && tally.isEmpty()) {
+            err().println("WARNING: the dump is empty. If memcached has items, then memcached-tool has failed.");
+        }
         out().println(tally);
         return tally.isComplete() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     /** Returns the address of the memcached; empty if the items come from a file. */
     private Optional<NodeTarget> address() {
-        if (Files.exists(Path.of(from))) {
+        if (new Input(Path.of(from)).exists()) {
             return Optional.empty();
         }
         try {

@@ -75,6 +75,10 @@ final class ImportTally {
         return gone;
     }
 
+    synchronized boolean isEmpty() {
+        return copied == 0 && notCopied.isEmpty();
+    }
+
     synchronized boolean isComplete() {
         return complete;
     }

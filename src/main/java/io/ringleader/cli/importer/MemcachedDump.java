@@ -2,14 +2,12 @@ package io.ringleader.cli.importer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.cli.common.Input;
 import io.ringleader.cli.importer.ItemReader.Found;
 import io.ringleader.store.ItemRecord;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -29,7 +27,7 @@ final class MemcachedDump implements ItemSource {
 
     private static final int LINE_MAX_BYTES = 1_000;
 
-    private final Path file;
+    private final Input file;
     private final OptionalLong noExpiry;
     private final ImportTally tally;
     /** Whether an item has the expiry 0. Then the file is from a release that marks items without expiry with 0. */
@@ -40,7 +38,7 @@ final class MemcachedDump implements ItemSource {
     private long itemsAtEarliest;
 
     /** @param noExpiry the time that marks items without expiry in this file; empty if the operator has not given it */
-    MemcachedDump(Path file, OptionalLong noExpiry, ImportTally tally) {
+    MemcachedDump(Input file, OptionalLong noExpiry, ImportTally tally) {
         this.file = file;
         this.noExpiry = noExpiry;
         this.tally = tally;
@@ -48,12 +46,15 @@ final class MemcachedDump implements ItemSource {
 
     @Override
     public void list(Taker taker) throws IOException, InterruptedException {
-        long all = Files.size(file);
+        long all = file.size();
         long done = 0;
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
+        try (InputStream in = file.open()) {
             for (byte[] line = line(in); line.length > 0; line = line(in)) {
                 Matcher add = ADD.matcher(new String(line, ISO_8859_1).stripTrailing());
-                if (!add.matches()) {
+                if (done == 0 && new String(line, ISO_8859_1).startsWith("Ringleader backup ")) {
+                    throw new IOException(file + " is a backup. Use \"ringleader restore\", with --keep-existing if"
+                            + " the cluster has items");
+                } else if (!add.matches()) {
                     throw new IOException(file + ": no item begins at byte " + done
                             + ", where a line \"add KEY FLAGS EXPTIME LENGTH\" must be. The file was not written by"
                             + " \"memcached-tool dump\", or was changed or cut off since");
@@ -72,7 +73,7 @@ final class MemcachedDump implements ItemSource {
                         ? new Found(null, "whose expiry memcached-tool 1.5.9 to 1.5.13 has left out of the file")
                         : item(key, add.group(2), Long.parseLong(add.group(3)), value);
                 if (found.item() != null) {
-                    taker.take(found.item(), line.length + value.length, done, all);
+                    taker.take(found.item(), line.length + value.length, file.position(), all);
                 } else if (found.leftOut() != null) {
                     tally.leftOut(found.leftOut(), key);
                 }
@@ -105,10 +106,7 @@ final class MemcachedDump implements ItemSource {
 
     private void countEarliest() throws IOException {
         // memcached has started before the file was written, so a later time is a real expiry
-        if (itemsAtEarliest == 0
-                || hasZero
-                || noExpiry.isPresent()
-                || earliest * 1_000 >= Files.getLastModifiedTime(file).toMillis()) {
+        if (itemsAtEarliest == 0 || hasZero || noExpiry.isPresent() || earliest * 1_000 >= file.writtenMillis()) {
             tally.gone(itemsAtEarliest);
         } else {
             tally.leftOut(

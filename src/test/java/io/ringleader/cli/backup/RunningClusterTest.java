@@ -46,7 +46,7 @@ class RunningClusterTest {
                 FileOutputStream out =
                         new FileOutputStream(directory.resolve("backup").toFile())) {
             config = ConfigFile.parse(ScriptedServer.configOf("shop", node), directory.resolve("shop.toml"));
-            new RunningCluster(config).backUp(out, new PrintWriter(new StringWriter()));
+            new RunningCluster(config).backUp(out.getChannel(), new PrintWriter(new StringWriter()));
             return List.copyOf(node.requests);
         }
     }

@@ -3,14 +3,18 @@ package io.ringleader.cli.backup;
 import static io.ringleader.node.OneThreadCluster.setKeys;
 import static io.ringleader.storage.Storage.newestSegment;
 import static io.ringleader.storage.Storage.paths;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.backup.BackupReader;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.storage.DataDirectory;
+import io.ringleader.store.ItemRecord;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,7 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,6 +37,8 @@ class StoppedClusterTest {
 
     @TempDir
     Path directory;
+
+    private final StringWriter warnings = new StringWriter();
 
     private static SimCluster filled(long seed) {
         ClusterOptions options = new ClusterOptions();
@@ -109,6 +117,87 @@ class StoppedClusterTest {
 
         assertThat(warnings(first, replaced)).contains("the last writes may be missing in partitions [0, 1]");
         assertThat(warnings(first, copy(cluster, 3))).doesNotContain("WARNING");
+    }
+
+    /** Returns the items in a backup of the disks of these nodes, by key. */
+    private Map<String, ItemRecord> beforeFlush(SimCluster cluster, int number, int... nodes) throws IOException {
+        List<Path> copies = new ArrayList<>();
+        for (int node : nodes) {
+            copies.add(copy(cluster, node));
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new StoppedCluster(copies, number).backUp(out, new PrintWriter(warnings));
+        Map<String, ItemRecord> items = new TreeMap<>();
+        BackupReader.read(
+                new ByteArrayInputStream(out.toByteArray()), item -> items.put(new String(item.key(), UTF_8), item));
+        return items;
+    }
+
+    private static void send(SimCluster cluster, String... commands) {
+        TextClient client = cluster.client(1);
+        for (String command : commands) {
+            assertThat(client.ask(command)).isIn("OK", "STORED");
+        }
+        cluster.runMillis(1_000);
+    }
+
+    @Test
+    void theItemsOfBeforeEachFlushCanBeSaved() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, "flush_all", TextClient.set("between", 0, "1"), "flush_all", TextClient.set("after", 0, "1"));
+
+        assertThat(beforeFlush(cluster, 1, 1, 2)).containsOnlyKeys("between");
+        assertThat(beforeFlush(cluster, 2, 1, 2)).hasSize(KEYS).doesNotContainKeys("between", "after");
+        assertThat(warnings.toString()).isEmpty();
+        assertThatThrownBy(() -> beforeFlush(cluster, 3, 1, 2)).hasMessageContaining("no log with that flush_all");
+    }
+
+    @Test
+    void aDelayedFlushCountsWhenItTakesEffect() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, "flush_all 5", TextClient.set("meanwhile", 0, "1"));
+        cluster.runMillis(6_000);
+        assertThat(cluster.client(1).ask("get meanwhile key0 key1 key2 key3 key4 key5"))
+                .isEqualTo("END");
+
+        assertThat(beforeFlush(cluster, 1, 1, 2)).hasSize(KEYS + 1);
+    }
+
+    @Test
+    void itemsOfBeforeAFlushExpireAsIfTheyHadStayed() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, TextClient.set("lock", 10, "1"), "flush_all");
+        cluster.runMillis(10_000);
+        send(cluster, TextClient.set("lock", 0, "2"));
+
+        assertThat(beforeFlush(cluster, 1, 1).get("lock").expiresAtMillis()).isBetween(1L, System.currentTimeMillis());
+    }
+
+    @Test
+    void aFlushThatASnapshotHasReplacedIsTakenFromAnotherNode() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, "flush_all");
+        cluster.node(1).takeSnapshot(0);
+        cluster.runMillis(1_000);
+
+        assertThat(beforeFlush(cluster, 1, 1, 2)).hasSize(KEYS);
+        assertThat(warnings.toString()).isEmpty();
+        assertThat(beforeFlush(cluster, 1, 1)).hasSizeLessThan(KEYS);
+        assertThat(warnings.toString()).contains("all items are missing in partitions [0]");
+    }
+
+    @Test
+    void anEarlierFlushOfANodeThatWasDownIsNotTakenForTheLast() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, "flush_all");
+        cluster.kill(3);
+        send(cluster, TextClient.set("between", 0, "1"), "flush_all");
+        for (int partition = 0; partition < 2; partition++) {
+            cluster.node(1).takeSnapshot(partition);
+            cluster.runMillis(1_000);
+        }
+
+        assertThatThrownBy(() -> beforeFlush(cluster, 1, 1, 3)).hasMessageContaining("no log with that flush_all");
     }
 
     private static String warnings(Path... directories) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.ScriptedServer;
+import io.ringleader.cli.common.Input;
 import io.ringleader.store.ItemRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -77,7 +78,7 @@ class ItemSourceTest {
     }
 
     private MemcachedDump dump(String text, OptionalLong noExpiry) throws Exception {
-        return new MemcachedDump(Files.writeString(directory.resolve("dump"), text), noExpiry, tally);
+        return new MemcachedDump(new Input(Files.writeString(directory.resolve("dump"), text)), noExpiry, tally);
     }
 
     @Test
@@ -97,7 +98,8 @@ class ItemSourceTest {
         IntStream.range(0, 256).filter(b -> b != '\n').forEach(b -> text.append("add k" + (char) b + " 0 0 0\r\n\r\n"));
         Path file = Files.writeString(directory.resolve("dump"), text, StandardCharsets.ISO_8859_1);
 
-        assertThat(list(new MemcachedDump(file, OptionalLong.empty(), tally))).hasSize(255);
+        assertThat(list(new MemcachedDump(new Input(file), OptionalLong.empty(), tally)))
+                .hasSize(255);
     }
 
     @Test

@@ -1,0 +1,245 @@
+package io.ringleader.cli.backup;
+
+import io.ringleader.backup.BackupReader;
+import io.ringleader.backup.BackupReader.Summary;
+import io.ringleader.backup.ItemRestorer;
+import io.ringleader.cli.client.AnyNode;
+import io.ringleader.cli.client.NodeConnection;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Progress;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.store.ItemRecord;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+
+/** Stores the items of one backup in a running cluster, as a client does. This class is not thread-safe. */
+public final class Restoration {
+    private static final int TIMEOUT_MILLIS = 2_000;
+    /** How long to keep trying while no node accepts the items. An election takes a second or two. */
+    private static final long PATIENCE_NANOS = 60_000_000_000L;
+
+    /**
+     * After these replies, the command tries again, because the problem may be over soon. For example, a partition may
+     * have no leader for a moment.
+     */
+    private static final Pattern PASSING = Pattern.compile(
+            "SERVER_ERROR (not applied(?!: some nodes run release)|outcome unknown|this node|too many open)");
+
+    /** The command sends at most this many bytes, and this many items, before it reads the replies. */
+    private static final long WINDOW_BYTES = 1 << 20;
+
+    private static final int WINDOW_ITEMS = 10_000;
+
+    /**
+     * The distance between the highest cas id in the backup and the first cas id of the new cluster is at least this,
+     * and at most twice as much. The distance is random, so that two clusters that are restored from the same backup
+     * have different cas ids.
+     *
+     * <p>The distance is so large because clients may write to the old cluster after the backup. The new cluster must
+     * not use the cas ids of these writes again. Each write raises the cas ids of its partition by the number of
+     * partitions. Suppose the old cluster has 1,024 partitions, and clients write 50,000 times a second to one of them.
+     * Then the old cluster needs eight months to reach the cas ids of the new cluster.
+     */
+    private static final long CAS_GAP = 1L << 50;
+
+    /**
+     * What has happened to the items of a backup.
+     *
+     * @param kept items whose key had an item in the cluster
+     * @param stale items that were left out, because they are marked as stale
+     */
+    public record Counts(long stored, long expired, long kept, long stale) {
+        Counts plus(Counts more) {
+            return new Counts(stored + more.stored, expired + more.expired, kept + more.kept, stale + more.stale);
+        }
+
+        long all() {
+            return stored + expired + kept + stale;
+        }
+    }
+
+    private final ClusterConfig config;
+    private final Path file;
+    private final boolean keepsExisting;
+    private final PrintWriter terminal;
+    private final AnyNode cluster;
+    /** Whether a node has given a reply after which it is useless to try again. */
+    private boolean isRefused;
+    /** Items that no node has acknowledged yet. */
+    private final List<ItemRecord> window = new ArrayList<>();
+
+    private long windowBytes;
+    private Counts counts = new Counts(0, 0, 0, 0);
+
+    /**
+     * @param file the name of the configuration, for messages
+     * @param keepsExisting whether to store only items whose keys the cluster lacks. Otherwise the cluster must be empty
+     */
+    public Restoration(ClusterConfig config, Path file, boolean keepsExisting, PrintWriter terminal) {
+        this.config = config;
+        this.file = file;
+        this.keepsExisting = keepsExisting;
+        this.terminal = terminal;
+        cluster = new AnyNode(this::servingNode, NodeTarget.login(config));
+    }
+
+    /**
+     * @param summary the result of verifying the same backup
+     * @throws IOException if the backup cannot be read
+     * @throws CommandFailedException if the cluster does not take the items
+     */
+    public Counts run(Summary summary, InputStream backup) throws IOException {
+        requireSuitable();
+        try (cluster) {
+            Progress progress = new Progress("restore");
+            long casAbove =
+                    summary.lastCas() + CAS_GAP + ThreadLocalRandom.current().nextLong(CAS_GAP);
+            exchange(connection -> require("OK", connection.ask("backup raise " + casAbove)));
+            BackupReader.read(backup, item -> {
+                window.add(item);
+                windowBytes += item.key().length + item.value().length;
+                if (windowBytes >= WINDOW_BYTES || window.size() == WINDOW_ITEMS) {
+                    storeWindow();
+                    progress.show(counts.all(), summary.items(), counts.stored);
+                }
+            });
+            storeWindow();
+            progress.show(summary.items(), summary.items(), counts.stored);
+            return counts;
+        }
+    }
+
+    /**
+     * Asks all nodes of the file for their statistics.
+     *
+     * @throws CommandFailedException if a node belongs to another cluster. Suppose the file is a copy with a new
+     *     {@code cluster.name}, but still has the addresses of the old cluster. Then the restore must not write there
+     */
+    private List<NodeReport> reports() {
+        List<NodeReport> reports;
+        try {
+            reports = NodeTarget.ask(NodeTarget.of(config), NodeTarget.login(config), TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+        for (NodeReport report : reports) {
+            String name = report.settings().getOrDefault("cluster_name", config.name());
+            if (!name.equals(config.name())) {
+                throw new CommandFailedException("the node at " + report.address() + " belongs to the cluster "
+                        + name + ", but " + file + " describes the cluster " + config.name()
+                        + ". Correct the addresses in this file.");
+            }
+        }
+        return reports;
+    }
+
+    /** Checks that the cluster serves, and that it has no items unless they are to be kept. */
+    private void requireSuitable() {
+        List<NodeReport> reports = reports();
+        if (NodeTarget.serving(NodeTarget.of(config), reports).isEmpty()) {
+            throw new CommandFailedException("no node of " + file + " serves. Start the new cluster first.");
+        }
+        for (NodeReport report : reports) {
+            if (!keepsExisting
+                    && report.isUp()
+                    && !report.general().getOrDefault("curr_items", "0").equals("0")) {
+                throw new CommandFailedException("node " + report.id()
+                        + " has items already, and a restore would mix them with those of the backup. If another restore"
+                        + " is running, wait for its end. To store only the items that the cluster lacks, add"
+                        + " --keep-existing. Otherwise restore into an empty cluster. " + remedy());
+            }
+        }
+    }
+
+    private String remedy() {
+        return (config.clientAccess().refuseFlushAll() ? "\"backup flush\"" : "flush_all")
+                + ", sent to one of its nodes, deletes all data of the cluster " + config.name() + ".";
+    }
+
+    /**
+     * Stores the items of {@link #window}. If a node fails meanwhile, all these items are sent again. This does no
+     * harm, because each key gets the same item again.
+     */
+    private void storeWindow() {
+        counts = counts.plus(exchange(this::sendWindow));
+        window.clear();
+        windowBytes = 0;
+    }
+
+    private Counts sendWindow(NodeConnection node) throws IOException {
+        long sent = 0;
+        long stale = 0;
+        for (ItemRecord item : window) {
+            long nowMillis = System.currentTimeMillis();
+            if (!keepsExisting) {
+                sent += ItemRestorer.store(item, nowMillis, node::send) ? 1 : 0;
+            } else if (item.stale()) {
+                stale++; // the mark needs a second command, which could hit a value that a client has just stored
+            } else {
+                sent += ItemRestorer.store(item, nowMillis, " q ME", node::send) ? 1 : 0;
+            }
+        }
+        // The node sends no reply for an item that it stores. It answers NS if the key has an item, and MN to mn.
+        long kept = 0;
+        String reply = node.ask("mn");
+        for (; keepsExisting && reply.startsWith("NS"); reply = node.line()) {
+            kept++;
+        }
+        require("MN", reply);
+        return new Counts(sent - kept, window.size() - sent - stale, kept, stale);
+    }
+
+    /**
+     * Repeats the call until it succeeds.
+     *
+     * @throws CommandFailedException if no node answers in time, or the cluster cannot store the items
+     */
+    private <T> T exchange(AnyNode.Call<T> call) {
+        long beganNanos = System.nanoTime();
+        try {
+            return cluster.ask(call, (attempts, problem) -> {
+                boolean triesAgain = !isRefused && System.nanoTime() - beganNanos <= PATIENCE_NANOS;
+                if (triesAgain) {
+                    terminal.println("The restore tries again. " + problem + ".");
+                }
+                return triesAgain;
+            });
+        } catch (IOException e) {
+            throw new CommandFailedException("the restore has stopped after " + counts.stored
+                    + " items, because of the cluster. " + e.getMessage()
+                    + (keepsExisting
+                            ? ". You can repeat the command."
+                            : ". Empty the new cluster before you try again. " + remedy()));
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    private String require(String expected, String reply) throws IOException {
+        if (reply.equals(expected)) {
+            return reply;
+        }
+        isRefused = !PASSING.matcher(reply).lookingAt();
+        throw new IOException(
+                reply.equals("ERROR") ? "it runs release 0.1.0; upgrade it first" : "it answers " + reply);
+    }
+
+    private NodeTarget servingNode() throws IOException {
+        return NodeTarget.serving(NodeTarget.of(config), reports()).stream()
+                .findFirst()
+                .orElseThrow(() -> new IOException("no node of " + file + " serves"));
+    }
+
+    private static CommandFailedException interrupted() {
+        Thread.currentThread().interrupt();
+        return new CommandFailedException("the restore was interrupted.");
+    }
+}
