@@ -83,6 +83,23 @@ POINTS ?= target/points.json
 grade: test-classes ## Run the tests of all exercises in a folder, and write the points as JSON (FROM=exercise, POINTS=target/points.json)
 	@$(LAB_WITH_TESTS).learn.Grade '$(FROM)' '$(POINTS)'
 
+##@ Use Raft in your own program
+
+LIBRARY := target/ringleader-raft
+library: $(LIBRARY).jar ## Make target/ringleader-raft.jar, with its sources and Javadoc
+
+$(LIBRARY).jar: pom.xml src/lab/bin/library.sh $(wildcard src/main/java/io/ringleader/raft/*)
+	src/lab/bin/library.sh target
+
+install: library ## Put ringleader-raft.jar into the local Maven repository
+	$(MVN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=$(LIBRARY).jar -DpomFile=$(LIBRARY).pom \
+		-Dsources=$(LIBRARY)-sources.jar -Djavadoc=$(LIBRARY)-javadoc.jar
+	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use the library."
+
+example: PORT = 7101
+example: library ## Run a replicated counter on that jar as three processes, until Ctrl-C (PORT=7101)
+	@exec src/lab/bin/example.sh $(LIBRARY).jar target/example '$(PORT)'
+
 ##@ Test
 
 test: ## Build, run the main tests, and check the format: five minutes

@@ -108,6 +108,7 @@ class ArchitectureTest {
         arrows.put("lab.mutants", and(inTheJar, "lab.script"));
         arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
+        arrows.put("lab.example", List.of("raft"));
         arrows.put("lab.common", List.of());
         arrows.put("lab.browser", List.of());
         arrows.put("lab.manual", List.of("cli"));

@@ -72,7 +72,8 @@ class FormatsPageTest {
     @Test
     void thePageHasEveryMessageBetweenNodes() throws IOException {
         String tables = tables("## Between nodes: messages");
-        constants("node/peer/PeerCodec.java")
-                .forEach((code, name) -> assertThat(tables).as(name).contains("\n| " + code + " | "));
+        Map<Integer, String> kinds = constants("node/peer/PeerCodec.java");
+        kinds.putAll(constants("raft/MessageCodec.java"));
+        kinds.forEach((code, name) -> assertThat(tables).as(name).contains("\n| " + code + " | "));
     }
 }

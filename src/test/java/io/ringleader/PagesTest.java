@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,36 @@ class PagesTest {
                         .isTrue();
             }
         }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"src/main/java/io/ringleader/raft/README.md"})
+    void everyExcerptMatchesItsSource(Path page) throws IOException {
+        assertThat(page).content().contains("```java");
+        assertThat(Excerpts.outdated(page))
+                .as("Copy the new code into %s, and check the text around it", page)
+                .isEmpty();
+    }
+
+    @Test
+    void anExcerptMayOmitLinesButNotChangeOrReorderThem() {
+        String source = "    a();\n    b();\n    c();";
+
+        assertThat(Excerpts.missingPart("a();\n...\nc();", source)).isEmpty();
+        assertThat(Excerpts.missingPart("a();\nc();", source)).contains("a();\nc();");
+        assertThat(Excerpts.missingPart("c();\n...\na();", source)).contains("a();");
+    }
+
+    @Test
+    void theReadmeOfTheLibraryNamesTheVersionOfTheProject() throws IOException {
+        String version = Files.readAllLines(Path.of("pom.xml")).stream()
+                .filter(line -> line.startsWith("  <version>"))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(Files.readAllLines(Path.of("src/main/java/io/ringleader/raft/README.md")))
+                .filteredOn(line -> line.contains("<version>"))
+                .containsExactly(version);
     }
 
     private static String withoutCode(Path page) throws IOException {

@@ -31,6 +31,7 @@ public record Configuration(long version, List<Long> voters, List<Long> nextVote
 
     private static final int MAX_VOTERS = 255;
 
+    /** Sorts the voters, of which there may be at most 255. */
     public Configuration {
         voters = voters.stream().sorted().toList();
         nextVoters = nextVoters.stream().sorted().toList();
@@ -45,6 +46,7 @@ public record Configuration(long version, List<Long> voters, List<Long> nextVote
         this(version, voters, List.of());
     }
 
+    /** Returns whether this configuration has old and new voters. */
     public boolean isJoint() {
         return !nextVoters.isEmpty();
     }
@@ -138,7 +140,11 @@ public record Configuration(long version, List<Long> voters, List<Long> nextVote
         return bytes.array();
     }
 
-    /** @throws IllegalArgumentException if the bytes are not a configuration as {@link #encode} writes it */
+    /**
+     * Returns the configuration that {@link #encode} has written.
+     *
+     * @throws IllegalArgumentException if the bytes are not exactly one configuration
+     */
     public static Configuration decode(byte[] bytes, int offset, int length) {
         ByteBuffer from = ByteBuffer.wrap(bytes, offset, length);
         if (length < Long.BYTES + 2) {

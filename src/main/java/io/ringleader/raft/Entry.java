@@ -6,11 +6,12 @@ import java.util.Objects;
 /**
  * One log entry. When an entry is written to disk, it replaces all entries on disk with the same or a higher index.
  *
- * <p>To save memory, the payloads of old entries are only on disk. Raft does not need them in memory, because it never
- * reads the commands. If the payload is only on disk, {@code length} still says how long the payload is.
+ * <p>If {@link RaftConfig#logMemoryBytes} is limited, the payloads of old entries are only on disk. Raft does not need
+ * them in memory, because it never reads the commands. Then {@code length} still says how long the payload is.
  *
  * @param index the position in the log, from 1
  * @param term the term of the leader that received the entry
+ * @param type what the payload is. The state machine applies only {@link EntryType#COMMANDS}
  * @param bytes an array that contains the payload, and perhaps the payloads of other entries. The payload never
  *     changes. Null if the payload is only on disk
  * @param offset where the payload begins in the array
@@ -19,6 +20,7 @@ import java.util.Objects;
 public record Entry(long index, long term, EntryType type, byte[] bytes, int offset, int length) implements Durable {
     private static final int OVERHEAD_BYTES = 48;
 
+    /** Checks that the payload is inside the array. */
     public Entry {
         Objects.checkFromIndexSize(offset, length, bytes == null ? length : bytes.length);
     }
@@ -33,6 +35,7 @@ public record Entry(long index, long term, EntryType type, byte[] bytes, int off
         return new Entry(index, term, type, null, 0, length);
     }
 
+    /** Returns this entry as it is when its payload is only on disk. */
     public Entry withoutPayload() {
         return onDisk(index, term, type, length);
     }
@@ -42,9 +45,22 @@ public record Entry(long index, long term, EntryType type, byte[] bytes, int off
         return bytes != null;
     }
 
-    /** Returns a copy of the payload, which must be in memory. */
+    /**
+     * Returns a copy of the payload.
+     *
+     * @throws IllegalStateException if the payload is only on disk
+     */
     public byte[] payload() {
+        requirePayload();
         return Arrays.copyOfRange(bytes, offset, offset + length);
+    }
+
+    void requirePayload() {
+        if (bytes == null) {
+            throw new IllegalStateException("The payload of entry " + this + " is only on disk, because"
+                    + " RaftConfig.logMemoryBytes is limited. Use RaftConfig.defaults(), which keeps all payloads in"
+                    + " memory. Or read the entry from your log before you apply or send it, see AppendEntries.with.");
+        }
     }
 
     /**

@@ -18,11 +18,16 @@ public enum EntryType {
         this.code = (byte) code;
     }
 
+    /** Returns the number that stands for this type in files and messages. */
     public byte code() {
         return code;
     }
 
-    /** @throws IllegalArgumentException if no type has the code */
+    /**
+     * Returns the type with this code.
+     *
+     * @throws IllegalArgumentException if no type has the code
+     */
     public static EntryType ofCode(byte code) {
         for (EntryType type : values()) {
             if (type.code == code) {

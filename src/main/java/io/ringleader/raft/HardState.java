@@ -10,5 +10,6 @@ public record HardState(long term, long votedFor) implements Durable {
     /** No server has this id. */
     public static final long NOBODY = 0;
 
+    /** The state of a new replica. */
     public static final HardState INITIAL = new HardState(0, NOBODY);
 }

@@ -7,6 +7,7 @@ package io.ringleader.raft;
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception. The message says which rule was broken. */
     public InvariantViolation(String message) {
         super(message);
     }

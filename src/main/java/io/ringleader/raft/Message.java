@@ -14,8 +14,10 @@ import java.util.List;
  * entry 7. The late acknowledgement of server 1 to itself has an old term, so server 1 ignores it.
  */
 public sealed interface Message {
+    /** Returns the id of the sender. */
     long from();
 
+    /** Returns the id of the receiver, which may be the sender itself. */
     long to();
 
     /**
@@ -46,6 +48,7 @@ public sealed interface Message {
      */
     record PreVote(long from, long to, long term, long lastLogIndex, long lastLogTerm) implements Message {}
 
+    /** Reply to PreVote. */
     record PreVoteReply(long from, long to, long term, boolean granted) implements Message {}
 
     /**
@@ -57,6 +60,7 @@ public sealed interface Message {
     record RequestVote(long from, long to, long term, long lastLogIndex, long lastLogTerm, boolean transfer)
             implements Message {}
 
+    /** Reply to RequestVote. */
     record VoteReply(long from, long to, long term, boolean granted) implements Message {}
 
     /** AppendEntries RPC. The leader does not wait until the entries are on its own disk (thesis §10.2.1). */
@@ -166,7 +170,7 @@ public sealed interface Message {
      * {@code committedTerm} and {@code committedIndex}, and the configuration at that entry does not name the receiver.
      *
      * <p>A voter obeys even if its own term is higher than {@code term}, because a removed replica may have a higher
-     * term than the group ({@link Membership}).
+     * term than the group.
      *
      * @param fromLeader whether the sender is the leader of {@code term}
      */

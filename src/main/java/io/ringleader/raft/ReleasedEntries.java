@@ -20,18 +20,22 @@ public final class ReleasedEntries {
     private int start;
     private int end;
 
+    /** Returns the number of entries. */
     public int count() {
         return end - start;
     }
 
+    /** Returns the type of an entry. The first entry has the position 0. */
     public EntryType type(int position) {
         return EntryType.ofCode((byte) (packed[start + position] & TYPE_MASK));
     }
 
+    /** Returns the length of the payload of an entry. */
     public int length(int position) {
         return packed[start + position] >>> TYPE_BITS;
     }
 
+    /** Appends the type and the length of the entry. */
     public void add(Entry entry) {
         if (end == packed.length) {
             int count = count();
@@ -44,6 +48,7 @@ public final class ReleasedEntries {
         packed[end++] = entry.length() << TYPE_BITS | entry.type().code();
     }
 
+    /** Removes this many entries from the beginning. */
     public void removeFirst(int count) {
         start += count;
         if (packed.length > MIN_CAPACITY && count() < packed.length / 4) {
@@ -53,6 +58,7 @@ public final class ReleasedEntries {
         }
     }
 
+    /** Removes the last entry. */
     public void removeLast() {
         end--;
     }

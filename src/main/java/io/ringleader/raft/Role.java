@@ -5,8 +5,12 @@ package io.ringleader.raft;
  * term and disturbs the group (thesis §9.6).
  */
 public enum Role {
+    /** Answers the leader and the candidates. */
     FOLLOWER,
+    /** Asks whether it could win an election. */
     PRE_CANDIDATE,
+    /** Asks for votes. */
     CANDIDATE,
+    /** Accepts proposals, and replicates its log. */
     LEADER
 }

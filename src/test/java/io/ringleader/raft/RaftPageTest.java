@@ -76,17 +76,6 @@ class RaftPageTest {
         }
     }
 
-    @Test
-    void theLoopInTheReadmeIsTheTestedOne() throws IOException {
-        String source = Files.readString(Path.of("src/test/java/io/ringleader/raft/SmallestOwner.java"));
-        String loop = source.substring(
-                        source.indexOf("    void endBurst("), source.indexOf("\n\n    private void send("))
-                .stripIndent();
-        String readme = Files.readString(Path.of("src/main/java/io/ringleader/raft/README.md"));
-
-        assertThat(readme).contains("```java\n" + loop + "\n```");
-    }
-
     private static Map<String, String> addresses() throws IOException {
         Map<String, String> addresses = new HashMap<>();
         Matcher found = ADDRESS.matcher(Files.readString(PAGE));

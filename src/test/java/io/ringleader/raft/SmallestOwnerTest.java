@@ -2,7 +2,6 @@ package io.ringleader.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.lab.script.Settings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +17,7 @@ class SmallestOwnerTest {
             .toList();
 
     private long nowNanos;
+    private long cutOff = HardState.NOBODY;
 
     @Test
     void threeReplicasCommitACommand() {
@@ -42,6 +42,23 @@ class SmallestOwnerTest {
         assertThat(leader.reads).containsExactly(7L);
     }
 
+    @Test
+    void aFollowerThatHasMissedMegabytesCatchesUp() {
+        SmallestOwner leader = elected();
+        cutOff = leader.raft.id() % 3 + 1;
+        for (int i = 0; i < 300; i++) {
+            leader.raft.propose(new byte[10_000]);
+            pass();
+        }
+
+        cutOff = HardState.NOBODY;
+        for (int i = 0; i < 20; i++) {
+            pass();
+        }
+
+        assertThat(nodes).allSatisfy(node -> assertThat(node.applied.size()).isEqualTo(300));
+    }
+
     private SmallestOwner elected() {
         while (true) {
             for (SmallestOwner node : nodes) {
@@ -55,7 +72,7 @@ class SmallestOwnerTest {
 
     /** A heartbeat interval passes, and all messages arrive. */
     private void pass() {
-        nowNanos += Settings.HEARTBEAT;
+        nowNanos += RaftConfig.defaults().heartbeatNanos();
         for (SmallestOwner node : nodes) {
             node.raft.tick(nowNanos);
             node.endBurst(nowNanos);
@@ -63,8 +80,10 @@ class SmallestOwnerTest {
         while (!network.isEmpty()) {
             Message next = network.poll();
             SmallestOwner target = nodes.get((int) next.to() - 1);
-            target.raft.receive(next, nowNanos);
-            target.endBurst(nowNanos);
+            if (next.from() != cutOff && next.to() != cutOff) {
+                target.raft.receive(MessageCodec.decode(MessageCodec.encode(next)), nowNanos);
+                target.endBurst(nowNanos);
+            }
         }
     }
 }

@@ -1,0 +1,186 @@
+package io.ringleader.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.common.Await;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Builds ringleader-raft.jar, and compiles and runs the replicated counter with only this jar and java.base. */
+class ExampleIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<Integer> IDS = List.of(1, 2, 3);
+
+    @RegisterExtension
+    static final Processes BUILD = Processes.untilEndOfClass();
+
+    private static Path built;
+    private static Path jar;
+
+    @RegisterExtension
+    final Processes processes = Processes.untilEndOfTest();
+
+    private final Path directory = processes.directory();
+    private final int firstPort = Ports.freeRow(6, 0);
+    private final Map<Integer, Process> running = new TreeMap<>();
+    private int leader = 1;
+    private long acknowledged;
+    /** Additions that may or may not have taken effect. */
+    private long unknown;
+
+    @BeforeAll
+    static void build() throws IOException {
+        built = BUILD.directory();
+        jar = built.resolve("ringleader-raft.jar");
+        assertThat(BUILD.run(List.of("src/lab/bin/library.sh", built.toString()))
+                        .with(0))
+                .doesNotContain("warning");
+        List<String> arguments = new ArrayList<>(
+                List.of("--limit-modules", "java.base", "-cp", jar.toString(), "-d", built + "/classes"));
+        try (Stream<Path> sources = Files.list(Path.of("src/lab/java/io/ringleader/lab/example"))) {
+            sources.forEach(source -> arguments.add(source.toString()));
+        }
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
+    }
+
+    @Test
+    void theLibraryIsThePackageRaftWithItsSourcesAndJavadoc() throws IOException {
+        assertThat(filesIn("ringleader-raft.jar"))
+                .contains("io/ringleader/raft/Raft.class", "META-INF/README.md", "META-INF/LICENSE")
+                .allMatch(name -> name.startsWith("io/ringleader/raft/") || name.startsWith("META-INF/"));
+        assertThat(filesIn("ringleader-raft-sources.jar")).contains("io/ringleader/raft/Raft.java");
+        assertThat(filesIn("ringleader-raft-javadoc.jar")).contains("io/ringleader/raft/Raft.html");
+    }
+
+    @Test
+    void acknowledgedAdditionsSurviveTheDeathOfTheLeaderAndOfAllReplicas() throws IOException {
+        startAll();
+        add(20);
+
+        kill(leader);
+        add(130);
+        assertEveryReplicaReadsTheSum();
+
+        List.copyOf(running.keySet()).forEach(this::kill);
+        startAll();
+        assertEveryReplicaReadsTheSum();
+    }
+
+    @Test
+    void aReplicaThatLagsBehindASnapshotInstallsItAndRestartsFromIt() throws IOException {
+        startAll();
+        add(1);
+        int lagging = leader % 3 + 1;
+        kill(lagging);
+        add(250);
+
+        start(lagging);
+        assertEveryReplicaReadsTheSum();
+        assertThat(directory.resolve(lagging + ".log")).content().contains("has installed the snapshot");
+
+        kill(lagging);
+        add(1);
+        start(lagging);
+        assertEveryReplicaReadsTheSum();
+    }
+
+    private static List<String> filesIn(String name) throws IOException {
+        try (JarFile file = new JarFile(built.resolve(name).toFile())) {
+            return file.stream()
+                    .filter(entry -> !entry.isDirectory())
+                    .map(JarEntry::getName)
+                    .toList();
+        }
+    }
+
+    private void startAll() throws IOException {
+        for (int id : IDS) {
+            start(id);
+        }
+    }
+
+    private void start(int id) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx64m",
+                "-XX:TieredStopAtLevel=1",
+                "--limit-modules=java.base",
+                "--class-path=" + jar + ":" + built.resolve("classes"),
+                "io.ringleader.lab.example.CounterServer",
+                Integer.toString(id),
+                directory.resolve("data-" + id).toString(),
+                Integer.toString(firstPort + id - 1)));
+        IDS.forEach(peer -> command.add(Integer.toString(firstPort + 2 + peer)));
+        running.put(id, processes.start(command, directory.resolve(id + ".log")));
+    }
+
+    private void kill(int id) {
+        Processes.kill(running.remove(id));
+    }
+
+    private void add(int times) {
+        for (int i = 0; i < times; i++) {
+            Await.until("a leader adds 1", PATIENCE, this::tryToAdd);
+        }
+    }
+
+    private boolean tryToAdd() throws IOException {
+        int asked = leader;
+        leader = leader % 3 + 1;
+        String reply = ask(asked, "add 1");
+        if (reply.equals("UNKNOWN")) {
+            unknown++;
+        } else if (reply.startsWith("OK ")) {
+            leader = asked;
+            acknowledged++;
+            assertIsTheSum(reply);
+        }
+        return reply.startsWith("OK ");
+    }
+
+    /** The first value that a replica returns must be right. A replica that is behind may only refuse. */
+    private void assertEveryReplicaReadsTheSum() {
+        for (int id : running.keySet()) {
+            Await.until("replica " + id + " answers a read", PATIENCE, () -> {
+                String reply = ask(id, "get");
+                if (reply.startsWith("OK ")) {
+                    assertIsTheSum(reply);
+                }
+                return reply.startsWith("OK ");
+            });
+        }
+    }
+
+    private void assertIsTheSum(String reply) {
+        assertThat(Long.parseLong(reply.substring("OK ".length()))).isBetween(acknowledged, acknowledged + unknown);
+    }
+
+    private String ask(int id, String line) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), firstPort + id - 1)) {
+            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.getOutputStream().write((line + "\n").getBytes(UTF_8));
+            String reply = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+            assertThat(reply).as("the reply of replica %d", id).isNotNull();
+            return reply;
+        }
+    }
+}
