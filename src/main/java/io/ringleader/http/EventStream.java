@@ -70,8 +70,7 @@ final class EventStream {
      * Sends the {@link History} of a node.
      *
      * @param toNode whether the client is another node, which passes the history on to its pages. Then the history is
-     *     in the field {@link #PAST}. Nodes of release 0.1.0 ignore this field, and their pages would not understand
-     *     the history
+     *     in the field {@link #PAST}
      */
     void tellPast(String message, boolean toNode) {
         write(toNode ? PAST : "data: ", message);

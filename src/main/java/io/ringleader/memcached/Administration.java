@@ -48,8 +48,7 @@ public sealed interface Administration {
      * {@code backup}: send all items of a partition as they are during the {@linkplain Hold hold}, in the format of a
      * backup file.
      *
-     * @param hasCasIds whether the first line of the reply ends with the last cas id of the partition. Release 0.1.0
-     *     neither requests nor sends this id
+     * @param hasCasIds whether the first line of the reply ends with the last cas id of the partition
      */
     record Backup(int partition, int holder, boolean hasCasIds) implements Administration {}
 

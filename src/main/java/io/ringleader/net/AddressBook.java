@@ -22,9 +22,6 @@ public final class AddressBook {
      */
     static final int NODES_MAX = 2_000;
 
-    /** From this version of the handshake on, nodes send each other the incarnations that they know. */
-    public static final int SINCE_VERSION = 7;
-
     private static final long STEP = 1L << 32;
 
     static final long INCARNATION_MAX = 1_000_000_000_000_000_000L - 1;
@@ -32,8 +29,7 @@ public final class AddressBook {
     /**
      * What the book knows about the newest process of a node.
      *
-     * @param incarnation the incarnation of that process. It is 0 if the address comes from a ring, or if the node
-     *     speaks version 6 of the handshake, because then the incarnation is unknown
+     * @param incarnation the incarnation of that process. It is 0 if the address comes from a ring
      */
     public record Entry(long incarnation, InetSocketAddress address) {}
 

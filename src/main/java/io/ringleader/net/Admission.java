@@ -56,7 +56,7 @@ final class Admission {
         return replaced;
     }
 
-    boolean isActive() {
+    private boolean isActive() {
         return claim.state() == State.ACTIVE;
     }
 
@@ -89,7 +89,7 @@ final class Admission {
         }
         boolean wasTooLow =
                 done.newestHere().incarnation() > told || (told == 0 && book.incarnation(self.nodeId()) > 0);
-        if (connection.isDialled() && done.version() >= AddressBook.SINCE_VERSION && wasTooLow) {
+        if (connection.isDialled() && wasTooLow) {
             return refusal(Problem.RENUMBERED, "it knows a newer process of this node", NOTHING);
         }
         return objectToPeer(connection, handshake, done);
@@ -114,7 +114,7 @@ final class Admission {
         if (objects) {
             rival = other.place();
             claim.onObjection(done.peer(), lead, wasMember(), owner.nowNanos());
-        } else if (done.version() >= AddressBook.SINCE_VERSION) {
+        } else {
             claim.onConsent(done.peer(), owner.nowNanos());
         }
         if (claim.state() != before) {
@@ -172,13 +172,12 @@ final class Admission {
             // dialler of version 7 if it names a higher one. All other diallers need a REFUSAL.
             boolean understands = done.version() >= Handshake.INCUMBENTS_SINCE_VERSION
                     ? done.incarnation() != incumbent.incarnation() || done.incarnation() == 0
-                    : done.version() >= AddressBook.SINCE_VERSION && done.incarnation() < incumbent.incarnation();
+                    : done.incarnation() < incumbent.incarnation();
             return understands
                     ? refusal(Problem.DUPLICATE, reason, handshake.welcome())
                     : Optional.of(handshake.refuse(Problem.DUPLICATE, reason));
         }
-        // a process of version 6 does not send its incarnation
-        if (done.version() >= AddressBook.SINCE_VERSION && done.incarnation() < book.incarnation(node)) {
+        if (done.incarnation() < book.incarnation(node)) {
             return refusal(Problem.OUTDATED, "this node knows a newer process of node " + node, handshake.welcome());
         }
         if (incumbent != null && incumbent.incarnation() != done.incarnation()) {

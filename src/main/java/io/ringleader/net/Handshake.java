@@ -45,17 +45,6 @@ final class Handshake {
     /** "RNGL". */
     static final int MAGIC = 0x524e474c;
 
-    /**
-     * The version of this release. Releases 0.2.0 and 0.1.0 speak 7 and 6. A message or an entry of the log that a node
-     * of an earlier release cannot read needs a higher version. "Versions of the protocol" in docs/formats.md says when
-     * a node may use it.
-     */
-    static final int VERSION = 8;
-    /**
-     * The oldest version that this node speaks. During a rolling upgrade, some nodes do not speak a newer version yet.
-     */
-    static final int OLDEST_VERSION = 6;
-
     /** From this version on, a node refuses all other processes of a node while one process is connected. */
     static final int INCUMBENTS_SINCE_VERSION = 8;
 
@@ -161,7 +150,7 @@ final class Handshake {
      * that, frames follow.
      *
      * @param version the version of the handshake, which tells which messages the peer understands
-     * @param incarnation the incarnation of the peer's process; 0 if the peer speaks {@link #OLDEST_VERSION}
+     * @param incarnation the incarnation of the peer's process; 0 if the peer only asks, see {@link Admission#newest}
      * @param newestHere what the peer knows about the newest process of this node
      * @param address where the peer says that it listens
      */
@@ -233,7 +222,7 @@ final class Handshake {
      * @param newest as for {@link #dial}
      */
     static Handshake accept(Peers.Identity self, IntFunction<Newest> newest, RandomGenerator random) {
-        return new Handshake(Role.ACCEPTOR, self, newest, 0, VERSION, random);
+        return new Handshake(Role.ACCEPTOR, self, newest, 0, ClusterVersion.NEWEST, random);
     }
 
     /**
@@ -272,8 +261,12 @@ final class Handshake {
             return notAPeer(
                     "it announced a handshake of " + bodyBytes + " bytes; the most there can be is " + BODY_MAX_BYTES);
         }
-        if (type == TYPE_HELLO && type == expectedType && spoken >= OLDEST_VERSION && spoken <= VERSION) {
+        boolean isTooOld = spoken < self.version().get();
+        if (type == TYPE_HELLO && type == expectedType && !isTooOld && spoken <= ClusterVersion.NEWEST) {
             version = spoken;
+        }
+        if (isTooOld && type != TYPE_REFUSAL) {
+            return refuse(Problem.VERSION, self.version().refusal(spoken));
         }
         if (spoken != version && type != TYPE_REFUSAL) {
             return refuse(
@@ -287,9 +280,12 @@ final class Handshake {
         byte[] body = new byte[bodyBytes];
         in.get(start + HEADER_BYTES, body);
         in.position(start + HEADER_BYTES + bodyBytes);
+        if (type == TYPE_REFUSAL && isTooOld) {
+            return new Refused(Problem.VERSION, self.version().refusal(spoken), new byte[0]);
+        }
         if (type == TYPE_REFUSAL) {
             String text = readable(new String(body, UTF_8));
-            boolean speaksOlder = spoken >= OLDEST_VERSION && spoken < version;
+            boolean speaksOlder = spoken < version;
             version = speaksOlder ? spoken : version;
             return new Refused(
                     speaksOlder ? Problem.OLDER_VERSION : Problem.REFUSED_BY_PEER,
@@ -403,21 +399,21 @@ final class Handshake {
     private byte[] statement() {
         byte[] agreement = encodeAgreement(self.agreement());
         byte[] host = self.address().getHostString().getBytes(UTF_8);
-        int newBytes = version == OLDEST_VERSION ? 0 : INCARNATIONS_BYTES + PADDING_BYTES;
-        ByteBuffer out = ByteBuffer.allocate(newBytes + Short.BYTES + 1 + host.length + agreement.length);
-        if (version != OLDEST_VERSION) {
-            toldIncarnation = newest.apply(self.nodeId()).incarnation();
-            Newest ofPeer = newest.apply(peer);
-            out.putLong(toldIncarnation).putLong(ofPeer.incarnation()).put((byte) (ofPeer.isConnected() ? 1 : 0));
-            ByteBuffer padded = ByteBuffer.allocate(PADDING_BYTES);
-            if (version >= INCUMBENTS_SINCE_VERSION) {
-                byte[] place = ofPeer.place().getBytes(UTF_8);
-                int length = Math.min(place.length, PLACE_MAX_BYTES);
-                padded.putLong(self.clusterId().getAsLong()).put((byte) length).put(place, 0, length);
-            }
-            out.put(padded.array());
+        toldIncarnation = newest.apply(self.nodeId()).incarnation();
+        Newest ofPeer = newest.apply(peer);
+        ByteBuffer padded = ByteBuffer.allocate(PADDING_BYTES);
+        if (version >= INCUMBENTS_SINCE_VERSION) {
+            byte[] place = ofPeer.place().getBytes(UTF_8);
+            int length = Math.min(place.length, PLACE_MAX_BYTES);
+            padded.putLong(self.clusterId().getAsLong()).put((byte) length).put(place, 0, length);
         }
-        return out.putShort((short) self.address().getPort())
+        return ByteBuffer.allocate(
+                        INCARNATIONS_BYTES + PADDING_BYTES + Short.BYTES + 1 + host.length + agreement.length)
+                .putLong(toldIncarnation)
+                .putLong(ofPeer.incarnation())
+                .put((byte) (ofPeer.isConnected() ? 1 : 0))
+                .put(padded.array())
+                .putShort((short) self.address().getPort())
                 .put((byte) host.length)
                 .put(host)
                 .put(agreement)
@@ -428,17 +424,12 @@ final class Handshake {
         byte[] otherMac = bytes(in, MAC_BYTES);
         byte[] otherStatement = bytes(in, in.remaining());
         ByteBuffer statement = ByteBuffer.wrap(otherStatement);
-        long incarnation = 0;
-        long clusterId = 0;
-        Newest newestHere = new Newest(0, false);
-        if (version != OLDEST_VERSION) {
-            incarnation = statement.getLong();
-            long known = statement.getLong();
-            boolean isConnected = statement.get() == 1;
-            ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros in version 7
-            clusterId = padded.getLong();
-            newestHere = new Newest(known, isConnected, readable(shortText(padded)));
-        }
+        long incarnation = statement.getLong();
+        long known = statement.getLong();
+        boolean isConnected = statement.get() == 1;
+        ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros in version 7
+        long clusterId = padded.getLong();
+        Newest newestHere = new Newest(known, isConnected, readable(shortText(padded)));
         int port = Short.toUnsignedInt(statement.getShort());
         String host = shortText(statement);
         SortedMap<String, String> agreement = decodeAgreement(statement);

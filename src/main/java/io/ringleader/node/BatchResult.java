@@ -118,12 +118,9 @@ public record BatchResult(
         return new BatchResult(requestId, Status.STALE, Servers.NO_NODE, 0, text);
     }
 
-    /**
-     * Returns the incarnation that a {@link Status#STALE} result contains; 0 if the result is from a node of release
-     * 0.1.0.
-     */
+    /** Returns the incarnation that a {@link Status#STALE} result contains. */
     public long higherIncarnation() {
-        return results.length == 0 ? 0 : Long.parseLong(new String(results, US_ASCII));
+        return Long.parseLong(new String(results, US_ASCII));
     }
 
     /** @param nodes nodes with full disks */

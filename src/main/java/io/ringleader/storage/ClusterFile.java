@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
  * {@link CheckedText}:
  *
  * <pre>
- * ringleader cluster, format 1
+ * ringleader cluster, format 1, OR 2
  * cluster SIXTEEN HEX DIGITS
  * partitions NUMBER
  * server SIXTEEN HEX DIGITS
  * founded yes, OR no
  * ring BASE64
+ * version NUMBER (only in format 2)
  * crc32c EIGHT HEX DIGITS OF ALL LINES BEFORE
  * </pre>
  *
@@ -33,13 +34,15 @@ import java.util.regex.Pattern;
  *     even if one of them is missing
  * @param ring the nodes of the cluster and the placement of the partitions, as bytes that this class only stores. Do
  *     not modify the array
+ * @param version the version of the protocol that all nodes speak; 0 as long as a node may still go back to a release
+ *     that knows only format 1. Such a release refuses to start when it finds format 2
  */
-public record ClusterFile(long clusterId, int partitions, long foundingServer, boolean founded, byte[] ring) {
+public record ClusterFile(
+        long clusterId, int partitions, long foundingServer, boolean founded, byte[] ring, int version) {
     static final String FILE = "cluster";
-    private static final String FIRST_LINE = "ringleader cluster, format 1\n";
-    private static final Pattern LINES = Pattern.compile(FIRST_LINE
+    private static final Pattern LINES = Pattern.compile("ringleader cluster, format [12]\\n"
             + "cluster ([0-9a-f]{16})\\npartitions (\\d{1,9})\\nserver ([0-9a-f]{16})\\nfounded (yes|no)\\n"
-            + "ring ([A-Za-z0-9+/=]*)\\n");
+            + "ring ([A-Za-z0-9+/=]*)\\n(?:version (\\d{1,3})\\n)?");
     private static final int HEX = 16;
     private static final long NODE_MASK = 0xffff;
 
@@ -48,6 +51,11 @@ public record ClusterFile(long clusterId, int partitions, long foundingServer, b
             throw new IllegalArgumentException("A cluster has a partition or more, not " + partitions
                     + ", and an id other than 0 once it is founded.");
         }
+    }
+
+    /** Creates a file of format 1. */
+    public ClusterFile(long clusterId, int partitions, long foundingServer, boolean founded, byte[] ring) {
+        this(clusterId, partitions, foundingServer, founded, ring, 0);
     }
 
     /**
@@ -78,7 +86,8 @@ public record ClusterFile(long clusterId, int partitions, long foundingServer, b
                 Integer.parseInt(lines.group(2)),
                 Long.parseUnsignedLong(lines.group(3), HEX),
                 lines.group(4).equals("yes"),
-                Base64.getDecoder().decode(lines.group(5))));
+                Base64.getDecoder().decode(lines.group(5)),
+                lines.group(6) == null ? 0 : Integer.parseInt(lines.group(6))));
     }
 
     private static void requireNoData(Disk disk, String name, String directory) throws IOException {
@@ -107,11 +116,13 @@ public record ClusterFile(long clusterId, int partitions, long foundingServer, b
                 // In some languages, such as Arabic, %d would write other digits than 0 to 9, which read() refuses.
                 String.format(
                         Locale.ROOT,
-                        FIRST_LINE + "cluster %016x\npartitions %d\nserver %016x\nfounded %s\nring %s\n",
+                        "ringleader cluster, format %d\ncluster %016x\npartitions %d\nserver %016x\nfounded %s\nring %s\n%s",
+                        version == 0 ? 1 : 2,
                         clusterId,
                         partitions,
                         foundingServer,
                         founded ? "yes" : "no",
-                        Base64.getEncoder().encodeToString(ring)));
+                        Base64.getEncoder().encodeToString(ring),
+                        version == 0 ? "" : "version " + version + "\n"));
     }
 }

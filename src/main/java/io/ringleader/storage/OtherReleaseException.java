@@ -9,7 +9,7 @@ import java.io.IOException;
 public final class OtherReleaseException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    OtherReleaseException(String file, String found) {
+    public OtherReleaseException(String file, String found) {
         super(file + " was written by another release of Ringleader: " + found
                 + " Nothing is damaged. Start the release that wrote it.");
     }

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * <pre>
  *  0  u8   version (1)
  *  1  i64  timeMillis          stamped by the leader: the time of the partition. Before the leader stamps it, this
- *                              is the wall clock of the node that sends the batch, or 0 if that node has release 0.1.0
+ *                              is the wall clock of the node that sends the batch
  *  9  i64  partitionMaxBytes   stamped by the leader: memory limit of the partition
  * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
  * 21  u8   rules               stamped by the leader: see {@link #RULES}
@@ -27,7 +27,7 @@ public final class CommandBatch {
     public static final int HEADER_BYTES = 46;
     public static final byte VERSION = 1;
     /**
-     * The rules by which replicas execute the batch. With 0, they decide as releases 0.1.0 and 0.2.0 do. With 1, the
+     * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
      * limit for prepared transactions follows the size of the partition, see {@link PreparedRoom}. Earlier releases
      * cannot read a batch with the value 1. So a leader stamps 1 only if all nodes have a release that knows it.
      */
@@ -118,15 +118,12 @@ public final class CommandBatch {
      * payload is a copy of the batch with the leader's time and limits. Its Unix times are converted to the time of the
      * partition, see {@link UnixTimes}.
      *
-     * @param wallMillis the leader's wall clock. If the batch does not contain the wall clock of its sender, the
-     *     leader's wall clock is used instead
      * @throws MalformedBytesException if the batch must not be proposed
      */
-    public static byte[] payload(
-            byte[] batch, long timeMillis, long wallMillis, long partitionMaxBytes, int itemMaxBytes) {
+    public static byte[] payload(byte[] batch, long timeMillis, long partitionMaxBytes, int itemMaxBytes) {
         validateLength(batch.length);
         validateHeader(batch, 0);
-        long senderMillis = timeMillis(batch, 0) == 0 ? wallMillis : timeMillis(batch, 0);
+        long senderMillis = timeMillis(batch, 0);
         byte[] payload = stamp(batch, 0, batch.length, timeMillis, partitionMaxBytes, itemMaxBytes);
         validate(payload, 0, payload.length, new CommandReader().replace(new UnixTimes(senderMillis, timeMillis)));
         return payload;

@@ -61,10 +61,7 @@ public final class Op {
     public static final byte DIGEST = 27;
     /** Tells the partition to give only cas ids above a certain number from now on. This command has no key. */
     public static final byte RAISE_CAS = 28;
-    /**
-     * Executes several commands of a client's pipeline as part of a transaction, see {@link RunExecutor}. Unknown to
-     * release 0.1.0.
-     */
+    /** Executes several commands of a client's pipeline as part of a transaction, see {@link RunExecutor}. */
     public static final byte RUN = 29;
 
     /** The names of the operations, ordered by code. The first name belongs to code 1. */

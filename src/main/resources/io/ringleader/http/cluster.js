@@ -209,7 +209,7 @@ class Cluster {
       || (leader && leader.followers.some((follower) => follower.node === id)));
   }
 
-  /** Followers that have not caught up with their leader. Nodes of release 0.1.0 do not say whether they have. */
+  /** Followers that have not caught up with their leader. */
   behind(partition) {
     const leader = this.replica(this.leaderOf(partition), partition);
     return leader ? leader.followers.filter((follower) => follower.sync !== 'replicate'

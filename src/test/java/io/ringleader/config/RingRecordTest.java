@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.RingRecord.Member;
+import io.ringleader.it.KeptBytes;
 import io.ringleader.ring.Layout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,7 +71,8 @@ class RingRecordTest {
                 .asHexString()
                 .isEqualTo("01" + "0000000000000102" + "0010" + "01" + "0080" + "3FF4000000000000" + "0001" + "0005"
                         + "000E" + hex("10.0.0.5:11211") + "000B" + hex("[::1]:12215") + "0001" + hex("b"));
-        assertThat(one.withLayout(Layout.COPYSETS).encode()).isEqualTo(changed(one.encode(), 0, 2));
+        KeptBytes.assertKept(
+                "ring with copysets", one.withLayout(Layout.COPYSETS).encode());
     }
 
     private static String hex(String text) {

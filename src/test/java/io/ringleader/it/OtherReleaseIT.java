@@ -43,7 +43,7 @@ class OtherReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"27d0ef0", "fabe4457"})
+    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2"})
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
         ProcessCluster cluster =

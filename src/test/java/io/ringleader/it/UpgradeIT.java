@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,9 +17,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "fabe4457";
+    private static final String LAST_RELEASE = "6a22e7f2";
     /** The oldest release that can be upgraded node by node. */
-    private static final String OLDEST_RELEASE = "27d0ef0";
+    private static final String OLDEST_RELEASE = "fabe4457";
 
     private static final Duration SOON = Duration.ofSeconds(60);
     /** The number of answers that each client receives between two steps. */
@@ -66,7 +65,6 @@ class UpgradeIT {
         upgrade(cluster.node(1));
         awaitLeader(cluster.node(1));
         awaitAnswers(0);
-        requireCopysetsRefused("nodes [2, 3] have an earlier release");
 
         ProcessNode replaced = cluster.node(3);
         step("an old node loses its disk, and a new one fills it", replaced, () -> {
@@ -83,6 +81,12 @@ class UpgradeIT {
         });
 
         upgrade(cluster.node(3));
+        step("a new node goes back to the old release", replaced, () -> {
+            assertThat(replaced.stop()).isIn(0, 143);
+            replaced.withJar(before).start();
+            awaitAllReplicas();
+        });
+        upgrade(cluster.node(3));
         upgrade(cluster.node(2));
         step("after the upgrade a node dies", cluster.node(2), () -> {
             cluster.node(2).kill();
@@ -91,6 +95,7 @@ class UpgradeIT {
 
         requireRightAnswers();
         requireTimeToLive(setNanos);
+        requireNoWayBack(before);
     }
 
     @Test
@@ -103,6 +108,7 @@ class UpgradeIT {
         cluster.others(upgraded).forEach(node -> node.withJar(before));
         cluster.start();
         awaitLeader(upgraded);
+        requireCopysetsRefused("nodes [2, 3] have an earlier release");
         lock("new");
         assertThat(upgraded.stop()).isIn(0, 143);
         cluster.awaitReady();
@@ -118,6 +124,20 @@ class UpgradeIT {
         upgrade(cluster.node(3));
         requireRightAnswers();
         requireLocked("new", "old");
+        requireNoWayBack(before);
+    }
+
+    /** The old release must refuse the data of node 3. With an empty directory, the other nodes must refuse it. */
+    private void requireNoWayBack(Path oldJar) throws IOException {
+        ProcessNode node = cluster.node(3);
+        node.awaitLog("All nodes run release 0.4.0 or later");
+        node.stop();
+        node.withJar(oldJar).start();
+        assertThat(node.awaitExit()).isEqualTo(1);
+        assertThat(node.log()).contains("was written by another release of Ringleader");
+        Files.move(node.data, node.data.resolveSibling("upgraded"));
+        node.start();
+        node.awaitLog("Install release 0.4.0 on that node");
     }
 
     /** Takes a lock in each partition. */
@@ -163,9 +183,9 @@ class UpgradeIT {
 
     private void requireCopysetsRefused(String reason) throws IOException {
         Path file = cluster.directory.resolve("copysets.toml");
-        Map<String, Object> settings = new HashMap<>(SETTINGS);
-        settings.putAll(Map.of("ring.version", 2, "ring.placement", "\"copysets\""));
-        cluster.writeConfig(file, settings);
+        Files.writeString(
+                file,
+                Files.readString(Path.of(cluster.config())) + "\n[ring]\nversion = 2\nplacement = \"copysets\"\n");
         Processes.Ended apply = processes.ringleader("apply", file.toString());
         assertThat(apply.exitCode()).isNotZero();
         assertThat(apply.output()).contains(reason);

@@ -55,7 +55,8 @@ class AdmissionOfPeersTest {
     }
 
     private static Peers.Identity identity(int id, String host, long cluster) {
-        return new Peers.Identity(id, "orchard", address(host), new TreeMap<>(), Optional.empty(), () -> cluster);
+        return new Peers.Identity(
+                id, "orchard", address(host), new TreeMap<>(), Optional.empty(), () -> cluster, new ClusterVersion());
     }
 
     @BeforeEach

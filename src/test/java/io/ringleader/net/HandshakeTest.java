@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -45,6 +46,11 @@ class HandshakeTest {
         return new Peers.Identity(node, cluster, address(node), new TreeMap<>(agreement), Optional.ofNullable(secret));
     }
 
+    private static Peers.Identity inCluster(int node) {
+        return new Peers.Identity(
+                node, "orchard", address(node), AGREEMENT, Optional.of("s"), () -> 77, new ClusterVersion());
+    }
+
     private static InetSocketAddress address(int node) {
         return InetSocketAddress.createUnresolved("node" + node, 7000);
     }
@@ -55,7 +61,7 @@ class HandshakeTest {
     }
 
     private Handshake dial(Peers.Identity self, int peer) {
-        return dial(self, peer, Handshake.VERSION, random);
+        return dial(self, peer, ClusterVersion.NEWEST, random);
     }
 
     private static Handshake dial(Peers.Identity self, int peer, int version, Random random) {
@@ -248,17 +254,17 @@ class HandshakeTest {
     @Test
     void anotherVersionIsRefusedInWordsThatEveryVersionUnderstands() {
         byte[] hello = dial(identity(1, "s"), 2).opening();
-        hello[4] = Handshake.VERSION + 1;
+        hello[4] = ClusterVersion.NEWEST + 1;
         Refused refused = (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(hello));
-        assertThat(refused.reason()).contains("version 8").contains("version 9");
+        assertThat(refused.reason()).contains("version 9").contains("version 10");
         byte[] refusal = refused.bytes().clone();
-        refusal[4] = Handshake.VERSION + 2;
+        refusal[4] = ClusterVersion.NEWEST + 2;
         Refused heard = (Refused) dial(identity(1, "s"), 2).receive(ByteBuffer.wrap(refusal));
-        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 8");
+        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 9");
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {6, 7})
+    @ValueSource(bytes = {7, 8})
     void aNodeThatSpeaksOnlyAnOlderVersionIsRecognised(byte version) {
         // such a node answers newer versions with a REFUSAL that has its own version in the header
         byte[] refusal = {'R', 'N', 'G', 'L', version, Handshake.TYPE_REFUSAL, 0, 2, 'n', 'o'};
@@ -271,12 +277,39 @@ class HandshakeTest {
                 .isEqualTo(Problem.REFUSED_BY_PEER);
     }
 
+    @Test
+    void aNodeOfRelease010IsRefusedWithAdvice() {
+        String advice = "runs release 0.1.0, which cannot work together with release 0.4.0. Stop all nodes, install";
+        Refused atAcceptor =
+                (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(KeptBytes.of("handshake 6 hello")));
+        assertThat(new String(atAcceptor.bytes(), UTF_8)).contains(advice);
+        Refused atDialler =
+                (Refused) dial(identity(1, "s"), 2).receive(ByteBuffer.wrap(KeptBytes.of("handshake 6 refusal")));
+        assertThat(atDialler.problem()).isEqualTo(Problem.VERSION);
+        assertThat(atDialler.reason()).contains(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void anOlderNodeIsRefusedOnceAllNodesWereUpgraded(int version) {
+        Peers.Identity upgraded = identity(2, "s");
+        upgraded.version().raise(9);
+        Result result = run(dial(identity(1, "s"), 2, version, random), accept(upgraded));
+        assertThat(result.diallerRefused().reason())
+                .contains("all nodes have run release 0.4.0 or later", "Install release 0.4.0 on that node");
+        Outcome atDialler =
+                dial(upgraded, 1).receive(ByteBuffer.wrap(KeptBytes.of("handshake " + version + " refusal")));
+        assertThat(((Refused) atDialler).problem()).isEqualTo(Problem.VERSION);
+    }
+
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
     @ParameterizedTest
-    @ValueSource(ints = {6, 7})
+    @ValueSource(ints = {7, 8})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
-        Handshake dialler = dial(identity(1, "s"), 2, version, new Random(1));
-        Handshake acceptor = accept(identity(2, "s"), new Random(2));
+        IntFunction<Handshake.Newest> newest =
+                node -> new Handshake.Newest(10L * node, node == 2, node == 2 ? "node2:7000" : "");
+        Handshake dialler = Handshake.dial(inCluster(1), newest, 2, version, new Random(1));
+        Handshake acceptor = Handshake.accept(inCluster(2), newest, new Random(2));
         byte[] hello = dialler.opening();
         byte[] challenge = answer(acceptor, acceptor.receive(ByteBuffer.wrap(hello)));
         byte[] proof = answer(dialler, dialler.receive(ByteBuffer.wrap(challenge)));
@@ -325,7 +358,7 @@ class HandshakeTest {
     void aDamagedHandshakeNeverSucceeds(
             @ForAll long seed, @ForAll @IntRange(max = 3) int which, @ForAll @IntRange(min = 1, max = 255) int change) {
         Random damage = new Random(seed);
-        Handshake dialler = dial(identity(1, "s"), 2, Handshake.VERSION, damage);
+        Handshake dialler = dial(identity(1, "s"), 2, ClusterVersion.NEWEST, damage);
         Handshake acceptor = accept(identity(2, "s"), damage);
         byte[] message = dialler.opening();
         for (int step = 0; step < 4; step++) {
@@ -347,7 +380,7 @@ class HandshakeTest {
     void anyBytesAreAnsweredWithAnOutcome(@ForAll byte[] garbage, @ForAll boolean afterMagic) {
         ByteBuffer in = ByteBuffer.allocate(garbage.length + 6);
         if (afterMagic) {
-            in.putInt(Handshake.MAGIC).put((byte) Handshake.VERSION).put((byte) Handshake.TYPE_HELLO);
+            in.putInt(Handshake.MAGIC).put((byte) ClusterVersion.NEWEST).put((byte) Handshake.TYPE_HELLO);
         }
         in.put(garbage).flip();
         Outcome outcome = accept(identity(2, "s"), new Random(1)).receive(in);

@@ -63,9 +63,13 @@ class PeersTest {
     }
 
     /** A process at this address says that it is node 2, and does not send its incarnation. */
-    private Stranger.Dialler asNode2(InetSocketAddress address, int version) {
+    private Stranger.Dialler asNode2(InetSocketAddress address) {
         return dialsNode1(new Stranger.Dialler(Handshake.dial(
-                identity(2, address), node -> new Handshake.Newest(0, false), 1, version, world.random())));
+                identity(2, address),
+                node -> new Handshake.Newest(0, false),
+                1,
+                ClusterVersion.NEWEST,
+                world.random())));
     }
 
     private Node start(int id, Map<String, String> agreement, String secret, int... others) throws IOException {
@@ -272,8 +276,8 @@ class PeersTest {
             if (in.remaining() < Handshake.HEADER_BYTES) {
                 return Handshake.HEADER_BYTES;
             }
-            if (in.get(in.position() + 4) > 6) {
-                send(new byte[] {'R', 'N', 'G', 'L', 6, Handshake.TYPE_REFUSAL, 0, 1, '6'});
+            if (in.get(in.position() + 4) > 8) {
+                send(new byte[] {'R', 'N', 'G', 'L', 8, Handshake.TYPE_REFUSAL, 0, 1, '8'});
                 return super.onBytes(in);
             }
             Handshake.Outcome outcome = handshake.receive(in);
@@ -287,14 +291,14 @@ class PeersTest {
     }
 
     @Test
-    void aNodeThatSpeaksOnlyVersion6IsDialledAgainAtOnce() throws IOException {
+    void aNodeThatSpeaksOnlyTheLastVersionIsDialledAgainAtOnce() throws IOException {
         world.network().listen(address(2), () -> new OlderNode(identity(2, address(2))));
         start(3, AGREEMENT, null);
         Node one = start(1, AGREEMENT, null, 2, 3);
         assertThat(one.peers.version(2)).isZero();
         world.runMillis(20); // less than the pause after a failure
-        assertThat(one.peers.version(2)).isEqualTo(6);
-        assertThat(one.peers.version(3)).isEqualTo(Handshake.VERSION);
+        assertThat(one.peers.version(2)).isEqualTo(8);
+        assertThat(one.peers.version(3)).isEqualTo(ClusterVersion.NEWEST);
         assertThat(log.warnings()).isEmpty();
     }
 
@@ -342,18 +346,6 @@ class PeersTest {
         node.book.write(other, configured);
         node.book.write(other, old); // the ring in force
         node.peers.learn(other, new AddressBook.Entry(6, old));
-    }
-
-    /** The last release does not send its incarnation. */
-    @Test
-    void aProcessOfTheReleaseBeforeDoesNotReplaceANewerOne() throws IOException {
-        start(1, AGREEMENT, null, 2);
-        Node two = start(2, AGREEMENT, null, 1);
-        world.runMillis(2_000);
-        Stranger.Dialler old = asNode2(address(9), 6);
-        world.runMillis(100);
-        assertThat(old.refusal).contains("another process is node 2 now");
-        assertThat(two.events).containsExactly("up 1");
     }
 
     @Test
@@ -429,7 +421,7 @@ class PeersTest {
                 ByteBuffer.allocate(8).putInt(FRAME_MAX_BYTES + 1).putInt(0).array();
         byte[] absurd = ByteBuffer.allocate(8).putInt(-1).putInt(0).array();
         for (byte[] bad : List.of(damaged, oversized, absurd)) {
-            Stranger.Dialler stranger = asNode2(address(2), Handshake.VERSION);
+            Stranger.Dialler stranger = asNode2(address(2));
             stranger.afterwards = bad;
             world.runMillis(100);
             assertThat(stranger.closed).isEqualTo("closed by the other end");

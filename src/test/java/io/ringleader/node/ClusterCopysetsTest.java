@@ -38,31 +38,13 @@ class ClusterCopysetsTest {
         assertThat(led.stream().map(cluster::leaderOf)).containsExactlyInAnyOrder(2, 3);
     }
 
-    /** Node 1 forgets the releases of the other nodes, and node 5 is down. */
-    private static void forgetNode5(OneThreadCluster cluster) {
+    @Test
+    void copysetsAreAcceptedWhileANodeIsDownIfAllNodesWereUpgraded() {
+        OneThreadCluster cluster = cluster(5, Layout.SPREAD);
         cluster.nodes().forEach(cluster::kill);
-        cluster.disk(1).remove("nodes");
         List.of(1, 2, 3, 4).forEach(cluster::start);
         cluster.awaitLeaders();
         cluster.runMillis(2_000);
-    }
-
-    @Test
-    void copysetsAreRefusedUntilEachNodeIsKnownToReadThem() {
-        OneThreadCluster cluster = cluster(5, Layout.SPREAD);
-        forgetNode5(cluster);
-        assertThat(cluster.order(1, withCopysets(cluster)))
-                .isEqualTo("CLIENT_ERROR the placement copysets needs release 0.3.0 on all nodes, but nodes [5] have an"
-                        + " earlier release, or node 1 has never reached them. Upgrade or remove them first");
-        cluster.start(5);
-        cluster.runMillis(2_000);
-        assertThat(cluster.order(1, withCopysets(cluster))).isEqualTo("STORED");
-    }
-
-    @Test
-    void aRingWithCopysetsCanChangeWhileAMemberIsUnknown() {
-        OneThreadCluster cluster = cluster(5, Layout.COPYSETS);
-        forgetNode5(cluster);
         assertThat(cluster.order(1, withCopysets(cluster))).isEqualTo("STORED");
     }
 }

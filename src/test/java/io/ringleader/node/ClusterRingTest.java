@@ -130,7 +130,7 @@ class ClusterRingTest {
                 .matches("ringleader nodes, format 1\n"
                         + "(node [1-4] incarnation \\d{13} at 127.0.0.[1-4]:3100[1-4]\n){4}"
                         + "(node [2-4] has memory for \\d+ bytes of items\n){3}"
-                        + "(node [2-4] speaks version 8\n){3}crc32c [0-9a-f]{8}\n");
+                        + "crc32c [0-9a-f]{8}\n");
     }
 
     @Test

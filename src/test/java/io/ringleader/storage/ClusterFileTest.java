@@ -77,8 +77,8 @@ class ClusterFileTest {
 
     @Test
     void anotherFormatIsNotCalledDamaged() throws IOException {
-        CheckedText.replace(disk, "cluster", "ringleader cluster, format 2\n");
-        assertFails(() -> ClusterFile.read(disk), OtherReleaseException.class, "\"ringleader cluster, format 2\"");
+        CheckedText.replace(disk, "cluster", "ringleader cluster, format 3\n");
+        assertFails(() -> ClusterFile.read(disk), OtherReleaseException.class, "\"ringleader cluster, format 3\"");
     }
 
     @Test

@@ -198,6 +198,9 @@ class KeptEntriesTest {
     void theEncodingOfEntriesNeverChanges() {
         KeptBytes.assertKept("entry", entry("set", 9));
         KeptBytes.assertKept("entry tick", CommandBatch.tick(START_MILLIS));
+        byte[] withRules = entry("set", 9);
+        CommandBatch.rules(withRules, (byte) 1);
+        KeptBytes.assertKept("entry with rules 1", withRules);
     }
 
     @Test

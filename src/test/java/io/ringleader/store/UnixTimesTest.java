@@ -46,7 +46,7 @@ class UnixTimesTest {
         CommandBatch.session(batch.array(), 1, 1, 1, 2);
         byte[] sent = batch.toByteArray();
         CommandBatch.wallClock(sent, NOW * 1_000);
-        byte[] payload = CommandBatch.payload(sent, PARTITION_SECONDS * 1_000, 0, 1 << 20, 1_000);
+        byte[] payload = CommandBatch.payload(sent, PARTITION_SECONDS * 1_000, 1 << 20, 1_000);
         CommandReader reader = new CommandReader()
                 .reset(payload, CommandBatch.HEADER_BYTES, payload.length - CommandBatch.HEADER_BYTES);
         reader.next();

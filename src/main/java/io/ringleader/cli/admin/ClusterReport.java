@@ -125,7 +125,7 @@ public final class ClusterReport {
      * Returns whether all replicas vote and are caught up, as far as the nodes report it. The report of the leader is
      * not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate} for
      * node 3, long before node 3 has all these entries. So this method also reads {@code caught_up} in the report of
-     * each replica. Nodes of release 0.1.0 do not report it.
+     * each replica.
      */
     private boolean isWhole(int partition, List<Follower> followers) {
         return followers.stream().allMatch(each -> each.up() && each.sync().equals("replicate"))

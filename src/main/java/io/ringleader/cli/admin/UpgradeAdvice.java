@@ -53,10 +53,19 @@ record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
                         + release + " before you start it. Upgrade no other node until it is back.");
             }
         }
+        List<Integer> tooOld = cluster.nodes().stream()
+                .filter(node -> node.version().equals("0.1.0"))
+                .map(ClusterFacts.Node::id)
+                .toList();
+        if (!tooOld.isEmpty()) {
+            obstacles.add(
+                    "Nodes " + tooOld + " run 0.1.0, which cannot work together with " + release
+                            + ". Upgrade to 0.3.0 first. Or stop all nodes, install this release on all of them, and start them again.");
+        }
         if (!obstacles.isEmpty()) {
             return obstacles;
         }
-        // Nodes of release 0.1.0 do not report whether they are caught up, so the lag at the leader counts, too.
+        // A replica that has caught up once may fall behind again, so the lag at the leader counts, too.
         long behind = cluster.partitions().stream()
                 .filter(partition -> !partition.whole()
                         || partition.followers().stream().anyMatch(follower -> follower.lag() > LAG_MAX_ENTRIES))

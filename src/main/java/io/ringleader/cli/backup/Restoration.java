@@ -228,8 +228,7 @@ public final class Restoration {
             return reply;
         }
         isRefused = !PASSING.matcher(reply).lookingAt();
-        throw new IOException(
-                reply.equals("ERROR") ? "it runs release 0.1.0; upgrade it first" : "it answers " + reply);
+        throw new IOException("it answers " + reply);
     }
 
     private NodeTarget servingNode() throws IOException {

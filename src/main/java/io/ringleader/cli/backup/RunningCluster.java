@@ -253,21 +253,12 @@ final class RunningCluster {
         NodeTarget node = replica.node();
         NodeConnection connection = connect(node);
         try {
-            String command = "backup " + replica.partition() + " " + holder;
-            String line = connection.ask(command + " cas");
-            if (line.equals("ERROR")) { // a node of release 0.1.0 does not tell its last cas id
-                if (!replica.leads()) {
-                    // such a follower may not know yet how the last transactions have ended
-                    connection.close();
-                    return;
-                }
-                line = connection.ask(command);
-            }
+            String line = connection.ask("backup " + replica.partition() + " " + holder + " cas");
             String[] words = line.split(" ");
             if (!words[0].equals("PARTITION")) {
                 throw new IOException(node.name() + " answers " + line);
             }
-            long lastCas = words.length > 4 ? Long.parseLong(words[4]) : 0;
+            long lastCas = Long.parseLong(words[4]);
             sources.get(replica.partition())
                     .add(new Source(
                             replica.partition(),

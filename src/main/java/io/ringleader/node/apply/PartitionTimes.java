@@ -3,7 +3,6 @@ package io.ringleader.node.apply;
 import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -51,8 +50,6 @@ public final class PartitionTimes {
     private final Clock clock;
     private final AtomicReferenceArray<Stamp> stamps;
     private volatile Look look;
-    /** See {@link #setOlderTime}; null if the cluster has no nodes of release 0.1.0. */
-    private volatile Stamp ofOlderNodes;
 
     public PartitionTimes(int partitions, Clock clock) {
         this.clock = clock;
@@ -86,15 +83,7 @@ public final class PartitionTimes {
 
     /** The time of the partition now. */
     public long millis(int partition) {
-        long passedMillis = passedMillis();
-        long ownMillis = stamps.get(partition).timeMillis(passedMillis);
-        Stamp older = ofOlderNodes;
-        return older == null ? ownMillis : Math.max(ownMillis, older.timeMillis(passedMillis));
-    }
-
-    /** Whether the cluster has a node of release 0.1.0, even if this node is down. */
-    public boolean hasOlderNodes() {
-        return ofOlderNodes != null;
+        return stamps.get(partition).timeMillis(passedMillis());
     }
 
     /** How much the time of the partition is ahead of the wall clock of this node. */
@@ -116,8 +105,6 @@ public final class PartitionTimes {
      *     on since then, and must not go back to the stamp. Otherwise the stamp is the best time that this node knows
      */
     void applied(int partition, long stampMillis, long arrivedMillis, boolean ownStamp) {
-        // Do not compare with millis(), which may be the time of a node of release 0.1.0. Suppose this node stamps that
-        // time, and the older node is then upgraded: the time of the partition must not fall back behind the stamp.
         if (!ownStamp || stampMillis > stamps.get(partition).timeMillis(passedMillis())) {
             stamps.set(partition, new Stamp(Math.max(BEGIN_MILLIS, stampMillis), arrivedMillis));
         }
@@ -129,16 +116,5 @@ public final class PartitionTimes {
      */
     void restored(int partition, long stateMillis) {
         stamps.set(partition, new Stamp(Math.max(BEGIN_MILLIS, stateMillis), passedMillis()));
-    }
-
-    /**
-     * Sets the time with which nodes of release 0.1.0 stamp the entries of all partitions. While the cluster has such
-     * nodes, this node must not stamp a lower time. Suppose the time of this leader is an hour behind that time, and a
-     * client stores an item for 30 minutes. If the older node leads next, the item expires at once.
-     *
-     * @param nowMillis empty if the cluster has no such nodes
-     */
-    public void setOlderTime(OptionalLong nowMillis) {
-        ofOlderNodes = nowMillis.isPresent() ? new Stamp(nowMillis.getAsLong(), passedMillis()) : null;
     }
 }

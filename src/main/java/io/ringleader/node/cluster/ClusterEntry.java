@@ -4,6 +4,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.net.ClusterVersion;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.PersistentState;
@@ -14,6 +15,7 @@ import io.ringleader.storage.DataDirectoryException;
 import io.ringleader.storage.Disk;
 import io.ringleader.storage.DiskFullException;
 import io.ringleader.storage.DiskWork;
+import io.ringleader.storage.OtherReleaseException;
 import io.ringleader.storage.WriteAheadLog;
 import java.io.IOException;
 import java.util.HashSet;
@@ -29,12 +31,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets this node found or join its cluster, as {@link ClusterBootstrap} decides. Later, this class adopts each new
  * ring: of all rings that it receives, the ring with the highest version comes into force. This class also writes the
- * cluster and its ring to disk. Only the raft loop uses this class, except where a method says otherwise.
+ * cluster, its ring and its version to disk. Only the raft loop uses this class, except where a method says otherwise.
  */
 public final class ClusterEntry {
     private static final Logger log = LoggerFactory.getLogger(ClusterEntry.class);
     private static final long GREETING_NANOS = 50_000_000L;
     private static final long REPORT_NANOS = 5_000_000_000L;
+    /** Releases with an older version of the protocol read only format 1 of the file {@code cluster}. */
+    private static final int VERSION_IN_FILE_SINCE = 9;
 
     /** Sends messages about clusters to the other nodes. */
     public interface Others {
@@ -53,6 +57,7 @@ public final class ClusterEntry {
     private final RandomGenerator random;
     private final ClusterFile found;
     private final ClusterBootstrap bootstrap;
+    private final ClusterVersion version = new ClusterVersion();
     /** The cluster of this node; null until it is on disk. Any thread may look at its ring. */
     private volatile Cluster cluster;
     /** The ring record with the highest version that this node has received. It may not be on disk yet. */
@@ -73,6 +78,9 @@ public final class ClusterEntry {
     private final Set<Integer> strangers = new HashSet<>();
     private boolean isKeeping;
     private boolean isWriting;
+    /** Whether something other than the ring has changed, and is not in the file yet. */
+    private boolean isChanged;
+
     private long nextReportNanos = REPORT_NANOS;
     private long elapsedNanos;
 
@@ -100,6 +108,11 @@ public final class ClusterEntry {
                     + ", and the configuration says " + config.partitions()
                     + ". This number can never change: put the former one back.");
         }
+        if (found.version() > ClusterVersion.NEWEST) {
+            throw new OtherReleaseException(
+                    disk.describe("cluster"), "all nodes have run " + ClusterVersion.release(found.version()) + ".");
+        }
+        version.raise(found.version());
         bootstrap = new ClusterBootstrap(
                 config.ringRecord(), found.foundingServer(), !new DamagedFiles(disk).haveCluster());
         cluster = found.founded() ? Cluster.decode(found.ring()) : null;
@@ -217,7 +230,12 @@ public final class ClusterEntry {
 
     private ClusterFile file(Cluster cluster, boolean hasReplicas) {
         return new ClusterFile(
-                cluster.id(), config.partitions(), found.foundingServer(), hasReplicas, cluster.encode());
+                cluster.id(),
+                config.partitions(),
+                found.foundingServer(),
+                hasReplicas,
+                cluster.encode(),
+                version.allSpeak(VERSION_IN_FILE_SINCE) ? version.get() : 0);
     }
 
     /** Begins to look for the cluster, if the node does not belong to one. */
@@ -278,6 +296,7 @@ public final class ClusterEntry {
         whenRingChanged.accept(kept.ring());
         whenEntered.accept(replicas);
         others.announce(kept); // a node that knows a newer ring answers with it
+        writeChanges();
     }
 
     /** Called when a new ring was committed, or when another node has sent its ring. */
@@ -286,26 +305,50 @@ public final class ClusterEntry {
             return; // when this node joins its cluster, it receives the newest ring
         }
         newest = ring.version() > newest.version() ? ring : newest;
-        if (newest.version() > cluster.ring().version() && !isWriting) {
-            isWriting = true;
-            write(cluster.with(newest));
-        }
+        writeChanges();
     }
 
-    private void write(Cluster changed) {
-        wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "The new ring cannot be kept", () -> {
-            file(changed, true).write(disk);
+    /** Returns the version of the protocol that all nodes speak. Any thread may call this. */
+    public ClusterVersion version() {
+        return version;
+    }
+
+    /** Called when all nodes speak this version of the protocol. Returns whether the version has risen. */
+    public boolean raiseVersion(int agreed) {
+        boolean rises = version.raise(agreed);
+        if (rises) {
+            log.info("All nodes run {} or later. Older releases cannot join any more", ClusterVersion.release(agreed));
+            isChanged |= agreed >= VERSION_IN_FILE_SINCE;
+            writeChanges();
+        }
+        return rises;
+    }
+
+    private void writeChanges() {
+        if (cluster == null
+                || isWriting
+                || !(isChanged || newest.version() > cluster.ring().version())) {
+            return;
+        }
+        isWriting = true;
+        isChanged = false;
+        Cluster changed = cluster.with(newest);
+        ClusterFile file = file(changed, true);
+        wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "A change of the cluster cannot be kept", () -> {
+            file.write(disk);
             loop.execute(() -> onWritten(changed));
         }));
     }
 
     private void onWritten(Cluster written) {
         isWriting = false;
-        cluster = written;
-        log.info("Ring {} is in force", written.ring().version());
-        whenRingChanged.accept(written.ring());
-        others.announce(written);
-        onRing(newest);
+        if (written.ring().version() != cluster.ring().version()) {
+            cluster = written;
+            log.info("Ring {} is in force", written.ring().version());
+            whenRingChanged.accept(written.ring());
+            others.announce(written);
+        }
+        writeChanges();
     }
 
     public void onNewNode(int node, ClusterBootstrap.NewNode message) {

@@ -8,6 +8,7 @@ import io.ringleader.net.AddressBook;
 import io.ringleader.net.Peers;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
+import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.replica.RaftTimes;
@@ -15,7 +16,6 @@ import io.ringleader.ring.Layout;
 import io.ringleader.storage.CheckedText;
 import io.ringleader.storage.DiskWork;
 import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandBatch;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -24,16 +24,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Knows to which nodes this node must connect, and the address of the newest process of each node. This class writes
  * the addresses to the file {@code nodes}, and sends them to the other nodes. The file also says how much memory each
- * node has, and which version of the protocol it speaks.
+ * node has.
  *
  * <p>A node must connect to the members of the ring, and to every node that has a server in one of its groups. It must
  * also connect to the members in its configuration file, unless the file is older than the ring. Suppose the ring has
@@ -49,38 +46,24 @@ public final class PeerDirectory {
 
     private static final Pattern MEMORY_LINE =
             Pattern.compile("^node (\\d{1,5}) has memory for (\\d{1,18}) bytes of items$", Pattern.MULTILINE);
-    private static final Pattern VERSION_LINE =
-            Pattern.compile("^node (\\d{1,5}) speaks version (\\d{1,3})$", Pattern.MULTILINE);
-    /** The version that release 0.1.0 speaks. */
-    private static final int OLDEST_VERSION = 6;
-    /** Nodes that speak this version know runs. Nodes of release 0.1.0 do not. */
-    private static final int RUNS_SINCE_VERSION = 7;
-    /** Nodes that speak this version know the newest rules, see {@link CommandBatch#RULES}. */
-    private static final int RULES_SINCE_VERSION = 8;
-    /** Nodes that speak this version read a ring record with copysets. */
-    private static final int COPYSETS_SINCE_VERSION = 8;
     /** If the memory of a node changes by more than 1 / MEMORY_SHARE, this node writes it to the file again. */
     private static final int MEMORY_SHARE = 8;
 
     private final ClusterConfig config;
     private final int self;
     private final Environment env;
-    private final Supplier<RingRecord> ring;
+    private final ClusterEntry entry;
     private final AddressBook book = new AddressBook();
     private volatile Map<Integer, HostPort> addresses = Map.of();
     private Peers peers;
     private Outbox outbox;
-    private ClockDifferences clocks;
+    private VersionAgreement versions;
     /** Null until {@link #start}. */
     private RaftHost replicas;
 
     private volatile Set<Integer> needed = Set.of();
-    /** By node: the newest version of the protocol that the node has spoken, according to the file or since then. */
-    private final Map<Integer, Integer> versions = new TreeMap<>();
-
-    private volatile boolean doAllKnowRuns;
-    /** The other nodes that are known to read a ring with copysets. */
-    private volatile Set<Integer> knowCopysets = Set.of();
+    /** The needed nodes that are not connected with a version that knows copysets. */
+    private volatile List<Integer> lackCopysets = List.of();
 
     /** By node: how much memory it has for items, according to the file. */
     private final Map<Integer, Long> memory = new TreeMap<>();
@@ -92,31 +75,18 @@ public final class PeerDirectory {
     /**
      * Reads the addresses that the node knew before it stopped. If the file is missing or damaged, the other nodes send
      * the addresses again.
-     *
-     * @param ring the newest ring that the node knows
-     * @param hasCluster whether the node belonged to its cluster before this start
      */
-    public PeerDirectory(ClusterConfig config, int self, Environment env, Supplier<RingRecord> ring, boolean hasCluster)
-            throws IOException {
+    public PeerDirectory(ClusterConfig config, int self, Environment env, ClusterEntry entry) throws IOException {
         this.config = config;
         this.self = self;
         this.env = env;
-        this.ring = ring;
+        this.entry = entry;
         String file =
                 env.disk().exists(FILE) ? CheckedText.read(env.disk(), FILE).orElse("") : "";
         MEMORY_LINE
                 .matcher(file)
                 .results()
                 .forEach(line -> memory.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
-        VERSION_LINE
-                .matcher(file)
-                .results()
-                .forEach(line -> versions.put(Integer.parseInt(line.group(1)), Integer.parseInt(line.group(2))));
-        if (hasCluster && !env.disk().exists(FILE)) {
-            // Release 0.1.0 wrote no such file. So this node has just been upgraded, and the other nodes perhaps not.
-            ring.get().nodes().forEach(member -> versions.put(member.id(), OLDEST_VERSION));
-            versions.remove(self);
-        }
         Matcher lines = LINE.matcher(file);
         while (lines.find()) {
             InetSocketAddress address = HostPort.of(lines.group(3)).toDial();
@@ -152,12 +122,8 @@ public final class PeerDirectory {
         return book.incarnation(node);
     }
 
-    /**
-     * Creates the connections, but does not start them. Called once.
-     *
-     * @param clusterId returns the id of the cluster; 0 until this node belongs to one
-     */
-    public Peers connect(LongSupplier clusterId) {
+    /** Creates the connections, but does not start them. Called once. */
+    public Peers connect() {
         peers = new Peers(
                 env.peerNetwork(),
                 env.raftLoop(),
@@ -169,7 +135,8 @@ public final class PeerDirectory {
                         node().peer().toDial(),
                         config.agreement(),
                         config.peerSecret(),
-                        clusterId),
+                        entry::clusterId,
+                        entry.version()),
                 node().listening().peer().toSocketAddress(),
                 book,
                 RaftTimes.peerLimits(config));
@@ -179,20 +146,12 @@ public final class PeerDirectory {
     /**
      * Begins to call {@link #look} once a second. This method is called only once, before the connections are started.
      */
-    public void start(Outbox toOthers, ClockDifferences ofMachine, RaftHost ofThisNode) {
+    public void start(Outbox toOthers, RaftHost ofThisNode) {
         outbox = toOthers;
-        clocks = ofMachine;
         replicas = ofThisNode;
+        versions = new VersionAgreement(self, entry, peers, outbox, replicas);
         memory.forEach(replicas.shares::remember);
         tick();
-    }
-
-    /**
-     * Returns whether all nodes of the cluster can read runs in their logs. If this node has never been connected to a
-     * node, this method returns false, because that node may have an older release. Any thread may call this.
-     */
-    public boolean doAllKnowRuns() {
-        return doAllKnowRuns;
     }
 
     /**
@@ -200,50 +159,21 @@ public final class PeerDirectory {
      * unknown. Any thread may call this.
      */
     public List<Integer> unableToRead(RingRecord next) {
-        if (next.layout() == Layout.SPREAD) {
-            return List.of();
-        }
-        Set<Integer> readers = new TreeSet<>(next.nodeIds());
-        RingRecord now = ring.get();
-        if (now.layout() == next.layout()) {
-            // The members were checked when this layout came into force. Suppose this node has a new disk, and has
-            // never seen a member that is dead: the operator must still be able to change the ring.
-            now.nodeIds().forEach(readers::remove);
-        } else {
-            readers.addAll(needed);
-        }
-        readers.remove(self);
-        readers.removeAll(knowCopysets);
-        return List.copyOf(readers);
+        return next.layout() == Layout.SPREAD || entry.version().allSpeak(VersionAgreement.RULES_SINCE)
+                ? List.of()
+                : lackCopysets;
     }
 
-    /**
-     * Finds out what all nodes of the cluster can read in their logs. This node remembers the versions in a file. So if
-     * it restarts while another node is down, its pipelines are as fast as before.
-     */
-    private void lookAtReleases() {
-        for (int node : needed) {
-            if (peers.version(node) > versions.getOrDefault(node, 0)) {
-                versions.put(node, peers.version(node));
-                isNews = true;
-            }
-        }
-        int oldest = needed.stream()
-                .mapToInt(node -> versions.getOrDefault(node, 0))
-                .min()
-                .orElse(RULES_SINCE_VERSION);
-        doAllKnowRuns = oldest >= RUNS_SINCE_VERSION;
-        knowCopysets = peers.nodes().stream()
-                .filter(node -> lastVersion(node) >= COPYSETS_SINCE_VERSION)
-                .collect(Collectors.toUnmodifiableSet());
-        // If any node has seen an incarnation of a node, that node has been upgraded.
-        clocks.setOlderNodes(needed.stream()
-                .anyMatch(node -> versions.getOrDefault(node, 0) == OLDEST_VERSION && book.incarnation(node) == 0));
-        replicas.useRules(oldest >= RULES_SINCE_VERSION ? CommandBatch.RULES : 0);
+    private void lookAtVersions() {
+        versions.look(needed);
+        lackCopysets = needed.stream()
+                .filter(node -> peers.version(node) < VersionAgreement.RULES_SINCE)
+                .toList();
     }
 
-    private int lastVersion(int node) {
-        return peers.isConnected(node) ? peers.version(node) : versions.getOrDefault(node, 0);
+    void onVersions(int node, VersionAgreement.Report report) {
+        versions.onReport(node, report);
+        lookAtVersions();
     }
 
     /**
@@ -265,9 +195,9 @@ public final class PeerDirectory {
         return addresses;
     }
 
-    /** Whether the node speaks the newest version of the protocol. */
+    /** Whether the node runs a release whose items need as much memory as in this release. */
     boolean isUpgraded(int node) {
-        return peers.version(node) >= RULES_SINCE_VERSION;
+        return peers.version(node) >= VersionAgreement.RULES_SINCE;
     }
 
     private void lookAtAddresses() {
@@ -278,7 +208,6 @@ public final class PeerDirectory {
 
     private void tick() {
         look();
-        lookAtReleases();
         lookAtMemory();
         lookAtAddresses();
         if (isNews) {
@@ -300,12 +229,12 @@ public final class PeerDirectory {
             return; // start() calls this again
         }
         Set<Integer> now = new TreeSet<>();
-        RingRecord newest = ring.get();
+        RingRecord newest = entry.ring();
         for (RingRecord record : new RingRecord[] {config.ringRecord(), newest}) {
             for (RingRecord.Member member : record.nodes()) {
                 isNews |= book.write(member.id(), member.peer().toDial());
                 // A configuration file that is older than the ring may name a dead node that the operator has removed
-                // since. This node would try to connect to the dead node until the next restart, and lookAtReleases()
+                // since. This node would try to connect to the dead node until the next restart, and an upgrade
                 // would wait for it.
                 if (record.version() >= newest.version()) {
                     now.add(member.id());
@@ -321,6 +250,7 @@ public final class PeerDirectory {
             needed = now;
             peers.setMembers(now);
         }
+        lookAtVersions();
     }
 
     private void save() {
@@ -335,8 +265,6 @@ public final class PeerDirectory {
                         text(newest.address()))));
         memory.forEach((node, bytes) ->
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
-        versions.forEach((node, version) ->
-                lines.append(String.format(Locale.ROOT, "node %d speaks version %d\n", node, version)));
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.
@@ -366,7 +294,6 @@ public final class PeerDirectory {
      */
     void onNewest(int node) {
         isNews = true;
-        lookAtReleases();
         List.copyOf(peers.nodes())
                 .forEach(other -> outbox.send(other, node, book.entries().get(node)));
     }
@@ -376,7 +303,8 @@ public final class PeerDirectory {
      * node: its clock, how much memory it has for items, and which partitions it leads.
      */
     void onPeerUp(int node) {
-        lookAtReleases();
+        versions.report(node);
+        lookAtVersions();
         book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
         outbox.sendSmall(node, this::describeMachine);
         replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
@@ -384,7 +312,7 @@ public final class PeerDirectory {
 
     /** Writes the time on this machine's clock, and how much memory this node has for items. */
     private void describeMachine(ByteWriter out) {
-        PeerCodec.write(out, clocks.own());
+        PeerCodec.writeClocks(out, env.clock().wallMillis());
         PeerCodec.write(out, replicas.shares.own());
     }
 

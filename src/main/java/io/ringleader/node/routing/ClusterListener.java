@@ -12,8 +12,7 @@ public interface ClusterListener {
 
     /**
      * Called when this node has connected to another node. The incarnation identifies the process of that node, because
-     * it grows with each start of the node. It is 0 if that process is of release 0.1.0, which does not send an
-     * incarnation.
+     * it grows with each start of the node.
      */
     default void onPeerUp(int node, long incarnation) {}
 }

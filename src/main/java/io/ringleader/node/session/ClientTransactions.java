@@ -8,7 +8,6 @@ import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
-import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.transaction.Coordinator;
@@ -37,13 +36,6 @@ public final class ClientTransactions {
         }
     }
 
-    /**
-     * The reply to {@link Administration.RaiseCas} while nodes of release 0.1.0 belong to the cluster. Such a node
-     * does not know the log entry of this command, and would stop when it reads the entry.
-     */
-    private static final byte[] OLDER_NODES =
-            "SERVER_ERROR not applied: some nodes run release 0.1.0, upgrade them first\r\n".getBytes(US_ASCII);
-
     private static final byte[] TOO_MANY_HOLDS =
             "SERVER_ERROR too many backups hold transactions, try again later\r\n".getBytes(US_ASCII);
 
@@ -54,24 +46,16 @@ public final class ClientTransactions {
     private final int itemMaxBytes;
     private final ConversationRoom room;
     final TransactionHolds holds;
-    private final BooleanSupplier hasOlderNodes;
     private final BooleanSupplier mayRun;
 
-    public static ClientTransactions of(
-            ClusterConfig config,
-            Router router,
-            Coordinator coordinator,
-            Clock clock,
-            PartitionTimes times,
-            BooleanSupplier mayRun) {
+    public static ClientTransactions of(ClusterConfig config, Router router, Coordinator coordinator, Clock clock) {
         long openMaxBytes = config.limits().clientQueueMaxBytes();
         return new ClientTransactions(
-                ClientEntrance.limits(config), router, coordinator, clock, times::hasOlderNodes, mayRun, openMaxBytes);
+                ClientEntrance.limits(config), router, coordinator, clock, () -> true, openMaxBytes);
     }
 
     /**
-     * @param hasOlderNodes whether nodes of release 0.1.0 belong to the cluster
-     * @param mayRun whether all nodes are of a release that knows {@link Runs}
+     * @param mayRun whether pipelines may use {@link Runs}. Tests of single steps turn them off
      * @param openMaxBytes limit for the memory of all open {@linkplain Conversation conversations} together: what they
      *     have read and written, and their waiting commands
      */
@@ -80,10 +64,8 @@ public final class ClientTransactions {
             Router router,
             Coordinator coordinator,
             Clock clock,
-            BooleanSupplier hasOlderNodes,
             BooleanSupplier mayRun,
             long openMaxBytes) {
-        this.hasOlderNodes = hasOlderNodes;
         this.mayRun = mayRun;
         room = new ConversationRoom(openMaxBytes);
         itemMaxBytes = limits.itemMaxBytes();
@@ -106,11 +88,8 @@ public final class ClientTransactions {
         return new Parsed(plan, mistake);
     }
 
-    /** Whether all nodes are of a release that knows {@link Runs}. */
     boolean mayRun() {
-        // A node of release 0.1.0 may still vote after it has left the ring. It would stop if it got a run in its log.
-        // So also check whether such a node is still there.
-        return mayRun.getAsBoolean() && !hasOlderNodes.getAsBoolean();
+        return mayRun.getAsBoolean();
     }
 
     boolean admitsRun(TransactionPlan plan) {
@@ -152,10 +131,6 @@ public final class ClientTransactions {
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */
     void askAll(Administration.ForPartitions command, Consumer<byte[]> reply) {
-        if (command instanceof Administration.RaiseCas && hasOlderNodes.getAsBoolean()) {
-            reply.accept(OLDER_NODES);
-            return;
-        }
         if (command instanceof Administration.Hold hold && !holds.admits(hold.holder(), hold.millis())) {
             reply.accept(TOO_MANY_HOLDS);
             return;

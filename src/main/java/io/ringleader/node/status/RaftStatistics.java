@@ -40,7 +40,7 @@ public final class RaftStatistics {
         lines.stat(prefix + "commit_index", raft.commitIndex());
         StoreHost.State store = stores.state(group.partition);
         lines.stat(prefix + "applied_index", store.appliedIndex());
-        lines.stat(prefix + "quiet", "false"); // true only in release 0.1.0, for partitions without heartbeats
+        lines.stat(prefix + "quiet", "false"); // kept for programs that read it
         lines.stat(prefix + "bytes", store.usedBytes());
         lines.stat(prefix + "limit_maxbytes", group.maxBytes);
         lines.stat(prefix + "store_no_memory", store.outOfMemory());

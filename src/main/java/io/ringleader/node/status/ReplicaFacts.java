@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param standing {@code voter} or {@code learner}
  * @param caughtUp whether this replica has all entries that were committed when it last received entries or a snapshot
  *     from the leader
- * @param quiet always false. In release 0.1.0, it said whether the heartbeats of an idle partition were stopped
+ * @param quiet always false; kept for programs that read it
  * @param leader the node that leads the partition; 0 if it is not known
  * @param vote the node for which this replica has voted in this term; 0 if it has not voted
  * @param bytes the size of the items, as counted against {@code limitBytes}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Node 1 is upgraded already. Node 2 leads the only partition. */
 class UpgradeAdviceTest {
     private final List<Node> nodes =
-            new ArrayList<>(List.of(node(1, "0.3.0", "new"), node(2, "0.2.0", "old"), node(3, "0.1.0", "")));
+            new ArrayList<>(List.of(node(1, "0.3.0", "new"), node(2, "0.2.0", "old"), node(3, "0.2.0", "")));
     private final List<Follower> followers =
             new ArrayList<>(List.of(new Follower(1, true, 3, "replicate"), new Follower(3, true, 0, "replicate")));
     private final List<Integer> moving = new ArrayList<>();
@@ -44,6 +44,12 @@ class UpgradeAdviceTest {
         nodes.set(2, node(3, "", ""));
         assertThat(advice(false))
                 .contains("node 3 is down. If it still has the old release, install 0.3.0 (new) before");
+    }
+
+    @Test
+    void aNodeOfRelease010CannotBeUpgradedAlone() {
+        nodes.set(2, node(3, "0.1.0", ""));
+        assertThat(advice(false)).startsWith("Nodes [3] run 0.1.0").contains("Upgrade to 0.3.0 first");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.ringleader.node.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.loop.Clock;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a node knows about the time of a partition. The test sets the clocks of the machine. */
@@ -71,24 +70,6 @@ class PartitionTimesTest {
         times.look();
         pass(1_000);
         assertThat(times.millis(0)).isEqualTo(STAMP + 4_000);
-    }
-
-    @Test
-    void besideOlderNodesTimeIsNotBehindTheirs() {
-        times.applied(0, STAMP, times.passedMillis(), false);
-        times.setOlderTime(OptionalLong.of(STAMP + 3_600_000));
-        pass(2_000);
-        assertThat(times.millis(0)).isEqualTo(STAMP + 3_602_000);
-    }
-
-    @Test
-    void timeDoesNotFallBehindOwnStampsWhenTheLastOlderNodeIsUpgraded() {
-        times.applied(0, STAMP, times.passedMillis(), false);
-        times.setOlderTime(OptionalLong.of(STAMP + 3_600_000));
-        times.applied(0, times.millis(0), times.passedMillis(), true);
-        times.setOlderTime(OptionalLong.empty());
-        pass(60_000);
-        assertThat(times.millis(0)).isEqualTo(STAMP + 3_660_000);
     }
 
     @Test

@@ -93,8 +93,13 @@ public class PeerCodecBenchmark {
         }
 
         @Override
-        public void onClocks(int node, ClockDifferences.Reading reading) {
+        public void onClocks(int node, long wallMillis) {
             throw new IllegalStateException("There are no clocks in the frame.");
+        }
+
+        @Override
+        public void onVersions(int node, VersionAgreement.Report report) {
+            throw new IllegalStateException("There are no versions in the frame.");
         }
 
         @Override

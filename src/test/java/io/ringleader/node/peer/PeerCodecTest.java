@@ -161,8 +161,6 @@ class PeerCodecTest {
             PeerCodec.write(out, request);
         } else if (message instanceof Relayed relayed) {
             PeerCodec.writeRelayed(out, relayed.target(), relayed.request());
-        } else if (message instanceof BatchResult response && response.appliedIndex() > 0) {
-            PeerCodec.writeWithIndexes(out, response);
         } else if (message instanceof BatchResult response) {
             PeerCodec.write(out, response);
         } else if (message instanceof ReplicaStatus replica) {
@@ -241,12 +239,12 @@ class PeerCodecTest {
     void reportsOfANodeAreReadAsTheyWereWritten() {
         Health health = new Health(true, true, false, Health.Syncs.HANGING);
         AddressBook.Entry newest = new AddressBook.Entry(77, InetSocketAddress.createUnresolved("node5", 7000));
-        ClockDifferences.Reading reading = new ClockDifferences.Reading(1_700_000_000_000L, -1, true);
+        long wallMillis = 1_700_000_000_000L;
         ByteWriter out = new ByteWriter();
         PeerCodec.write(out, health);
         PeerCodec.write(out, 5, newest);
-        PeerCodec.write(out, reading);
-        assertThat(read(out)).containsExactly(call(NODE, health), call(NODE, 5, newest), call(NODE, reading));
+        PeerCodec.writeClocks(out, wallMillis);
+        assertThat(read(out)).containsExactly(call(NODE, health), call(NODE, 5, newest), call(NODE, wallMillis));
     }
 
     @Example

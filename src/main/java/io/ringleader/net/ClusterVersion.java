@@ -1,0 +1,56 @@
+package io.ringleader.net;
+
+/**
+ * The version of the protocol that all nodes of the cluster speak. It only rises, and this node refuses every process
+ * that speaks an older version. So once {@link #allSpeak} is true for a version, this node may write log entries and
+ * files that are new in that version. docs/formats.md lists the versions.
+ *
+ * <p>The raft loop raises the version. Any thread may read it.
+ */
+public final class ClusterVersion {
+    /** The oldest version that this release speaks. */
+    public static final int OLDEST = 7;
+    /** The version of this release. */
+    public static final int NEWEST = 9;
+
+    private volatile int version = OLDEST;
+
+    public int get() {
+        return version;
+    }
+
+    /** Returns whether all nodes, present and future, understand everything that is new in this version. */
+    public boolean allSpeak(int wanted) {
+        return version >= wanted;
+    }
+
+    /** Returns whether the version has risen. */
+    public boolean raise(int agreed) {
+        boolean rises = agreed > version;
+        if (rises) {
+            version = agreed;
+        }
+        return rises;
+    }
+
+    /** Returns the first release that speaks the version, for messages. */
+    public static String release(int version) {
+        return switch (version) {
+            case 6 -> "release 0.1.0";
+            case 7 -> "release 0.2.0";
+            case 8 -> "release 0.3.0";
+            case 9 -> "release 0.4.0";
+            default -> "a release with version " + version + " of the peer protocol";
+        };
+    }
+
+    /** Says why the cluster refuses a node that speaks this older version, and what the operator must do. */
+    String refusal(int spoken) {
+        return version == OLDEST
+                ? "one node runs " + release(spoken) + ", which cannot work together with " + release(NEWEST)
+                        + ". Stop all nodes, install " + release(NEWEST) + " on all of them, and start them again"
+                : "one node runs " + release(spoken) + ", but all nodes have run " + release(version)
+                        + " or later, and the logs have entries that the older release cannot read. Install "
+                        + release(NEWEST) + " on that node";
+    }
+}

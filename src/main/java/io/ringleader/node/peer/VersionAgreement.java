@@ -1,0 +1,109 @@
+package io.ringleader.node.peer;
+
+import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.Peers;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.replica.PartitionGroup;
+import io.ringleader.node.replica.RaftHost;
+import io.ringleader.ring.Layout;
+import io.ringleader.store.CommandBatch;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Raises the {@link ClusterVersion} when an upgrade is complete. Only the raft loop uses this class.
+ *
+ * <p>A node is <em>ready</em> for a version if all its replicas vote, and if it is connected with that version to all
+ * nodes that it {@linkplain PeerDirectory needs}. When all these nodes are ready, too, the version rises, and the node
+ * notifies the other nodes.
+ *
+ * <p>The node's own connections are not enough. Suppose an operator replaces three old machines by six new ones. Node 4
+ * has received its replicas, and needs only new nodes. But node 9 still waits for replicas that only old nodes have. If
+ * node 4 raised the version, all nodes would refuse the old nodes.
+ */
+public final class VersionAgreement {
+    /** From this version on, nodes know {@link CommandBatch#RULES} and rings with copysets. */
+    static final int RULES_SINCE = 8;
+    /** From this version on, nodes send a {@link Report}. */
+    private static final int REPORTS_SINCE = 9;
+
+    /**
+     * @param inUse the {@link ClusterVersion} of the sender
+     * @param ready the version for which the sender is ready
+     */
+    public record Report(int inUse, int ready) {}
+
+    private final int self;
+    private final ClusterEntry entry;
+    private final Peers peers;
+    private final Outbox outbox;
+    private final RaftHost replicas;
+    /** By node: the version for which the node was ready at its last report. */
+    private final Map<Integer, Integer> ready = new HashMap<>();
+
+    private Report own = new Report(0, 0);
+
+    VersionAgreement(int self, ClusterEntry entry, Peers peers, Outbox outbox, RaftHost replicas) {
+        this.self = self;
+        this.entry = entry;
+        this.peers = peers;
+        this.outbox = outbox;
+        this.replicas = replicas;
+    }
+
+    /** Called once a second, and when something has happened that may complete an upgrade. */
+    void look(Set<Integer> needed) {
+        int ownReady = entry.version().allSpeak(ClusterVersion.NEWEST) ? ClusterVersion.NEWEST : ownReady(needed);
+        raise(needed.stream().mapToInt(this::readyOf).reduce(ownReady, Math::min));
+        if (entry.inForce().filter(ring -> ring.layout() != Layout.SPREAD).isPresent()) {
+            raise(RULES_SINCE);
+        }
+        replicas.useRules(entry.version().allSpeak(RULES_SINCE) ? CommandBatch.RULES : 0);
+        Report now = new Report(entry.version().get(), ownReady);
+        if (!now.equals(own)) {
+            own = now;
+            List.copyOf(peers.nodes()).forEach(this::report);
+        }
+    }
+
+    private int ownReady(Set<Integer> needed) {
+        Set<Integer> voting = new HashSet<>();
+        for (PartitionGroup group : replicas.groups()) {
+            if (group.raft.isVoter()) {
+                voting.add(group.partition);
+            }
+        }
+        if (!entry.isEntered() || !voting.containsAll(entry.ring().ring().partitionsOf(self))) {
+            return 0;
+        }
+        return peers.nodes().stream()
+                .filter(node -> needed.contains(node) || peers.isConnected(node))
+                .mapToInt(peers::version)
+                .reduce(ClusterVersion.NEWEST, Math::min);
+    }
+
+    private int readyOf(int node) {
+        return peers.version(node) < REPORTS_SINCE ? peers.version(node) : ready.getOrDefault(node, 0);
+    }
+
+    private void raise(int agreed) {
+        if (entry.raiseVersion(agreed)) {
+            peers.closeOlder();
+        }
+    }
+
+    /** Sends the node the report of this node. Called for each new connection, before it carries a log entry. */
+    void report(int node) {
+        if (peers.version(node) >= REPORTS_SINCE) {
+            outbox.sendSmall(node, out -> PeerCodec.write(out, own));
+        }
+    }
+
+    void onReport(int node, Report report) {
+        ready.put(node, report.ready());
+        raise(Math.min(report.inUse(), ClusterVersion.NEWEST));
+    }
+}

@@ -1,0 +1,55 @@
+package io.ringleader.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.net.ClusterVersion;
+import io.ringleader.storage.ClusterFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Three stopped nodes have the files of the last release. Each test starts them with this release. */
+class EndOfUpgradeTest {
+    private final OneThreadCluster cluster = OneThreadCluster.running(1);
+
+    @BeforeEach
+    void stopWithOldFiles() throws IOException {
+        cluster.runMillis(1_000);
+        for (int node : cluster.nodes()) {
+            cluster.kill(node);
+            ClusterFile file = ClusterFile.read(cluster.disk(node)).orElseThrow();
+            assertThat(file.version()).as("of a new cluster").isEqualTo(ClusterVersion.NEWEST);
+            new ClusterFile(file.clusterId(), file.partitions(), file.foundingServer(), true, file.ring())
+                    .write(cluster.disk(node));
+        }
+    }
+
+    private List<Integer> versionsOnDisk() throws IOException {
+        cluster.runMillis(5_000);
+        List<Integer> versions = new ArrayList<>();
+        for (int node : cluster.nodes()) {
+            versions.add(ClusterFile.read(cluster.disk(node)).orElseThrow().version());
+        }
+        return versions;
+    }
+
+    @Test
+    void theWayBackIsOpenUntilTheLastNodeIsUpgraded() throws IOException {
+        cluster.start(1);
+        cluster.start(2);
+        assertThat(versionsOnDisk()).containsOnly(0);
+        cluster.start(3);
+        assertThat(versionsOnDisk()).containsOnly(ClusterVersion.NEWEST);
+    }
+
+    /** Such a replica does not know its voters, and the voters may be old nodes that are leaving the ring. */
+    @Test
+    void anUpgradeIsNotCompleteWhileAReplicaDoesNotVote() throws IOException {
+        cluster.wipe(2);
+        cluster.wipe(3);
+        cluster.start();
+        assertThat(versionsOnDisk()).containsOnly(0);
+    }
+}
