@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param prose the text at the beginning
  */
 public record Script(String prose, List<Block> blocks) {
-    private static final Path DIRECTORY = Path.of("src", "test", "resources", "raft");
+    private static final Path DIRECTORY = Path.of("src/lab/course/lessons");
     private static final String SEPARATOR = "----";
 
     /** @param comment the lines that start with {@code #} */
