@@ -18,7 +18,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Converts a {@link Message} to bytes and back. Most owners need only {@link #encode} and {@link #decode}.
@@ -44,22 +43,6 @@ public final class MessageCodec {
     private static final int READ_INDEX_REPLY = 21;
     /** The smallest size of an entry: its term, its type, and the length of an empty payload. */
     private static final int ENTRY_MIN_BYTES = Long.BYTES + Byte.BYTES + Integer.BYTES;
-
-    private static final Map<Class<? extends Message>, Integer> KINDS = Map.ofEntries(
-            Map.entry(PreVote.class, PRE_VOTE),
-            Map.entry(PreVoteReply.class, PRE_VOTE_REPLY),
-            Map.entry(RequestVote.class, REQUEST_VOTE),
-            Map.entry(VoteReply.class, VOTE_REPLY),
-            Map.entry(AppendEntries.class, APPEND_ENTRIES),
-            Map.entry(AppendReply.class, APPEND_REPLY),
-            Map.entry(Heartbeat.class, HEARTBEAT),
-            Map.entry(HeartbeatReply.class, HEARTBEAT_REPLY),
-            Map.entry(InstallSnapshot.class, INSTALL_SNAPSHOT),
-            Map.entry(SnapshotReply.class, SNAPSHOT_REPLY),
-            Map.entry(TimeoutNow.class, TIMEOUT_NOW),
-            Map.entry(Removed.class, REMOVED),
-            Map.entry(ReadIndex.class, READ_INDEX),
-            Map.entry(ReadIndexReply.class, READ_INDEX_REPLY));
 
     /** A buffer of the owner, which grows as needed. */
     public interface Output {
@@ -111,7 +94,37 @@ public final class MessageCodec {
 
     /** Returns the number of the message's type, from 1 to 31. */
     public static int kind(Message message) {
-        return KINDS.get(message.getClass());
+        // The frequent kinds come first. These comparisons take less time than a look-up in a map.
+        if (message instanceof AppendEntries) {
+            return APPEND_ENTRIES;
+        } else if (message instanceof AppendReply) {
+            return APPEND_REPLY;
+        } else if (message instanceof Heartbeat) {
+            return HEARTBEAT;
+        } else if (message instanceof HeartbeatReply) {
+            return HEARTBEAT_REPLY;
+        } else if (message instanceof ReadIndex) {
+            return READ_INDEX;
+        } else if (message instanceof ReadIndexReply) {
+            return READ_INDEX_REPLY;
+        } else if (message instanceof InstallSnapshot) {
+            return INSTALL_SNAPSHOT;
+        } else if (message instanceof SnapshotReply) {
+            return SNAPSHOT_REPLY;
+        } else if (message instanceof PreVote) {
+            return PRE_VOTE;
+        } else if (message instanceof PreVoteReply) {
+            return PRE_VOTE_REPLY;
+        } else if (message instanceof RequestVote) {
+            return REQUEST_VOTE;
+        } else if (message instanceof VoteReply) {
+            return VOTE_REPLY;
+        } else if (message instanceof TimeoutNow) {
+            return TIMEOUT_NOW;
+        } else if (message instanceof Removed) {
+            return REMOVED;
+        }
+        throw new IllegalArgumentException("No layout for " + message + ".");
     }
 
     /**
