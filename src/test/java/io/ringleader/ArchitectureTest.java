@@ -40,8 +40,10 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks which other packages each package uses, and which packages use threads, clocks, files and sockets. */
+/** Checks which roots and packages use which, and which classes use threads, clocks, files and sockets. */
 class ArchitectureTest {
     private static final String ROOT = "io.ringleader.";
     private static final int FILE_MAX_LINES = 700;
@@ -188,6 +190,44 @@ class ArchitectureTest {
                 .map(name -> name.replaceFirst("^(((cli|lab|node)\\.)?[^.]+).*", "$1"))
                 .collect(Collectors.toSet());
         assertThat(ARROWS.keySet()).containsAll(packages);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "main, io.ringleader.lab",
+        "main, org.junit",
+        "lab, org.junit.jupiter",
+        "lab, org.assertj",
+        "lab, net.jqwik"
+    })
+    void aRootNamesNothingOfTheRootsThatUseIt(String root, String forbidden) {
+        assertThat(sources(root))
+                .filteredOn(file -> read(file).stream().anyMatch(line -> line.contains(forbidden)))
+                .isEmpty();
+    }
+
+    @Test
+    void theLabHasItsOwnPackages() {
+        assertThat(sources("lab/java")).allMatch(file -> file.startsWith("src/lab/java/io/ringleader/lab"));
+    }
+
+    @Test
+    void thereAreThreeRoots() {
+        assertThat(Path.of("src").toFile().list((src, root) -> Files.isDirectory(Path.of("src", root, "java"))))
+                .containsExactlyInAnyOrder("main", "lab", "test");
+    }
+
+    @Test
+    void everyPackageSaysWhatItIsFor() {
+        assertThat(Stream.concat(sources("main").stream(), sources("lab/java").stream()))
+                .allMatch(file -> Files.exists(file.resolveSibling("package-info.java")));
+    }
+
+    @Test
+    void everyPartOfANodeNamesItsLoop() {
+        assertThat(sources("main/java/io/ringleader/node"))
+                .filteredOn(file -> file.endsWith("package-info.java"))
+                .allMatch(file -> String.join(" ", read(file)).matches(".*(client|raft|store|log|snapshot) loop.*"));
     }
 
     @Test
@@ -418,7 +458,11 @@ class ArchitectureTest {
     }
 
     private static Collection<Path> sources() {
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+        return sources("");
+    }
+
+    private static Collection<Path> sources(String folder) {
+        try (Stream<Path> files = Files.walk(Path.of("src", folder))) {
             return files.filter(file -> file.toString().endsWith(".java"))
                     .sorted()
                     .toList();

@@ -1,6 +1,6 @@
 /**
- * Verifies the product, and is not part of it. This package contains an executable specification of Raft, a checker for
- * the answers that clients received, the traces of simulated runs, and the simulator, which runs whole clusters in one
- * thread. The only command that uses this package is {@code ringleader simulate}. See docs/verification.md.
+ * Programs that teach, check and measure the product. The product uses none of them. Of these packages, the jar
+ * contains only {@code simulate} and what it needs: {@code sim}, {@code spec}, {@code linearizability} and {@code
+ * trace}.
  */
 package io.ringleader.lab;

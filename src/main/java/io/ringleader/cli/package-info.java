@@ -1,2 +1,5 @@
-/** The commands of the program. Only this package writes to the terminal and starts processes. */
+/**
+ * The program {@code ringleader}. {@link io.ringleader.cli.Main} chooses a command, and the commands are in the
+ * packages below. In the product, only these packages write to the terminal and start processes.
+ */
 package io.ringleader.cli;

@@ -1,8 +1,7 @@
 /**
- * This node's replicas: the classes that run Raft, write the log, apply committed entries and handle snapshots.
- * {@link io.ringleader.node.replica.RaftHost} runs one Raft for each partition, and
- * {@link io.ringleader.node.apply.StoreHost} owns the items.
+ * This node's replicas. {@link io.ringleader.node.replica.RaftHost} runs one Raft for each partition, and passes their
+ * work to the log, store and snapshot loops.
  *
- * <p>Only the raft loop uses the objects of this package that hold state, unless their comment says otherwise.
+ * <p>Only the raft loop uses the classes of this package, unless a comment names another loop.
  */
 package io.ringleader.node.replica;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,8 @@ class MutantsTest {
 
     @Test
     void everyMutantStillFindsTheLineItBreaks() throws IOException {
-        for (Mutant mutant : Mutant.all()) {
+        for (Mutant mutant :
+                Stream.concat(Mutant.all().stream(), faults().stream()).toList()) {
             assertThat(mutant.mutated()).as(mutant.name()).isNotEmpty();
         }
     }

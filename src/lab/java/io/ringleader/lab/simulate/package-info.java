@@ -1,0 +1,2 @@
+/** The command {@code ringleader simulate}, which gives the simulator its threads, files and terminal. */
+package io.ringleader.lab.simulate;

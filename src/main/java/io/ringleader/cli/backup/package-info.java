@@ -1,0 +1,2 @@
+/** The commands backup, verify and restore. */
+package io.ringleader.cli.backup;

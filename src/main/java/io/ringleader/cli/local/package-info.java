@@ -1,0 +1,2 @@
+/** The command local, which runs a cluster on one machine and supervises its processes. */
+package io.ringleader.cli.local;
