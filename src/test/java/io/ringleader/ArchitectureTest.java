@@ -65,12 +65,14 @@ class ArchitectureTest {
         arrows.put("loop", List.of());
         arrows.put("ring", List.of());
         arrows.put("raft", List.of());
-        arrows.put("store", List.of("ring"));
+        arrows.put("mark", List.of());
+        arrows.put("store", List.of("mark", "ring"));
         arrows.put("memcached", List.of("store"));
-        arrows.put("storage", List.of("loop", "raft"));
+        arrows.put("storage", List.of("mark", "loop", "raft"));
         arrows.put("net", List.of("loop"));
         arrows.put("config", List.of("loop", "ring"));
-        List<String> belowNode = List.of("loop", "ring", "raft", "store", "memcached", "storage", "net", "config");
+        List<String> belowNode =
+                List.of("mark", "loop", "ring", "raft", "store", "memcached", "storage", "net", "config");
         arrows.put("node.cluster", belowNode);
         arrows.put("node.routing", belowNode);
         arrows.put("node.apply", and(belowNode, "node.routing"));
@@ -312,6 +314,7 @@ class ArchitectureTest {
                         "io.ringleader.storage.DataDirectory",
                         "io.ringleader.config.TextFile",
                         "io.ringleader.net.LocalSockets",
+                        "io.ringleader.lab.sim.workload.Backups",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(FILES));
@@ -320,7 +323,11 @@ class ArchitectureTest {
     @Test
     void onlyListedClassesUseSockets() {
         check(noClasses()
-                .that(notAllowed("io.ringleader.net.", "io.ringleader.bench.", "io.ringleader.cli."))
+                .that(notAllowed(
+                        "io.ringleader.net.",
+                        "io.ringleader.lab.sim.Terminal",
+                        "io.ringleader.bench.",
+                        "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(describe("are sockets", ArchitectureTest::isSocket)));
     }

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -29,7 +30,7 @@ final class HeapRegions {
 
     /** Returns how much heap a byte array of this length takes in this process. */
     static long arrayBytes(int length) {
-        return arrayBytes(length, OF_THIS_PROCESS);
+        return arrayBytes(length, regionBytes());
     }
 
     /** @param regionBytes the size of a region; 0 if the heap has no regions */
@@ -45,11 +46,16 @@ final class HeapRegions {
 
     /** Returns the length of the longest byte array that takes no more heap than an array of {@code length} bytes. */
     static int longestArray(int length) {
-        return longestArray(length, Math.max(OF_THIS_PROCESS, MIN_BYTES));
+        return longestArray(length, Math.max(regionBytes(), MIN_BYTES));
     }
 
     static int longestArray(int length, long regionBytes) {
         return (int) aligned(arrayBytes(length, regionBytes)) - ARRAY_HEADER_BYTES;
+    }
+
+    /** A simulated run must not depend on the collector of the process. */
+    private static long regionBytes() {
+        return Marks.isSimulated() ? MIN_BYTES : OF_THIS_PROCESS;
     }
 
     /** Rounds down. */

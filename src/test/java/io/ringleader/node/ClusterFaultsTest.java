@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the promises to clients of a simulated cluster while nodes, disks, clocks and links fail. {@link ClusterPropertyTest} and the simulator check that random faults lose no acknowledged write. */
+/** Tests the promises to clients of a simulated cluster while nodes, disks, clocks and links fail. */
 class ClusterFaultsTest {
     private static final String OK = "STORED";
 

@@ -134,7 +134,7 @@ public final class ClusterOptions implements Cloneable {
      * Returns the longest time for which a healthy node may be busy with slow work: it loads received snapshots of all
      * partitions, and looks up the addresses of all other nodes, one after the other.
      */
-    long slowWorkMillis() {
+    public long slowWorkMillis() {
         return partitions * loadMaxMillis + lookUpsMillis();
     }
 

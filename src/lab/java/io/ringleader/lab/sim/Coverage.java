@@ -4,20 +4,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * Counts the situations that a suite of runs is meant to test. A situation that never occurs is not tested, even if all
  * runs pass.
  */
 public final class Coverage {
+    /** The beginning of the names of the rare places that the product marks. */
+    public static final String MARK = "mark: ";
+
     private final Map<String, Long> counts = new TreeMap<>();
+    private LongConsumer listener = times -> {};
+
+    /** The listener learns how often the situation that has just occurred has occurred so far. */
+    void onSeen(LongConsumer newListener) {
+        listener = newListener;
+    }
 
     public void saw(String what) {
         saw(what, 1);
     }
 
     public void saw(String what, long times) {
-        counts.merge(what, times, Long::sum);
+        listener.accept(counts.merge(what, times, Long::sum));
     }
 
     public void add(Coverage other) {

@@ -53,7 +53,7 @@ public final class DiskFaults {
     private int flippedBit;
     private Lie lie;
     private long capacityBytes;
-    private boolean refusedWrite;
+
     private boolean descriptorsGone;
     private long hits;
 
@@ -94,12 +94,6 @@ public final class DiskFaults {
     /** Sets the size of the disk. A write that would exceed this size throws {@link DiskFullException}. */
     public void setCapacityBytes(long bytes) {
         capacityBytes = bytes;
-        refusedWrite = false;
-    }
-
-    /** Returns whether the disk has no room at all, and has refused no write since it became full. */
-    boolean isFullUnnoticed() {
-        return capacityBytes == 0 && !refusedWrite;
     }
 
     /**
@@ -216,7 +210,7 @@ public final class DiskFaults {
             throw error(access.path());
         }
         if (growthBytes > 0 && usedBytes + growthBytes > capacityBytes) {
-            refusedWrite = true;
+
             throw new DiskFullException("No space left on device: " + access.path());
         }
     }

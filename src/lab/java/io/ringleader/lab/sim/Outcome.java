@@ -7,7 +7,6 @@ import io.ringleader.lab.trace.TraceEvent;
 import io.ringleader.ring.Ring;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /**
  * The result of one run.
@@ -39,38 +38,17 @@ public record Outcome(
         Optional<SimulationFailure> failure) {
 
     /**
-     * Carries out a run that records no history, to its end or to the first failure.
-     *
-     * @param plan the random choices at the beginning
-     * @param acknowledged counts the commands that were answered without an error
+     * Returns the check that has failed, without the details of this run; empty if the run passed. Failures of the same
+     * kind probably have the same cause.
      */
-    public static Outcome of(
-            long seed, Object plan, SimCluster cluster, Coverage coverage, Runnable run, LongSupplier acknowledged) {
-        Optional<SimulationFailure> failure = failureOf(cluster, run);
-        return new Outcome(
-                seed,
-                cluster.traceHash(),
-                cluster.world().eventCount(),
-                cluster.nowMillis(),
-                acknowledged.getAsLong(),
-                coverage,
-                plan.toString(),
-                new History(List.of()),
-                Optional.empty(),
-                cluster.config().ring(),
-                failure);
-    }
-
-    /** Carries out the run, and returns its first failure. */
-    static Optional<SimulationFailure> failureOf(SimCluster cluster, Runnable run) {
-        try {
-            run.run();
-            return Optional.empty();
-        } catch (SimulationFailure e) {
-            return Optional.of(e);
-        } catch (RuntimeException | AssertionError e) {
-            return Optional.of(cluster.failure("Something escaped: " + e, e));
+    public String kind() {
+        String first = "";
+        for (Throwable each = failure.orElse(null); each != null; each = each.getCause()) {
+            first = each instanceof SimulationFailure
+                    ? each.getMessage()
+                    : each.getClass().getSimpleName();
         }
+        return first.split(": |\\. |\n", 2)[0].replaceAll("\\d+", "N");
     }
 
     /** Returns the history as a file for Jepsen's checkers. */

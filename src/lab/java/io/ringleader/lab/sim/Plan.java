@@ -3,193 +3,222 @@ package io.ringleader.lab.sim;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
+import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Mix;
+import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.ring.Layout;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** The random choices that are made before a run begins: the cluster, the load, and the kinds of faults. */
+/**
+ * The random choices that are made before a run begins. The cluster, its speed, its memory, the workloads and the faults
+ * are drawn independently of each other, except where a check could not hold.
+ */
 final class Plan {
-    /** With these faults, a correct node may answer late. */
-    private static final Set<String> LATE = Set.of(
-            "pause", "machine asleep", "clock drift", "slow network", "stalled disk", "disk that does not answer");
-
-    private static final long ANSWER_SLACK_MILLIS = 300;
-    /**
-     * With these faults, items may expire too early, because the clocks of a machine may run too fast or jump ahead.
-     */
-    private static final Set<String> FAST = Set.of("clock drift", "monotonic clock jumps");
-
+    /** By how much items may expire too early if the clocks of a machine run too fast or jump ahead. */
     private static final long FAST_MILLIS = 15_000;
-    /** With these faults, a wall clock may be wrong. */
-    private static final Set<String> WRONG_CLOCKS =
-            Set.of("clock jump", "clock drift", "frozen clock", "cold start with wrong clocks");
-
-    /** One run in three begins and ends with wall clocks that are hours apart. */
-    private static final int CLOCKS_APART_ONE_IN = 3;
-
-    /** One run in six has the simpler clients of {@link CountsAndVersions}, which record no history. */
-    private static final int COUNTS_ONE_IN = 6;
-
-    /**
-     * The largest drift of the clocks if the nodes read without leases: one clock may run twice as fast as it should,
-     * and another clock half as fast. The first clock is then 300 % faster than the second.
-     */
+    /** Without leases, one clock may run twice as fast as it should, and another clock half as fast. */
     private static final int ANY_DRIFT_PERCENT = 300;
-
-    private static final int CALM_ONE_IN = 12;
-    private static final long CALM_HEAP_BYTES = 2L << 30;
-    private static final int LARGE_ONE_IN = 16;
-    private static final int FLUSHES_ONE_IN = 3;
-    /**
-     * How many items of the largest size fit in the memory for one partition. The number is small, so that the memory
-     * is soon full.
-     */
-    private static final int ITEMS_PER_PARTITION = 2;
-
-    private static final int SLOW_LOOK_UPS_ONE_IN = 12;
     /** The time for the look-ups of all nodes with a DNS server that does not answer at once. */
     private static final int ALL_LOOK_UPS_MILLIS = 18_000;
-    /** More than enough space for everything in a transaction except its large value. */
-    private static final int TRANSACTION_BYTES = 1 << 10;
+    /** A command, and in particular a transaction, may have to wait for this many syncs, one after the other. */
+    private static final int SYNCS_OF_COMMAND = 20;
+    /** More than enough space for everything in a command or transaction except its large value. */
+    private static final int COMMAND_BYTES = 1 << 10;
+
+    private static final long MIB = 1 << 20;
+
+    /** When a run lets minutes pass without any change, and watches the heaps. */
+    enum Lasting {
+        NEVER,
+        BEFORE_HEALING,
+        AFTER_HEALING
+    }
 
     final ClusterOptions cluster = new ClusterOptions();
-    final CountsAndVersions.Strength strength;
-    /**
-     * What the clients of {@link MixedWorkload} do; null if the run has the clients of {@link CountsAndVersions}
-     * instead.
-     */
-    final Mix mix;
+    /** Stretches the time with faults, and the pauses between faults and commands. With 6, partitions are often idle. */
+    final int tempo;
 
-    /** Whether values may be so large that the memory becomes full. */
-    private boolean large;
-
-    /** Whether wall clocks are hours apart at the first start of the cluster, and after the power loss at the end. */
-    final boolean clocksApart;
-
-    /** Whether the nodes have the default limits, and nothing goes wrong. */
-    final boolean isCalm;
-
-    final Faults faults;
     final long faultMillis;
+    final Faults faults;
     final long downMeanMillis;
+    final Lasting lasting;
+    /** Whether wall clocks are far apart at the first start of the cluster, and after the power loss at the end. */
+    final boolean clocksApart;
+    /** How long each disk needs for a sync, even in a healed majority. */
+    long syncMillis;
+    /** The heap for which the nodes compute their limits, as real nodes do; 0 if the limits are drawn and small. */
+    long heapBytes;
 
-    private Plan(Random random) {
-        Faults drawn = Faults.draw(random);
-        isCalm = random.nextInt(CALM_ONE_IN) == 0;
-        faults = isCalm ? new Faults() : drawn;
-        clocksApart = random.nextInt(CLOCKS_APART_ONE_IN) == 0;
-        cluster.nodes = pick(random, 1, 2, 3, 3, 3, 3, 4, 5, 5, 6, 7);
-        cluster.nodes += cluster.nodes == 7 ? random.nextInt(3) : 0;
-        cluster.partitions = 1 + random.nextInt(random.nextBoolean() ? 3 : 8);
-        cluster.replicas = pick(random, 1, 2, 3, 3, 3, 5, 7);
-        cluster.commandTimeoutMillis = pick(random, 700, 1_500, 3_000);
-        cluster.snapshotLogBytes = pick(random, 2 << 10, 8 << 10, 64 << 10);
-        cluster.logMemoryBytes = pick(random, 0, 2 << 10, 16 << 10);
-        cluster.snapshotChunkBytes = pick(random, 512, 4 << 10);
-        cluster.itemMaxBytes = 8 << 10;
-        cluster.batchMaxBytes = pick(random, 9 << 10, 32 << 10);
-        cluster.frameMaxBytes = pick(random, 80 << 10, 128 << 10);
-        cluster.maxAppendBytes = pick(random, 512, 9 << 10, 64 << 10);
-        cluster.maxInflightMessages = pick(random, 1, 4, 64);
-        cluster.diskDelayNanos = 1L << (10 + random.nextInt(14));
-        cluster.storeDelayNanos = pick(random, 50_000, 50_000, 5_000_000, 60_000_000);
-        cluster.loadMaxMillis = pick(random, 0, 0, 300, 5_000);
-        strength = new CountsAndVersions.Strength(
-                1 + random.nextInt(6),
-                1 + random.nextInt(4),
-                pick(random, 1, 4, 16),
-                pick(random, 10, 100, 400),
-                pick(random, 1, 400, 4_000),
-                mayAnswerLate() ? Long.MAX_VALUE : cluster.commandTimeoutMillis + ANSWER_SLACK_MILLIS);
-        faultMillis = 1_000L * pick(random, 2, 4, 8);
+    final Set<Workload> workloads = EnumSet.noneOf(Workload.class);
+    final Mix mix;
+    /** Null if the run has no such clients. */
+    final Crowd.Habits steady;
+
+    final Crowd.Habits greedy;
+    final Answers.Load load;
+    /** The share of the sizes in the product that are smaller than usual, see {@link DrawnSizes}. */
+    final double smallShare;
+
+    private boolean mayFill;
+
+    Plan(long seed) {
+        Random random = Settings.randomOf(seed);
+        tempo = pick(random, 1, 1, 6);
+        faultMillis = 1_000L * pick(random, 1, 2, 4) * tempo;
+        faults = new Faults(random, faultMillis, tempo);
         downMeanMillis = pick(random, 50, 300, 1_500);
-        Settings.drawForNodes(random, cluster);
-        cluster.entriesMinBytes = pick(random, 0, 64 << 10);
-        if (isCalm) {
-            cluster.useDefaults(CALM_HEAP_BYTES);
-            cluster.diskDelayNanos = Math.min(cluster.diskDelayNanos, 2_000_000);
-            cluster.storeDelayNanos = Math.min(cluster.storeDelayNanos, 1_000_000);
-            cluster.readNanosPerByte = Math.min(cluster.readNanosPerByte, 2);
-            cluster.writeNanosPerByte = Math.min(cluster.writeNanosPerByte, 2);
-            cluster.loadMaxMillis = 0;
-        }
-        mix = !isCalm && random.nextInt(COUNTS_ONE_IN) == 0 ? null : drawMix(random);
+        lasting = random.nextInt(8) > 0 ? Lasting.NEVER : pick(random, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING);
+        clocksApart = random.nextInt(4) == 0;
+        drawCluster(random);
+        drawLimits(random);
+        boolean isFast = drawSpeed(random);
+        steady = lasting != Lasting.NEVER || random.nextInt(4) == 0 ? Crowd.Habits.steady(random) : null;
+        boolean isSmallHeap = mayFill && heapBytes > 0;
+        long trafficBytes = isSmallHeap ? heapBytes : Math.max(MIB / 2, 12 * cluster.itemMaxBytes);
+        greedy = isSmallHeap || random.nextInt(mayFill ? 2 : 4) == 0
+                ? Crowd.Habits.greedy(
+                        random, (int) cluster.itemMaxBytes, mayFill ? pick(random, 0, 90, 100) : 0, trafficBytes)
+                : null;
+        mix = drawWorkloads(random);
+        smallShare = heapBytes > 0 || syncMillis > 0 ? 0 : pick(random, 0.0, 0.2, 0.6);
+        boolean isLight = greedy == null || (heapBytes > 0 && greedy.clients() <= 30 && !greedy.isRude());
+        load = new Answers.Load(
+                isFast && isLight,
+                mayFill,
+                Math.max(
+                        workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : 0,
+                        greedy == null ? COMMAND_BYTES : Math.max(COMMAND_BYTES, greedy.valueBytes())));
+    }
+
+    private void drawCluster(Random random) {
+        cluster.nodes = pick(random, 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5, 3, 6 + random.nextInt(4));
+        cluster.spares = random.nextInt(4);
+        cluster.partitions = 1 + random.nextInt(pick(random, 2, 3, 4, 8));
+        cluster.replicas = pick(random, 1, 2, 3, 3, 3, 3, 3, 5, 7);
+        cluster.layout = cluster.nodes > cluster.replicas ? pick(random, Layout.values()) : Layout.SPREAD;
         cluster.reads = random.nextBoolean()
                 ? new ReadPolicy(true, pick(random, 10, 50, 100))
                 : new ReadPolicy(false, ANY_DRIFT_PERCENT);
-        cluster.spares = random.nextInt(4);
-        if (!isCalm && random.nextInt(SLOW_LOOK_UPS_ONE_IN) == 0) {
-            cluster.lookUpMillis = pick(random, 500, ALL_LOOK_UPS_MILLIS) / (cluster.nodes + cluster.spares);
-        }
-        cluster.layout = cluster.nodes > cluster.replicas ? pick(random, Layout.values()) : Layout.SPREAD;
+        cluster.commandTimeoutMillis = pick(random, 700, 1_000, 1_500, 4_000);
+        cluster.writesIdentity = random.nextBoolean();
+        Settings.drawForNodes(random, cluster);
     }
 
-    private Mix drawMix(Random random) {
-        large = !isCalm && random.nextInt(LARGE_ONE_IN) == 0;
-        if (large) {
-            allowLargeItems(pick(random, 128 << 10, 1 << 20));
+    private void drawLimits(Random random) {
+        int dice = random.nextInt(40);
+        if (dice < 5) {
+            mayFill = dice == 0;
+            heapBytes = (mayFill ? pick(random, 64, 64, 128) : 2_048) * MIB;
+            if (mayFill) { // all simulated heaps must fit into the real one
+                cluster.nodes = Math.min(cluster.nodes, heapBytes > 64 * MIB ? 1 : 3);
+                cluster.spares = 0;
+                cluster.layout = Layout.SPREAD;
+                cluster.partitions = pick(random, 1, 4, 8, 16);
+            }
+            cluster.useDefaults(heapBytes);
+            return;
         }
-        int commandsPerSecond = pick(random, 200, 600, 2_000);
-        int itemMaxBytes = (int) cluster.itemMaxBytes;
+        int itemBytes = dice < 7 ? pick(random, 128 << 10, 128 << 10, 1 << 20) : pick(random, 2 << 10, 8 << 10);
+        boolean isLarge = itemBytes > 8 << 10;
+        mayFill = random.nextInt(isLarge ? 2 : 6) == 0;
+        cluster.itemMaxBytes = itemBytes;
+        cluster.memoryBytes =
+                mayFill ? Math.max(2L * cluster.partitions * itemBytes, pick(random, 64, 256) << 10) : 1_024 * MIB;
+        cluster.batchMaxBytes = Math.max(itemBytes + COMMAND_BYTES, pick(random, 0, 32 << 10));
+        cluster.entriesMinBytes = pick(random, 0, 64 << 10, 1 << 20);
+        cluster.frameMaxBytes = Math.max(2L * itemBytes, pick(random, 80 << 10, 128 << 10));
+        cluster.connectionOutputMaxBytes = Math.max(2L * itemBytes, 256 << 10);
+        cluster.snapshotLogBytes = isLarge ? 64 << 10 : pick(random, 2 << 10, 8 << 10, 64 << 10);
+        cluster.snapshotChunkBytes = isLarge ? 64 << 10 : pick(random, 512, 4 << 10);
+        cluster.logMemoryBytes = pick(random, 0, 2 << 10, 16 << 10);
+        cluster.maxAppendBytes = pick(random, 512, 9 << 10, 64 << 10);
+        cluster.maxInflightMessages = pick(random, 1, 4, 64);
+    }
+
+    /** Returns whether all parts of the machines are fast. */
+    private boolean drawSpeed(Random random) {
+        boolean isFast = random.nextBoolean();
+        cluster.diskDelayNanos = 1L << (10 + random.nextInt(isFast ? 12 : 15));
+        if (isFast || cluster.itemMaxBytes > 8 << 10) {
+            cluster.readNanosPerByte = Math.min(cluster.readNanosPerByte, 2);
+            cluster.writeNanosPerByte = Math.min(cluster.writeNanosPerByte, 2);
+        }
+        if (!isFast) {
+            cluster.storeDelayNanos = pick(random, 50_000, 5_000_000, 60_000_000);
+            cluster.loadMaxMillis = pick(random, 0, 0, 300, 5_000);
+            cluster.lookUpMillis =
+                    pick(random, 0, 0, 0, 0, 500, ALL_LOOK_UPS_MILLIS) / (cluster.nodes + cluster.spares);
+            syncMillis = heapBytes > 0 ? 0 : pick(random, 0, 0, 0, 0, 0, 50, 120, 700, 1_100);
+            if (syncMillis
+                    > 0) { // with one small entry for each sync, even a healthy cluster would fall behind for ever
+                cluster.maxInflightMessages = 1_024;
+                cluster.maxAppendBytes = 64 << 10;
+            }
+            cluster.commandTimeoutMillis = Math.max(
+                    cluster.commandTimeoutMillis,
+                    SYNCS_OF_COMMAND * (syncMillis + cluster.storeDelayNanos / 1_000_000));
+        }
+        return isFast;
+    }
+
+    private Mix drawWorkloads(Random random) {
+        List<Workload> all = List.of(Workload.values());
+        workloads.addAll(Settings.some(random, all, pick(random, 1, 1, 1, 2, 2, 3, 5, all.size())));
+        if (random.nextInt(3) == 0) {
+            workloads.add(pick(random, Workload.HISTORY, Workload.OWN_KEYS));
+        }
+        if (workloads.contains(Workload.BACKUPS)) {
+            workloads.add(pick(random, Workload.BANK, Workload.WHOLE_TRANSACTIONS));
+        }
+        boolean hasHistory = workloads.contains(Workload.HISTORY);
+        int flushes = hasHistory && random.nextInt(3) == 0 ? 1 + random.nextInt(8) : 0;
+        boolean plansFlushes = flushes > 0 && random.nextBoolean();
+        workloads.removeIf(kind -> (flushes > 0 && !kind.bearsFlushes())
+                || (plansFlushes && kind == Workload.WHOLE_TRANSACTIONS)
+                || (mayFill && !kind.bearsFullMemory()));
+        if (!hasHistory) { // the model of the history knows only the default rules
+            Settings.drawForClients(random, cluster);
+        }
+        int itemBytes = (int) cluster.itemMaxBytes;
         return new Mix(
                 1 + random.nextInt(12),
-                1 + random.nextInt(20),
+                1 + random.nextInt(pick(random, 3, 20)),
                 pick(random, 1, 4, 16),
-                large ? commandsPerSecond / 5 : commandsPerSecond,
-                3_000,
-                itemMaxBytes,
-                pick(random, 1, 400, isCalm ? 8 << 10 : itemMaxBytes),
-                !isCalm && random.nextInt(FLUSHES_ONE_IN) == 0 ? 1 + random.nextInt(8) : 0,
-                random.nextBoolean(),
+                pick(random, 200, 600, 2_000) / tempo / (itemBytes > 8 << 10 ? 5 : 1),
+                2_000,
+                itemBytes,
+                pick(random, 1, 400, heapBytes > 0 ? 8 << 10 : itemBytes),
+                flushes,
+                plansFlushes,
                 (int) faultMillis,
-                large || mayAnswerLate() ? Long.MAX_VALUE : cluster.commandTimeoutMillis + ANSWER_SLACK_MILLIS,
-                has(FAST) ? FAST_MILLIS : 0,
-                !clocksApart && !has(WRONG_CLOCKS));
+                faults.has(Fault.Trait.FAST_CLOCK) ? FAST_MILLIS : 0,
+                !clocksApart && !faults.has(Fault.Trait.WRONG_CLOCK));
     }
 
-    private void allowLargeItems(int itemMaxBytes) {
-        cluster.itemMaxBytes = itemMaxBytes;
-        cluster.memoryBytes = ITEMS_PER_PARTITION * (long) cluster.partitions * itemMaxBytes;
-        cluster.batchMaxBytes = itemMaxBytes + (1 << 10);
-        cluster.frameMaxBytes = 2L * itemMaxBytes;
-        cluster.connectionOutputMaxBytes = 2L * itemMaxBytes;
-        cluster.snapshotChunkBytes = 64 << 10;
-        cluster.readNanosPerByte = Math.min(cluster.readNanosPerByte, 2);
-        cluster.snapshotLogBytes = Math.max(cluster.snapshotLogBytes, 64 << 10);
-    }
-
-    /** Returns how many unanswered commands one client may have. */
-    int pipelineMax() {
-        return mix == null ? strength.pipelineMax() : mix.pipelineMax();
-    }
-
-    /** Returns the size of the values with which clients fill the memory; 0 if clients do not fill the memory. */
-    int fillingBytes() {
-        return large ? mix.itemMaxBytes() - TRANSACTION_BYTES : 0;
-    }
-
-    static Plan draw(long seed) {
-        return new Plan(Settings.randomOf(seed));
-    }
-
-    private boolean mayAnswerLate() {
-        // While nodes load snapshots, perhaps no node can answer.
-        return has(LATE) || cluster.loadMaxMillis > 0;
-    }
-
-    private boolean has(Set<String> names) {
-        return faults.drawn().stream().map(Fault::name).anyMatch(names::contains);
+    /** Returns the size of the values with which transfers fill the memory; 0 if they write only small values. */
+    int letterBytes() {
+        return mayFill && heapBytes == 0 ? (int) cluster.itemMaxBytes - COMMAND_BYTES : 0;
     }
 
     @Override
     public String toString() {
-        return Settings.describe(cluster) + (isCalm ? ", default limits, " : ", ") + cluster.spares
-                + " spare machines, " + (mix == null ? strength : mix) + "; "
-                + "store loop up to " + cluster.storeDelayNanos / 1_000 + " us late, snapshots loaded within "
-                + cluster.loadMaxMillis + " ms, " + faultMillis
-                + " ms of faults: " + faults;
+        return Settings.describe(cluster) + ", " + cluster.spares + " spare machines, "
+                + (heapBytes > 0
+                        ? "heaps of " + heapBytes / MIB + " MiB"
+                        : "memory of " + cluster.memoryBytes + " bytes")
+                + ", values of up to " + cluster.itemMaxBytes + " bytes, syncs of " + syncMillis
+                + " ms, store loop up to "
+                + cluster.storeDelayNanos / 1_000 + " us late, snapshots loaded within " + cluster.loadMaxMillis
+                + " ms; "
+                + load + ", tempo " + tempo + ", lasting " + lasting + ", " + workloads
+                + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
+                + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
+                + "; " + faultMillis + " ms of faults: " + faults;
     }
 }

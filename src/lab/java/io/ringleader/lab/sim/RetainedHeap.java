@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 public final class RetainedHeap {
     private static final String PRODUCT = "io.ringleader.";
-    private static final String SIMULATOR = PRODUCT + "verify.";
+    private static final String SIMULATOR = PRODUCT + "lab.";
     private static final int HEADER_BYTES = 16;
     private static final int REFERENCE_BYTES = 4;
     private static final int MAP_ENTRY_BYTES = 40;

@@ -45,7 +45,7 @@ public final class Settings {
         options.peerSecret = pick(random, Optional.empty(), Optional.of("a secret of all nodes"));
         options.virtualNodes = pick(random, 1, 32, 128);
         options.loadFactor = pick(random, 1.0, 1.1, 1.25, 10.0);
-        options.zones = pick(random, 0, 0, 2, 3);
+        options.zones = pick(random, 0, 2, 3, 3);
         options.oneMachine = random.nextBoolean();
         options.loopThreads = pick(random, 1, 2, 3, 3, 3);
         options.heartbeatMillis = pick(random, 30, 50, 50, 70);
@@ -65,12 +65,20 @@ public final class Settings {
                 pick(random, 0L, 0L, IDLE_MILLIS),
                 random.nextBoolean(),
                 random.nextBoolean());
-        options.maxConnections = pick(random, 50, 1_000);
     }
 
     @SafeVarargs
     public static <T> T pick(Random random, T... choices) {
         return choices[random.nextInt(choices.length)];
+    }
+
+    /** Returns a number up to {@code most}. Usually it is close to {@code most} or to a power of two, where limits are. */
+    public static int nearBoundary(Random random, int most) {
+        int boundary = random.nextInt(3) == 0
+                ? most
+                : 1 << random.nextInt(Integer.SIZE - Integer.numberOfLeadingZeros(most | 1));
+        int distance = pick(random, 0, 1, -1, -random.nextInt(64), -random.nextInt(boundary / 2 + 1));
+        return Math.max(0, Math.min(most, boundary + distance));
     }
 
     /** Returns this many of the choices, but no more than there are. */

@@ -58,9 +58,8 @@ public class SimCluster implements Target {
     private RingRecord ring;
 
     private final ArrayDeque<String> log = new ArrayDeque<>();
-    private final VirtualProcess clients;
+    private final ClientHost clients;
     private final Tracing tracing;
-    private TextClient.Listener answers = TextClient.Listener.NONE;
 
     /** Creates the cluster without starting any node: see {@link #start()}. */
     public SimCluster(long seed, ClusterOptions options, NodeObserver... observers) {
@@ -85,10 +84,7 @@ public class SimCluster implements Target {
             machines.put(id, machine);
         }
         ring = config.ringRecord();
-        clients = world.process(CLIENTS);
-        clients.onLoopFailure((loop, cause) -> {
-            throw failure("Seen by a client", cause);
-        });
+        clients = new ClientHost(this, world, tracing);
     }
 
     // ---- nodes
@@ -505,6 +501,11 @@ public class SimCluster implements Target {
         machines.get(id).syncNanos = millis * NANOS_PER_MILLI;
     }
 
+    /** Returns how long the disk of the node needs to sync a file. */
+    public long syncMillis(int id) {
+        return machines.get(id).syncNanos / NANOS_PER_MILLI;
+    }
+
     /** Returns the options that the cluster was built with. */
     public ClusterOptions options() {
         return options;
@@ -630,29 +631,22 @@ public class SimCluster implements Target {
     }
 
     public TextClient client(NodeConfig node, long patienceMillis) {
-        TextClient client = new TextClient(world, patienceMillis, this::toString, tracing);
-        clients.network(clients.loop("client", 0), Long.MAX_VALUE)
-                .connect(node.client().toSocketAddress(), client);
-        options.login().ifPresent(login -> client.send(login, answer -> {}));
-        client.inform(answers);
-        return client;
-    }
-
-    /** Sets the listener for the answers to all clients that {@link #client} creates from now on. */
-    public void onAnswers(TextClient.Listener listener) {
-        answers = listener;
+        return clients.client(node, patienceMillis, clients.judgeAt(node.id()));
     }
 
     /** Returns the process of all clients. */
     public VirtualProcess clients() {
+        return clients.process;
+    }
+
+    public ClientHost clientHost() {
         return clients;
     }
 
     /** Connects a client other than {@link TextClient} to the node. */
     public void connect(int id, ConnectionHandler handler) {
-        NodeConfig node = machines.get(id).configInForce.node(id).orElseThrow();
-        clients.network(clients.loop("client", 0), Long.MAX_VALUE)
-                .connect(node.client().toSocketAddress(), handler);
+        NodeConfig node = configurationInForce(id).node(id).orElseThrow();
+        clients.connect(node.client().toSocketAddress(), handler);
     }
 
     public VirtualWorld world() {

@@ -16,12 +16,27 @@ public final class TextClient implements ConnectionHandler {
     /** The answer that is reported if the connection ends before the real answer arrives. */
     public static final String LOST = "(connection lost)";
 
-    /** Learns each answer that a consumer has waited for. */
+    /** Observes a connection. */
     public interface Listener {
         Listener NONE = (answer, waitedMillis) -> {};
 
-        /** @param waitedMillis the time since the command was sent, or since the previous answer if that came later */
+        /**
+         * Called for each answer that a consumer has waited for.
+         *
+         * @param waitedMillis the time since the command was sent, or since the previous answer if that came later
+         */
         void answered(String answer, long waitedMillis);
+
+        /** Called instead of the other methods by clients that match answers to commands themselves. */
+        default void answered(String command, int silentBefore, String answer, long waitedMillis) {}
+
+        /** @param isAnswered whether a consumer waits for an answer to this text */
+        default void sent(String text, boolean isAnswered) {}
+
+        default void stoppedReading() {}
+
+        /** Called if the connection ends although the client has not closed it. */
+        default void lost() {}
     }
 
     private final World world;
@@ -75,8 +90,7 @@ public final class TextClient implements ConnectionHandler {
             answer.accept(LOST);
             return;
         }
-        expect(tracing.asked(number, command, answer));
-        sendOnly(command + "\r\n");
+        write(command + "\r\n", tracing.asked(number, command, answer));
     }
 
     /** Like {@link #send}, but closes the connection and reports {@link #LOST} if no answer comes within this time. */
@@ -105,8 +119,7 @@ public final class TextClient implements ConnectionHandler {
         if (closed) {
             answer.accept(LOST);
         } else {
-            waitsSinceMillis = waiting.isEmpty() ? world.wallMillis() : waitsSinceMillis;
-            waiting.add(answer);
+            write("", answer);
         }
     }
 
@@ -115,6 +128,16 @@ public final class TextClient implements ConnectionHandler {
      * consumer waits.
      */
     public void sendOnly(String text) {
+        write(text, null);
+    }
+
+    /** @param answer null if no consumer waits for an answer to this text */
+    private void write(String text, Consumer<String> answer) {
+        listener.sent(text, answer != null);
+        if (answer != null) {
+            waitsSinceMillis = waiting.isEmpty() ? world.wallMillis() : waitsSinceMillis;
+            waiting.add(answer);
+        }
         unsent.append(text);
         flush();
     }
@@ -174,6 +197,9 @@ public final class TextClient implements ConnectionHandler {
     }
 
     public void setReading(boolean on) {
+        if (!on) {
+            listener.stoppedReading();
+        }
         connection.setReading(on);
     }
 
@@ -274,6 +300,9 @@ public final class TextClient implements ConnectionHandler {
     @Override
     public void onClosed(String reason) {
         closed = true;
+        if (!isUnwanted) {
+            listener.lost();
+        }
         while (!waiting.isEmpty()) {
             waiting.poll().accept(LOST);
         }

@@ -73,9 +73,12 @@ public final class VirtualWorld implements Clock, World {
     private long nextSequence;
     private long traceHash;
     private long eventCount;
+    private long bytesArrived;
     private boolean everythingCut;
 
     private int connectionsMade;
+    /** The process of the event that is running; null if it belongs to no process. */
+    private VirtualProcess running;
 
     /**
      * Creates a world whose monotonic clock overflows after five seconds. This reveals code that compares its times
@@ -159,6 +162,14 @@ public final class VirtualWorld implements Clock, World {
         at(delayMillis * MILLI, null, task);
     }
 
+    public void afterMicros(long delayMicros, Runnable task) {
+        at(delayMicros * 1_000, null, task);
+    }
+
+    String runningHost() {
+        return running == null ? "" : running.host();
+    }
+
     public void runMillis(long millis) {
         runUntil(() -> false, millis);
     }
@@ -170,10 +181,6 @@ public final class VirtualWorld implements Clock, World {
     @Override
     public boolean runUntil(BooleanSupplier condition, long maxMillis) {
         return run(condition, elapsedNanos + maxMillis * MILLI);
-    }
-
-    public void runMicros(long micros) {
-        run(() -> false, elapsedNanos + micros * 1_000);
     }
 
     private boolean run(BooleanSupplier condition, long untilNanos) {
@@ -189,7 +196,9 @@ public final class VirtualWorld implements Clock, World {
                 eventCount++;
                 trace(event.atNanos());
                 trace(event.sequence());
+                running = owner;
                 event.task().run();
+                running = null;
                 holds = condition.getAsBoolean();
             }
         }
@@ -216,7 +225,12 @@ public final class VirtualWorld implements Clock, World {
         traceHash ^= traceHash >>> 29;
     }
 
+    public long bytesArrived() {
+        return bytesArrived;
+    }
+
     void traceBytes(byte[] bytes) {
+        bytesArrived += bytes.length;
         contentCrc.reset();
         contentCrc.update(bytes);
         trace(contentCrc.getValue());

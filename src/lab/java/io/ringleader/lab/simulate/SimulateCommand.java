@@ -4,7 +4,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.LogSettings;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.lab.sim.Outcome;
-import io.ringleader.lab.sim.Runs;
+import io.ringleader.lab.sim.Simulation;
 import io.ringleader.lab.trace.HtmlTrace;
 import io.ringleader.lab.trace.TraceEvent;
 import io.ringleader.lab.trace.TraceRecorder;
@@ -22,7 +22,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /**
- * {@code ringleader simulate}: simulates whole clusters. Runs a given number of simulations one after the other, or
+ * {@code ringleader simulate}: simulates whole clusters. Simulation a given number of simulations one after the other, or
  * runs simulations on all cores for a given time.
  */
 @Command(
@@ -103,7 +103,7 @@ public final class SimulateCommand extends Subcommand {
         long failed = 0;
         for (long next = first; next < first + count; next++) {
             Outcome outcome =
-                    traceFile == null && htmlFile == null ? Runs.run(next, TraceRecorder.OFF) : runTraced(next);
+                    traceFile == null && htmlFile == null ? Simulation.run(next, TraceRecorder.OFF) : runTraced(next);
             out().println(outcome);
             if (count == 1) {
                 out().println(outcome.plan());
@@ -120,7 +120,7 @@ public final class SimulateCommand extends Subcommand {
 
     private Outcome runTraced(long next) {
         TraceRing ring = new TraceRing(traceBytes);
-        Outcome outcome = Runs.run(next, ring);
+        Outcome outcome = Simulation.run(next, ring);
         List<TraceEvent> events = outcome.withClients(ring.events());
         if (traceFile != null) {
             write(traceFile, to -> TraceWriter.write(events, to));

@@ -2,15 +2,17 @@ package io.ringleader.lab.simulate;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Outcome;
-import io.ringleader.lab.sim.Runs;
+import io.ringleader.lab.sim.Simulation;
 import io.ringleader.lab.trace.TraceRecorder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs simulations on several threads, prints the progress, and reports every seed that fails. */
+/** Simulation simulations on several threads, prints the progress, and reports every seed that fails. */
 final class Soak {
     private static final long REPORT_MILLIS = 10_000;
 
@@ -21,6 +23,9 @@ final class Soak {
 
     // The lock of this object guards the fields below.
     private final Coverage coverage = new Coverage();
+    /** The seeds that have failed, by the kind of their failure. */
+    private final Map<String, List<Long>> kinds = new TreeMap<>();
+
     private long seeds;
     private long failures;
     private long events;
@@ -50,7 +55,8 @@ final class Soak {
         }
         synchronized (this) {
             out.print(coverage);
-            coverage.missing(Runs.expectedCoverage()).forEach(missing -> out.println("  never: " + missing));
+            coverage.missing(Simulation.expectedCoverage()).forEach(missing -> out.println("  never: " + missing));
+            kinds.forEach((kind, failed) -> out.println("failed: " + kind + ": " + failed));
             out.flush();
             return failures == 0;
         }
@@ -60,7 +66,7 @@ final class Soak {
         while (System.nanoTime() - deadlineNanos < 0) {
             long seed = nextSeed.getAndIncrement();
             try {
-                ran(Runs.run(seed, TraceRecorder.OFF));
+                ran(Simulation.run(seed, TraceRecorder.OFF));
             } catch (Throwable escaped) { // if a thread ended unnoticed, the soak would seem to find nothing
                 failed(seed, escaped.toString());
             }
@@ -81,6 +87,7 @@ final class Soak {
         acknowledged += outcome.acknowledged();
         coverage.add(outcome.coverage());
         if (!outcome.passed()) {
+            kinds.computeIfAbsent(outcome.kind(), kind -> new ArrayList<>()).add(outcome.seed());
             failed(outcome.seed(), outcome.toString());
         }
     }
@@ -98,9 +105,9 @@ final class Soak {
                 simulatedMillis / 1e3 / seconds,
                 events / seconds,
                 acknowledged,
-                Runs.expectedCoverage().size()
-                        - coverage.missing(Runs.expectedCoverage()).size(),
-                Runs.expectedCoverage().size());
+                Simulation.expectedCoverage().size()
+                        - coverage.missing(Simulation.expectedCoverage()).size(),
+                Simulation.expectedCoverage().size());
         out.flush();
     }
 }

@@ -11,6 +11,8 @@ import java.util.List;
 
 /** Compares a step of a real server with the specification: the state after the step, and the effects of the step. */
 final class Comparison {
+    private static final int WHOLE_LOG_EACH = 32;
+
     /** The effects of one step of a real server, such as records to write and messages to send. */
     record News(
             List<Durable> durables,
@@ -58,7 +60,7 @@ final class Comparison {
             return "the commit index would be " + after.commitIndex() + ", and is " + raft.commitIndex();
         } else if (!raft.snapshot().equals(after.snapshot())) {
             return "the snapshot would be " + after.snapshot() + ", and is " + raft.snapshot();
-        } else if (!sameLog(raft, after.log(), after.log() != before.log())) {
+        } else if (!sameLog(raft, before.log(), after.log())) {
             return "the log would be " + after.log() + ", and is " + logOf(raft, Configuration.NONE);
         } else if (!raft.configuration().equals(after.configuration())) {
             return "the configuration would be " + after.configuration() + ", and is " + raft.configuration();
@@ -73,19 +75,21 @@ final class Comparison {
     }
 
     /**
-     * Returns whether the real server has the same log as the server of the specification.
-     *
-     * @param changed whether this step may have changed the log. If not, only the last entry is compared
+     * Compares the logs from their ends, down to the entries that this step has not changed. Those entries were compared
+     * before, so only each {@link #WHOLE_LOG_EACH}th new entry causes a comparison of the whole log.
      */
-    private static boolean sameLog(Raft raft, Log log, boolean changed) {
+    private static boolean sameLog(Raft raft, Log before, Log log) {
         long last = log.lastIndex();
         if (raft.lastIndex() != last || !raft.logBase().equals(log.base())) {
             return false;
         }
-        long lowest = changed ? log.base().index() + 1 : last;
-        for (long i = last; log.has(i) && i >= lowest; i--) {
+        boolean whole = log != before
+                && (last < WHOLE_LOG_EACH || last / WHOLE_LOG_EACH != before.lastIndex() / WHOLE_LOG_EACH);
+        for (long i = last; log.has(i); i--) {
             if (!raft.entry(i).equals(log.entry(i))) {
                 return false;
+            } else if (!whole && before.has(i) && before.entry(i).equals(log.entry(i))) {
+                break;
             }
         }
         return true;

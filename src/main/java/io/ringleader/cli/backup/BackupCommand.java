@@ -1,5 +1,6 @@
 package io.ringleader.cli.backup;
 
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ClusterConfig;
@@ -92,7 +93,7 @@ public final class BackupCommand extends Subcommand {
             return cluster.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
         ClusterConfig config = ConfigFile.load(file);
-        deliver(out -> new RunningCluster(config).backUp(out, err()));
+        deliver(out -> new RunningCluster(config, Outside.REAL).backUp(out, err()));
         return ExitCode.OK;
     }
 

@@ -7,6 +7,7 @@ import io.ringleader.cli.client.AnyNode;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.config.ClusterConfig;
@@ -17,7 +18,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
 /** Stores the items of one backup in a running cluster, as a client does. This class is not thread-safe. */
@@ -67,6 +67,7 @@ public final class Restoration {
     }
 
     private final ClusterConfig config;
+    private final Outside outside;
     private final Path file;
     private final boolean keepsExisting;
     private final PrintWriter terminal;
@@ -83,12 +84,13 @@ public final class Restoration {
      * @param file the name of the configuration, for messages
      * @param keepsExisting whether to store only items whose keys the cluster lacks. Otherwise the cluster must be empty
      */
-    public Restoration(ClusterConfig config, Path file, boolean keepsExisting, PrintWriter terminal) {
+    public Restoration(ClusterConfig config, Path file, boolean keepsExisting, PrintWriter terminal, Outside outside) {
+        this.outside = outside;
         this.config = config;
         this.file = file;
         this.keepsExisting = keepsExisting;
         this.terminal = terminal;
-        cluster = new AnyNode(this::servingNode, NodeTarget.login(config));
+        cluster = new AnyNode(this::servingNode, NodeTarget.login(config), outside);
     }
 
     /**
@@ -100,8 +102,7 @@ public final class Restoration {
         requireSuitable();
         try (cluster) {
             Progress progress = new Progress("restore");
-            long casAbove =
-                    summary.lastCas() + CAS_GAP + ThreadLocalRandom.current().nextLong(CAS_GAP);
+            long casAbove = summary.lastCas() + CAS_GAP + outside.random().nextLong(CAS_GAP);
             exchange(connection -> require("OK", connection.ask("backup raise " + casAbove)));
             BackupReader.read(backup, item -> {
                 window.add(item);
@@ -126,7 +127,8 @@ public final class Restoration {
     private List<NodeReport> reports() {
         List<NodeReport> reports;
         try {
-            reports = NodeTarget.ask(NodeTarget.of(config), NodeTarget.login(config), TIMEOUT_MILLIS);
+            reports = NodeTarget.ask(
+                    NodeTarget.of(config.ringRecord(), outside), NodeTarget.login(config), TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             throw interrupted();
         }
@@ -144,7 +146,8 @@ public final class Restoration {
     /** Checks that the cluster serves, and that it has no items unless they are to be kept. */
     private void requireSuitable() {
         List<NodeReport> reports = reports();
-        if (NodeTarget.serving(NodeTarget.of(config), reports).isEmpty()) {
+        if (NodeTarget.serving(NodeTarget.of(config.ringRecord(), outside), reports)
+                .isEmpty()) {
             throw new CommandFailedException("no node of " + file + " serves. Start the new cluster first.");
         }
         for (NodeReport report : reports) {
@@ -178,7 +181,7 @@ public final class Restoration {
         long sent = 0;
         long stale = 0;
         for (ItemRecord item : window) {
-            long nowMillis = System.currentTimeMillis();
+            long nowMillis = outside.wallMillis();
             if (!keepsExisting) {
                 sent += ItemRestorer.store(item, nowMillis, node::send) ? 1 : 0;
             } else if (item.stale()) {
@@ -203,10 +206,10 @@ public final class Restoration {
      * @throws CommandFailedException if no node answers in time, or the cluster cannot store the items
      */
     private <T> T exchange(AnyNode.Call<T> call) {
-        long beganNanos = System.nanoTime();
+        long beganNanos = outside.monotonicNanos();
         try {
             return cluster.ask(call, (attempts, problem) -> {
-                boolean triesAgain = !isRefused && System.nanoTime() - beganNanos <= PATIENCE_NANOS;
+                boolean triesAgain = !isRefused && outside.monotonicNanos() - beganNanos <= PATIENCE_NANOS;
                 if (triesAgain) {
                     terminal.println("The restore tries again. " + problem + ".");
                 }
@@ -232,7 +235,7 @@ public final class Restoration {
     }
 
     private NodeTarget servingNode() throws IOException {
-        return NodeTarget.serving(NodeTarget.of(config), reports()).stream()
+        return NodeTarget.serving(NodeTarget.of(config.ringRecord(), outside), reports()).stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("no node of " + file + " serves"));
     }

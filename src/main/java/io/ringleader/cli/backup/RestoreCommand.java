@@ -2,6 +2,7 @@ package io.ringleader.cli.backup;
 
 import io.ringleader.backup.BackupReader;
 import io.ringleader.backup.BackupReader.Summary;
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Input;
 import io.ringleader.cli.common.Subcommand;
@@ -90,7 +91,8 @@ public final class RestoreCommand extends Subcommand {
                     + " Or add --old-is-gone, if no node of the old cluster will ever start again."
                     + " To bring items back into the cluster of the backup, add --keep-existing.");
         }
-        Restoration.Counts counts = new Restoration(config, file, keepExisting, err()).run(summary, items);
+        Restoration.Counts counts =
+                new Restoration(config, file, keepExisting, err(), Outside.REAL).run(summary, items);
         out().printf(Locale.ROOT, "%,d items are restored; %,d had expired.%n", counts.stored(), counts.expired());
         if (keepExisting) {
             out().printf(

@@ -6,6 +6,7 @@ import io.ringleader.cli.admin.ClusterReport;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RingClient;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.config.ClusterConfig;
@@ -23,8 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes a backup of a cluster while it serves clients.
@@ -39,7 +38,7 @@ import java.util.concurrent.locks.LockSupport;
  * only this partition again, it could get only a part of a transaction that was committed since the other partitions
  * were captured.
  */
-final class RunningCluster {
+public final class RunningCluster {
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int ATTEMPTS = 20;
     private static final long PAUSE_MILLIS = 1_000;
@@ -94,6 +93,7 @@ final class RunningCluster {
     }
 
     private final ClusterConfig config;
+    private final Outside outside;
     private final Optional<String> login;
     /**
      * The number of the latest hold. Each attempt to hold transactions has another number. Suppose a follower lags
@@ -105,15 +105,16 @@ final class RunningCluster {
     /** For each partition, the replicas that have captured it. If the leader is among them, it is the first. */
     private final SortedMap<Integer, Deque<Source>> sources = new TreeMap<>();
 
-    RunningCluster(ClusterConfig config) {
+    public RunningCluster(ClusterConfig config, Outside outside) {
+        this.outside = outside;
         this.config = config;
         login = NodeTarget.login(config);
     }
 
     /** Writes the backup into the file, and returns the number of items. */
-    long backUp(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
+    public long backUp(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
         for (int attempt = 1; true; attempt++) {
-            long wallMillis = System.currentTimeMillis();
+            long wallMillis = outside.wallMillis();
             try {
                 fixMoments();
                 return write(wallMillis, file, terminal);
@@ -131,7 +132,7 @@ final class RunningCluster {
 
     /** Lets the replicas capture their items as they are now. If this fails, tries again. */
     private void fixMoments() throws IOException, InterruptedException {
-        RingClient ring = new RingClient(config);
+        RingClient ring = new RingClient(config, outside);
         List<NodeTarget> nodes = ring.nodes(ring.inForce());
         int heldMillis = HELD_MILLIS;
         for (int attempt = 1; true; attempt++) {
@@ -151,7 +152,7 @@ final class RunningCluster {
                 }
             }
             heldMillis = Math.min(2 * heldMillis, HELD_MAX_MILLIS);
-            Thread.sleep(PAUSE_MILLIS);
+            outside.sleep(PAUSE_MILLIS);
         }
     }
 
@@ -182,8 +183,9 @@ final class RunningCluster {
      *
      * @param node passes the hold on to all partitions
      */
-    private void fixMoments(List<Replica> replicas, NodeTarget node, int heldMillis) throws IOException {
-        holder = ThreadLocalRandom.current().nextInt(1, MAX_HOLDER);
+    private void fixMoments(List<Replica> replicas, NodeTarget node, int heldMillis)
+            throws IOException, InterruptedException {
+        holder = outside.random().nextInt(1, MAX_HOLDER);
         try (NodeConnection first = connect(node)) {
             String reply = first.ask("backup hold " + holder + " " + heldMillis);
             if (reply.equals("OK")) {
@@ -201,7 +203,7 @@ final class RunningCluster {
      * Lets the replicas capture their items as they are now, first the leaders and then the followers. Returns OK if
      * each partition has a replica that has captured it, and no leader has failed. Otherwise returns the reason.
      */
-    private String openAll(List<Replica> replicas) {
+    private String openAll(List<Replica> replicas) throws InterruptedException {
         try {
             for (Replica replica : replicas) {
                 if (replica.leads()) {
@@ -224,13 +226,13 @@ final class RunningCluster {
      * Lets the followers capture their partitions, if they can do so in time. The backup needs a follower only if the
      * leader is lost, or is not among the nodes that this command knows.
      */
-    private void openFollowers(List<Replica> replicas) {
+    private void openFollowers(List<Replica> replicas) throws InterruptedException {
         List<Replica> missing = new ArrayList<>(replicas);
         missing.removeIf(Replica::leads);
-        long beganNanos = System.nanoTime();
+        long beganNanos = outside.monotonicNanos();
         missing.removeIf(this::isOpened);
-        while (!missing.isEmpty() && System.nanoTime() - beganNanos < FOLLOWERS_NANOS) {
-            LockSupport.parkNanos(FOLLOWERS_NANOS / 30);
+        while (!missing.isEmpty() && outside.monotonicNanos() - beganNanos < FOLLOWERS_NANOS) {
+            outside.sleep(FOLLOWERS_NANOS / 30 / 1_000_000);
             missing.removeIf(this::isOpened);
         }
     }

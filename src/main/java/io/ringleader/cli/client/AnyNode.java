@@ -29,13 +29,15 @@ public final class AnyNode implements Closeable {
     }
 
     private final Choice choice;
+    private final Outside outside;
     private final Optional<String> login;
     /** Null if there is no connection. */
     private NodeConnection connection;
 
     private NodeTarget target;
 
-    public AnyNode(Choice choice, Optional<String> login) {
+    public AnyNode(Choice choice, Optional<String> login, Outside outside) {
+        this.outside = outside;
         this.choice = choice;
         this.login = login;
     }
@@ -55,7 +57,7 @@ public final class AnyNode implements Closeable {
                 if (!patience.triesAgain(attempts, problem)) {
                     throw new IOException(problem, e);
                 }
-                Thread.sleep(PAUSE_MILLIS);
+                outside.sleep(PAUSE_MILLIS);
             }
         }
     }

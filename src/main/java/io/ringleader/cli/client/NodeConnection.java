@@ -26,7 +26,7 @@ public final class NodeConnection implements Closeable {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int LINE_MAX_BYTES = 4 << 20;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final InputStream in;
     private final OutputStream out;
 
@@ -41,6 +41,7 @@ public final class NodeConnection implements Closeable {
         if (address.isUnresolved()) {
             throw new IOException("the host name is unknown");
         }
+        socket = target.outside().socket();
         try {
             socket.connect(address, timeoutMillis);
             socket.setSoTimeout(timeoutMillis);

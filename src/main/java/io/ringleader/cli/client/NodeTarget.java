@@ -20,25 +20,30 @@ import java.util.concurrent.TimeoutException;
  * @param id id of the node; 0 if unknown
  * @param name the client address as it is written in the configuration or on the command line
  */
-public record NodeTarget(int id, String name, InetSocketAddress address) {
+public record NodeTarget(int id, String name, InetSocketAddress address, Outside outside) {
     /**
      * {@link #ask} waits for its timeout plus this time, because looking up a host name takes time, and this machine
      * may be busy.
      */
     private static final long SLACK_MILLIS = 200;
 
+    public NodeTarget(int id, String name, InetSocketAddress address) {
+        this(id, name, address, Outside.REAL);
+    }
+
     /** All nodes of a configuration file. */
     public static List<NodeTarget> of(ClusterConfig config) {
-        return of(config.ringRecord());
+        return of(config.ringRecord(), Outside.REAL);
     }
 
     /** All nodes of a ring. */
-    static List<NodeTarget> of(RingRecord ring) {
+    public static List<NodeTarget> of(RingRecord ring, Outside outside) {
         return ring.nodes().stream()
                 .map(node -> new NodeTarget(
                         node.id(),
                         node.client().toString(),
-                        new HostPort(node.clientHost(), node.client().port()).toDial()))
+                        new HostPort(node.clientHost(), node.client().port()).toDial(),
+                        outside))
                 .toList();
     }
 
@@ -60,7 +65,7 @@ public record NodeTarget(int id, String name, InetSocketAddress address) {
             throws InterruptedException {
         List<NodeReport> reports = new ArrayList<>(ask(targets, login, timeoutMillis));
         List<NodeTarget> others = NodeReport.ringOf(reports).stream()
-                .flatMap(ring -> of(ring).stream())
+                .flatMap(ring -> of(ring, Outside.REAL).stream())
                 .filter(member -> reports.stream().noneMatch(report -> report.id() == member.id()))
                 .toList();
         reports.addAll(ask(others, login, timeoutMillis));
@@ -73,10 +78,8 @@ public record NodeTarget(int id, String name, InetSocketAddress address) {
         Map<NodeTarget, CompletableFuture<NodeReport>> asked = new LinkedHashMap<>();
         for (NodeTarget target : targets) {
             CompletableFuture<NodeReport> report = new CompletableFuture<>();
-            Thread thread = new Thread(
-                    () -> report.complete(NodeReport.ask(target, login, timeoutMillis)), "ask " + target.name());
-            thread.setDaemon(true);
-            thread.start();
+            target.outside.start(
+                    "ask " + target.name(), () -> report.complete(NodeReport.ask(target, login, timeoutMillis)));
             asked.put(target, report);
         }
         CompletableFuture<?> all = CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new));

@@ -19,17 +19,23 @@ public final class RingClient {
     private static final int REPORT_MILLIS = 2_000;
 
     private final ClusterConfig config;
+    private final Outside outside;
     private final Optional<String> login;
 
     /** @param config has the addresses of the nodes */
     public RingClient(ClusterConfig config) {
+        this(config, Outside.REAL);
+    }
+
+    public RingClient(ClusterConfig config, Outside outside) {
+        this.outside = outside;
         this.config = config;
         login = NodeTarget.login(config);
     }
 
     /** Returns the ring in force, which is the newest ring that any node of the configuration file knows. */
     public RingRecord inForce() throws InterruptedException {
-        List<NodeReport> reports = NodeTarget.ask(NodeTarget.of(config), login, REPORT_MILLIS);
+        List<NodeReport> reports = NodeTarget.ask(NodeTarget.of(config.ringRecord(), outside), login, REPORT_MILLIS);
         return NodeReport.ringOf(reports)
                 .orElseThrow(() -> new CommandFailedException("no node of the file knows the ring: "
                         + reports.stream()
@@ -41,7 +47,7 @@ public final class RingClient {
     /** Puts the ring into force. The replicas move after this method has returned. */
     public void apply(RingRecord ring) {
         byte[] order = RingOrder.of(ring, config.name(), config.peerSecret());
-        List<NodeTarget> targets = NodeTarget.of(config);
+        List<NodeTarget> targets = NodeTarget.of(config.ringRecord(), outside);
         List<String> refusals = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (NodeTarget target : targets) {
@@ -71,9 +77,9 @@ public final class RingClient {
     public List<NodeTarget> nodes(RingRecord... rings) {
         Map<Integer, NodeTarget> targets = new TreeMap<>();
         for (RingRecord ring : rings) {
-            NodeTarget.of(ring).forEach(target -> targets.put(target.id(), target));
+            NodeTarget.of(ring, outside).forEach(target -> targets.put(target.id(), target));
         }
-        NodeTarget.of(config).forEach(target -> targets.putIfAbsent(target.id(), target));
+        NodeTarget.of(config.ringRecord(), outside).forEach(target -> targets.putIfAbsent(target.id(), target));
         return List.copyOf(targets.values());
     }
 

@@ -4,6 +4,7 @@ import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.client.AnyNode;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.importer.ItemReader.Found;
 import io.ringleader.store.ItemRecord;
 import java.io.Closeable;
@@ -90,7 +91,7 @@ final class ImportWorker implements Closeable {
             boolean overwrite,
             ImportTally tally) {
         nextNode = node;
-        cluster = new AnyNode(() -> nodes.get(nextNode++ % nodes.size()), login);
+        cluster = new AnyNode(() -> nodes.get(nextNode++ % nodes.size()), login, Outside.REAL);
         this.tally = tally;
         this.overwrite = overwrite;
         source = memcached.map(MemcachedValues::new).orElse(null);

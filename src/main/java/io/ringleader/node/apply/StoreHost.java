@@ -593,7 +593,7 @@ public final class StoreHost {
      * size, no limit for items would stop them, and the heap would overflow.
      */
     private void limitReaders() {
-        if (itemHeapBytes > 0 && !readers.isEmpty()) {
+        if (!readers.isEmpty() && itemHeapBytes > 0) {
             HeapUse use = heapUse();
             if (use.excessBytes() > 0 && use.bytes() > itemHeapBytes - itemHeapBytes / SPARE_SHARE) {
                 readers.endOldest();

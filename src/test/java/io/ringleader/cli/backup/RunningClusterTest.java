@@ -2,6 +2,7 @@ package io.ringleader.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigFile;
@@ -46,7 +47,7 @@ class RunningClusterTest {
                 FileOutputStream out =
                         new FileOutputStream(directory.resolve("backup").toFile())) {
             config = ConfigFile.parse(ScriptedServer.configOf("shop", node), directory.resolve("shop.toml"));
-            new RunningCluster(config).backUp(out.getChannel(), new PrintWriter(new StringWriter()));
+            new RunningCluster(config, Outside.REAL).backUp(out.getChannel(), new PrintWriter(new StringWriter()));
             return List.copyOf(node.requests);
         }
     }

@@ -15,10 +15,10 @@ final class TracePage {
 
     private TracePage() {}
 
-    /** Runs the seed again with a trace, and returns the page. */
+    /** Simulation the seed again with a trace, and returns the page. */
     static Path write(long seed) {
         TraceRing ring = new TraceRing(RING_BYTES);
-        Outcome outcome = Runs.run(seed, ring);
+        Outcome outcome = Simulation.run(seed, ring);
         Path page = DIRECTORY.resolve("seed-" + seed + ".html");
         try {
             Files.createDirectories(DIRECTORY);

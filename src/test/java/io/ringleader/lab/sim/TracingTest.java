@@ -22,10 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /** Checks that the trace of a simulated cluster shows what really happened. */
 class TracingTest {
-    /** A seed with crashes, pauses, cut links, lost disks, clocks that jump and snapshots. */
-    private static final long EVENTFUL_SEED = 4;
+    private static final long SEED = Seeds.withHistory().findFirst().orElseThrow();
 
-    private static final int SEEDS_TRACED = 20;
+    private static final int SEEDS_TRACED = 60;
 
     private static List<TraceEvent> events;
     private static Outcome traced;
@@ -34,13 +33,13 @@ class TracingTest {
     static void runOnce() {
         ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
         TraceRing ring = new TraceRing(256 << 20);
-        traced = Simulation.run(EVENTFUL_SEED, ring);
+        traced = Simulation.run(SEED, ring);
         events = traced.withClients(ring.events());
     }
 
     @Test
     void tracingChangesNoBehaviour() {
-        assertThat(traced.eventHash()).isEqualTo(Simulation.run(EVENTFUL_SEED).eventHash());
+        assertThat(traced.eventHash()).isEqualTo(Simulation.run(SEED).eventHash());
     }
 
     @Test

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("long")
 class WrongAnswersTest {
-    private static final long FIRST_SEED = 1;
-    private static final int SEEDS = 30;
+    private static final int SEEDS = 20;
     /**
      * Among the answers that can be made wrong, the test changes this one. The clients have written something before
      * it.
@@ -81,14 +80,14 @@ class WrongAnswersTest {
     private static double shareFound(Supplier<OneLie> lies) {
         int told = 0;
         int found = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        for (long seed : Seeds.withHistory().limit(SEEDS).toArray()) {
             OneLie lie = lies.get();
             Outcome outcome = Simulation.run(seed, lie);
             // The search for an order of a key is given up if it takes too long. Then the run proves nothing.
             boolean isUndecided = outcome.verdict()
                     .filter(verdict -> verdict.result() == Result.UNDECIDED)
                     .isPresent();
-            if (lie.wasTold() && !isUndecided) {
+            if (lie.wasTold() && !isUndecided && outcome.verdict().isPresent()) {
                 told++;
                 found += outcome.passed() ? 0 : 1;
                 outcome.failure()

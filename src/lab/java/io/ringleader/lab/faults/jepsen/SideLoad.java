@@ -1,7 +1,7 @@
 package io.ringleader.lab.faults.jepsen;
 
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.workload.SideClients;
+import io.ringleader.lab.sim.workload.Clients;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class SideLoad {
 
     private final RealTarget target;
     private final Coverage coverage = new Coverage();
-    private final List<SideClients> clients;
+    private final List<Clients> clients;
     private final List<String> wrong = new CopyOnWriteArrayList<>();
     private volatile boolean stopping;
 
@@ -32,10 +32,10 @@ final class SideLoad {
     /** Returns when {@link #stop} was called and all commands are answered. */
     void run() {
         noting(() -> {
-            clients.forEach(SideClients::start);
+            clients.forEach(each -> each.start(1));
             target.runUntil(() -> stopping, Long.MAX_VALUE);
-            clients.forEach(SideClients::stop);
-            if (!target.runUntil(() -> clients.stream().allMatch(SideClients::isAnswered), LAST_REPLIES.toMillis())) {
+            clients.forEach(Clients::stop);
+            if (!target.runUntil(() -> clients.stream().allMatch(Clients::isAnswered), LAST_REPLIES.toMillis())) {
                 wrong.add("some clients still wait for replies");
             }
         });

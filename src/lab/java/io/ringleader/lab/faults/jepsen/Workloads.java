@@ -4,7 +4,7 @@ import io.ringleader.lab.linearizability.Answer.Status;
 import io.ringleader.lab.linearizability.Operation.Outcome;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Target;
-import io.ringleader.lab.sim.workload.SideClients;
+import io.ringleader.lab.sim.workload.Clients;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -120,8 +120,8 @@ final class Workloads {
         }
 
         @Override
-        public List<SideClients> sideClients(Target cluster, Random random, Coverage coverage) {
-            return SideClients.locks(cluster, random, coverage);
+        public List<Clients> sideClients(Target cluster, Random random, Coverage coverage) {
+            return Clients.locks(cluster, random, coverage);
         }
     }
 
@@ -132,8 +132,8 @@ final class Workloads {
         }
 
         @Override
-        public List<SideClients> sideClients(Target cluster, Random random, Coverage coverage) {
-            return SideClients.bank(cluster, random, coverage);
+        public List<Clients> sideClients(Target cluster, Random random, Coverage coverage) {
+            return Clients.bank(cluster, random, coverage);
         }
     }
 

@@ -1,55 +1,51 @@
 package io.ringleader.lab.sim.fault;
 
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 
 /**
- * One kind of fault, or a change that operators make at a bad moment. Each run draws which kinds of faults it has, and
- * how often each kind happens. To add a kind, write a constant or method that creates it, and add a line to
- * {@link Faults}.
+ * One kind of fault, or a change that operators make at a bad moment. A kind says only what happens to one node or its
+ * links. {@link Faults} draws when it happens, to which nodes, how often, and for how long. To add a kind, add it to
+ * the list {@code ALL} of one of the classes in this package.
  *
  * @param name the name in notes and counts
- * @param inject lets the fault happen now, if there is anything that it can hit. Returns whether it happened. A fault
- *     that ends by itself plans its end with {@link Scene#later}
- * @param end ends the lasting effects of the fault on a node at once. Cut links are not repaired here, but by
- *     {@code SimCluster.heal}
+ * @param effect lets the fault happen now. If the effect lasts, it calls {@link Hit#lasts}
+ * @param isPossible whether the fault can happen now
  */
-public record Fault(String name, Predicate<Scene> inject, Hit end) {
-    /** The effect of a fault on a node. */
-    interface Hit {
-        void at(Scene scene, int node);
+public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible, Set<Trait> traits) {
+    /** What the checks and {@link Faults} must know about a fault. */
+    public enum Trait {
+        /** The fault is no reason for any error, so a healed majority keeps it. */
+        HARMLESS,
+        /** If the fault hits one of three replicas, clients of the other nodes get no error. */
+        MASKED,
+        /** The node may answer its clients late. */
+        LATE,
+        /** A monotonic clock runs ahead, so items may expire early. */
+        FAST_CLOCK,
+        /** A wall clock is wrong, so Unix times in commands mean other moments. */
+        WRONG_CLOCK,
+        /** The fault concerns the whole cluster, so it never hits several nodes at once. */
+        GLOBAL,
+        /** The fault ends before any other fault begins. */
+        ALONE
     }
 
-    /** Creates a fault without lasting effects. */
-    Fault(String name, Predicate<Scene> inject) {
-        this(name, inject, (scene, node) -> {});
+    static Fault of(String name, Consumer<Hit> effect, Trait... traits) {
+        return new Fault(name, effect, hit -> true, Set.of(traits));
     }
 
-    /**
-     * Creates a fault that hits a single node. {@code choice} chooses this node, or returns 0 if there is no node that
-     * the fault could hit.
-     */
-    static Fault at(String name, ToIntFunction<Scene> choice, Hit hit, Hit end) {
-        return new Fault(
-                name,
-                scene -> {
-                    int node = choice.applyAsInt(scene);
-                    if (node != 0) {
-                        hit.at(scene, node);
-                    }
-                    return node != 0;
-                },
-                end);
+    /** Creates a fault that hits only nodes that are up. */
+    static Fault ofProcess(String name, Consumer<Hit> effect, Trait... traits) {
+        return of(name, effect, traits).onlyIf(Hit::isUp);
     }
 
-    /** Creates a fault that hits a single node and has no lasting effects. */
-    static Fault at(String name, ToIntFunction<Scene> choice, Hit hit) {
-        return at(name, choice, hit, (scene, node) -> {});
+    Fault onlyIf(Predicate<Hit> condition) {
+        return new Fault(name, effect, isPossible.and(condition), traits);
     }
 
-    /** Ends the lasting effects of this fault on these nodes at once. */
-    public void heal(Scene scene, Set<Integer> nodes) {
-        nodes.forEach(node -> end.at(scene, node));
+    public boolean is(Trait trait) {
+        return traits.contains(trait);
     }
 }

@@ -1,163 +1,250 @@
 package io.ringleader.lab.sim.fault;
 
-import io.ringleader.lab.sim.DiskFault;
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.SimCluster;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Draws the faults of a run. Some runs have only a few kinds of faults, some have about half of all kinds, and some
- * have nearly all. Suppose power losses hide the effects of slow disks. Runs with slow disks but without power losses
- * still show these effects. Each kind is rare or frequent by chance.
+ * Draws the faults of a run, and lets them happen. Most runs have only a few kinds. Suppose power losses hide the
+ * effects of slow disks: runs with slow disks but without power losses still show these effects.
+ *
+ * <p>Each occurrence draws, whatever its kind:
+ *
+ * <ul>
+ *   <li>its moment: any time, directly after a client has sent a command, or when a node reaches a rare place,
+ *   <li>its victims: one node, often a leader, or a zone, a random set, or all nodes,
+ *   <li>how long it lasts, from a moment to for ever,
+ *   <li>and whether it repeats, or another fault follows closely.
+ * </ul>
  */
 public final class Faults {
-    /** The name under which a fault also counts if it has followed another fault closely. */
-    public static final String CLOSE = "a second one at the same node or partition within 200 ms";
-
-    private static final int CLOSE_MILLIS = 200;
+    private static final String PREFIX = "fault: ";
     private static final long OFTEN_MILLIS = 250;
-    private static final long SELDOM_MILLIS = 8_000;
-    /** The distance between the seeds of two kinds of faults. Seeds so far apart give unrelated numbers. */
-    private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
+    private static final long SELDOM_MILLIS = 4_000;
+    private static final long ELECTION_MILLIS = 1_500;
 
-    /**
-     * All kinds of faults that need no change of the ring. Each line creates a fault, some of them with a random
-     * strength.
-     */
-    private static final List<Function<Random, Fault>> ON_ANY_RING = List.of(
-            random -> NodeFaults.POWER_LOSS,
-            random -> NodeFaults.POWER_LOSS_AT_WRITE,
-            random -> NodeFaults.POWER_LOSS_IN_RECOVERY,
-            random -> NodeFaults.PROCESS_KILLED,
-            random -> NodeFaults.ALL_LOSE_POWER,
-            random -> NodeFaults.RESTART_STORM,
-            random -> NodeFaults.PAUSE,
-            random -> LinkFaults.split(false, upTo(random, 2_500)),
-            random -> LinkFaults.split(true, upTo(random, 2_500)),
-            random -> LinkFaults.cutPair(upTo(random, 4_000)),
-            random -> LinkFaults.FLAPPING_LINK,
-            random -> LinkFaults.CLOGGED_LINK,
-            random -> LinkFaults.LOST_CONNECTION,
-            random -> LinkFaults.slowNetwork((int) upTo(random, 100)),
-            random -> StorageFaults.FAILED_SYNC,
-            random -> StorageFaults.passing("failed write", DiskFault.FAILED_WRITE),
-            random -> StorageFaults.passing("bit that flips on the way from the disk", DiskFault.FLIP_ON_READ),
-            random -> StorageFaults.DISK_LOST,
-            random -> StorageFaults.DURABLE_DAMAGE,
-            random -> StorageFaults.FULL_DISK,
-            random -> StorageFaults.slow("slow disk", 50),
-            random -> StorageFaults.slow("stalled disk", 6_000),
-            random -> StorageFaults.STALLED,
-            random -> TimeFaults.CLOCK_JUMP,
-            random -> TimeFaults.CLOCK_DRIFT,
-            random -> TimeFaults.FROZEN_CLOCK,
-            random -> TimeFaults.ASLEEP,
-            random -> TimeFaults.MONOTONIC_JUMP,
-            random -> TimeFaults.COLD_START,
-            random -> NodeFaults.LEADERSHIP_TRANSFER,
-            random -> NodeFaults.SNAPSHOT_NOW,
-            random -> NodeFaults.POLITE_STOP,
-            random -> OtherConfiguration.FAULT,
-            random -> StorageFaults.NO_DESCRIPTORS,
-            random -> NodeFaults.REPLICAS_COMPARED,
-            random -> LinkFaults.REJECTED);
+    private static final List<Fault> ALL = Stream.of(
+                    NodeFaults.ALL, LinkFaults.ALL, StorageFaults.ALL, TimeFaults.ALL, RingChanges.ALL)
+            .flatMap(List::stream)
+            .toList();
 
-    /** The kinds of faults in which operators change the ring. About half of the runs have none of them. */
-    private static final List<Function<Random, Fault>> RING_CHANGES = List.of(
-            random -> RingChanges.NODES_ADDED,
-            random -> RingChanges.NODE_REMOVED,
-            random -> RingChanges.NODE_GONE,
-            random -> RingChanges.MACHINE_REPLACED,
-            random -> RingChanges.OTHER_REPLICAS,
-            random -> RingChanges.CANCELLED,
-            random -> RingChanges.TWO_AT_ONCE,
-            random -> RingChanges.OLDER_FILE,
-            random -> RingChanges.OTHER_PLACEMENT);
+    /** These kinds are the most common in production, so more runs have them. */
+    private static final List<Fault> COMMON = List.of(
+            NodeFaults.KILLED,
+            NodeFaults.PAUSED,
+            LinkFaults.CUT,
+            LinkFaults.ONE_WAY_CUT,
+            StorageFaults.HANGING,
+            RingChanges.NODES_ADDED);
 
-    private static final List<Function<Random, Fault>> ALL =
-            Stream.concat(ON_ANY_RING.stream(), RING_CHANGES.stream()).toList();
-
-    private record Planned(Fault fault, long meanMillis) {}
+    private record Planned(Fault fault, long meanMillis) {
+        @Override
+        public String toString() {
+            return fault.name() + " each " + meanMillis + " ms";
+        }
+    }
 
     private final List<Planned> planned = new ArrayList<>();
-    /** The probability that another fault follows a fault closely, at the same node or partition. */
-    private double closeShare;
+    /** The probability that another fault follows a fault closely. */
+    private final double closeShare;
+    /** The probability of a fault when a node reaches a rare place for the first time. */
+    private final double markShare;
+    /** The probability that a fault lasts longer than any command, or for ever. */
+    private final double longShare;
+    /** The faults that are due, and wait for the next command of a client. */
+    private final ArrayDeque<Fault> waiting = new ArrayDeque<>();
 
-    private static long upTo(Random random, int most) {
-        return most / 10 + random.nextInt(most - most / 10);
-    }
+    private Scene scene;
+    private Coverage coverage;
 
-    /** Draws the faults of one run. */
-    public static Faults draw(Random random) {
-        Faults faults = new Faults();
-        double share = List.of(0.1, 0.25, 0.5, 0.9).get(random.nextInt(4));
-        long seed = random.nextLong();
-        List<Function<Random, Fault>> kinds = new Random(seed).nextBoolean() ? ALL : ON_ANY_RING;
-        for (int i = 0; i < kinds.size(); i++) {
-            // Each kind has its own random numbers. So if you add a kind, the kinds before it in the list still get the
-            // same numbers.
-            Random own = new Random(seed + i * GOLDEN_GAMMA);
-            Fault fault = kinds.get(i).apply(own);
-            double rarity = own.nextDouble();
-            if (own.nextDouble() < share) {
-                long meanMillis = (long) (OFTEN_MILLIS * Math.pow((double) SELDOM_MILLIS / OFTEN_MILLIS, rarity));
-                faults.planned.add(new Planned(fault, meanMillis));
-            }
+    /**
+     * @param millis for how long faults happen
+     * @param tempo stretches the times between faults by this factor
+     */
+    public Faults(Random random, long millis, int tempo) {
+        int count = pick(random, 0, 1, 1, 2, 2, 3, 3, 5, 5, 8, 16, ALL.size());
+        List<Fault> kinds = new ArrayList<>(Settings.some(random, ALL, count));
+        kinds.addAll(Settings.some(random, COMMON, count == 0 ? 0 : random.nextInt(3)));
+        double expected = 0;
+        for (Fault kind : kinds) {
+            double rarity = StrictMath.pow((double) SELDOM_MILLIS / OFTEN_MILLIS, random.nextDouble());
+            long meanMillis = (long) (OFTEN_MILLIS * rarity * tempo * Math.max(1, count / 8));
+            planned.add(new Planned(kind, meanMillis));
+            expected += (double) millis / meanMillis;
         }
-        faults.closeShare = Settings.pick(random, 0.0, 0.2, 0.5) * (1 - share);
-        return faults;
+        closeShare = pick(random, 0.0, 0.2, 0.5);
+        markShare = count == 0 ? 0 : pick(random, 0.0, 0.02, 0.1);
+        // Too many faults without an end would leave nothing that later faults could hit.
+        longShare = Math.min(0.5, pick(random, 0, 1, 3) / (1 + expected));
     }
 
-    /** Returns the names of all kinds of faults. */
-    public static List<String> names() {
-        return ALL.stream().map(kind -> kind.apply(new Random(0)).name()).toList();
+    /** Returns the names under which {@link Coverage} counts the kinds of faults. */
+    public static List<String> expectedCoverage() {
+        return ALL.stream().map(fault -> PREFIX + fault.name()).toList();
     }
 
-    /** Returns the kinds of faults that this run has. */
-    public List<Fault> drawn() {
-        return planned.stream().map(Planned::fault).toList();
+    public boolean has(Fault.Trait trait) {
+        return planned.stream().anyMatch(each -> each.fault.is(trait));
     }
 
-    /** Begins to inject the faults. */
-    public void begin(Scene scene, Consumer<String> happened) {
-        planned.forEach(each -> plan(scene, each, happened));
+    // ---- when
+
+    /** Lets faults happen until the scene freezes. */
+    public void begin(Scene newScene, Coverage counts) {
+        scene = newScene;
+        coverage = counts;
+        planned.forEach(this::plan);
     }
 
-    private void plan(Scene scene, Planned each, Consumer<String> happened) {
-        scene.later(scene.aboutMillis(each.meanMillis()), () -> {
-            inject(scene, each.fault(), Scene.Aim.NONE, happened);
-            plan(scene, each, happened);
+    private void plan(Planned each) {
+        scene.later(scene.aboutMillis(each.meanMillis), () -> {
+            if (waiting.size() < 2 && scene.random().nextBoolean()) {
+                waiting.add(each.fault);
+            } else {
+                strike(each.fault, anyVictim());
+            }
+            plan(each);
         });
     }
 
-    private void inject(Scene scene, Fault fault, Scene.Aim aim, Consumer<String> happened) {
-        scene.aim(aim);
-        boolean hit = fault.inject().test(scene);
-        Scene.Aim where = scene.takeAim();
-        if (!hit) {
+    /** Called when a client has sent a command to the node. */
+    public void commandSent(int node) {
+        Fault fault = waiting.poll();
+        if (fault != null) {
+            soon(fault, scene.random().nextBoolean() ? node : anyVictim(), 5_000);
+        }
+    }
+
+    /** Called when the node reaches a rare place, for the given time in this run. */
+    public void markReached(int node, long times) {
+        if (scene != null && scene.random().nextDouble() * times < markShare) {
+            soon(anyKind(), node, pick(scene.random(), 1, 1_000));
+        }
+    }
+
+    private void soon(Fault fault, int node, long maxMicros) {
+        long micros = scene.random().nextLong(maxMicros);
+        scene.cluster().world().afterMicros(micros, scene.unlessFrozen(() -> strike(fault, node)));
+    }
+
+    /** Lets one more fault happen, which lasts until it is healed. */
+    public void strikeForEver() {
+        if (!planned.isEmpty()) {
+            hit(anyKind(), victims(anyVictim()), Hit.FOREVER);
+        }
+    }
+
+    private void strike(Fault fault, int node) {
+        Random random = scene.random();
+        List<Integer> victims = victims(node);
+        if (random.nextInt(8) == 0) {
+            repeat(fault, victims, scene.between(2, 8));
+        } else {
+            hit(fault, victims, duration());
+        }
+        if (random.nextDouble() >= closeShare) {
             return;
         }
-        happened.accept(fault.name());
-        if (aim != Scene.Aim.NONE) {
-            happened.accept(CLOSE);
+        if (random.nextInt(3) == 0) {
+            int partition = anyPartition();
+            awaitSuccessor(partition, scene.cluster().leaderOf(partition), ELECTION_MILLIS);
+        } else {
+            soon(anyKind(), node, pick(random, 100, 5_000, 200_000));
         }
-        if (scene.random().nextDouble() < closeShare) {
-            scene.later(
-                    Math.min(CLOSE_MILLIS, scene.aboutMillis(CLOSE_MILLIS / 3)),
-                    () -> inject(scene, scene.oneOf(planned).fault(), where, happened));
+    }
+
+    private void repeat(Fault fault, List<Integer> victims, int times) {
+        long millis = scene.aboutMillis(150);
+        hit(fault, victims, millis);
+        if (times > 1) {
+            scene.later(millis + scene.aboutMillis(150), () -> repeat(fault, victims, times - 1));
+        }
+    }
+
+    private void awaitSuccessor(int partition, int former, long millis) {
+        int leader = scene.cluster().leaderOf(partition);
+        if (leader != 0 && leader != former) {
+            soon(anyKind(), leader, pick(scene.random(), 100, 100_000));
+        } else if (millis > 0) {
+            scene.later(1, () -> awaitSuccessor(partition, former, millis - 1));
+        }
+    }
+
+    // ---- what, where and for how long
+
+    private Fault anyKind() {
+        return scene.oneOf(planned).fault;
+    }
+
+    private int anyPartition() {
+        return scene.random().nextInt(scene.cluster().config().partitions());
+    }
+
+    /** Returns a leader in half of the calls, because a fault of a leader does most harm. */
+    private int anyVictim() {
+        int leader = scene.cluster().leaderOf(anyPartition());
+        return leader != 0 && scene.random().nextBoolean()
+                ? leader
+                : scene.cluster().anyNode(scene.random());
+    }
+
+    private List<Integer> victims(int node) {
+        SimCluster cluster = scene.cluster();
+        Optional<String> zone = cluster.member(node).zone();
+        IntPredicate joins = switch (scene.random().nextInt(10)) {
+            case 0 -> other -> true;
+            case 1 -> other -> scene.random().nextBoolean();
+            case 2 ->
+                other -> zone.isPresent() && zone.equals(cluster.member(other).zone());
+            default -> other -> false;
+        };
+        return cluster.nodes().stream()
+                .filter(other -> other == node || joins.test(other))
+                .toList();
+    }
+
+    private long duration() {
+        long commandMillis = scene.cluster().options().commandTimeoutMillis;
+        if (scene.random().nextDouble() < longShare) {
+            return pick(scene.random(), Hit.FOREVER, 2 * commandMillis + 3_000, 2 * commandMillis + 3_000);
+        }
+        return scene.random().nextLong(pick(scene.random(), 10L, 100L, 700L, 1_500L, 2 * commandMillis));
+    }
+
+    private void hit(Fault fault, List<Integer> victims, long millis) {
+        SimCluster cluster = scene.cluster();
+        scene.heal(trouble -> trouble.is(Fault.Trait.ALONE));
+        List<Integer> rest =
+                cluster.nodes().stream().filter(node -> !victims.contains(node)).toList();
+        boolean splits = !rest.isEmpty() && scene.random().nextBoolean();
+        for (int node : victims) {
+            List<Integer> all =
+                    cluster.nodes().stream().filter(other -> other != node).toList();
+            List<Integer> others = splits ? rest : Settings.some(scene.random(), all, 1);
+            Hit hit = new Hit(scene, fault, node, others, anyPartition(), millis);
+            if (cluster.nodes().contains(node) && fault.isPossible().test(hit)) {
+                cluster.note(hit.toString());
+                scene.record(hit);
+                fault.effect().accept(hit);
+                coverage.saw(PREFIX + fault.name());
+                if (fault.is(Fault.Trait.GLOBAL)) {
+                    return;
+                }
+            }
         }
     }
 
     @Override
     public String toString() {
-        return String.join(
-                ", ",
-                planned.stream()
-                        .map(each -> each.fault().name() + " each " + each.meanMillis() + " ms")
-                        .toList());
+        return planned.toString();
     }
 }

@@ -1,104 +1,126 @@
 package io.ringleader.lab.sim.fault;
 
+import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.fault.Fault.Trait.ALONE;
+import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
+import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
+import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
+import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
+
+import io.ringleader.lab.sim.SecondProcess;
+import io.ringleader.lab.sim.SimCluster;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+
 /** Faults of machines and processes, and commands of operators. */
-final class NodeFaults {
+public final class NodeFaults {
+    /** A process is killed. The operating system and all written bytes stay. */
+    static final Fault KILLED = Fault.ofProcess("process killed", hit -> down(hit, hit.cluster()::kill), MASKED);
+
+    /** A process stands still. Its client loop stops first, so the other loops pass on what they already have. */
+    public static final Fault PAUSED =
+            Fault.ofProcess("pause that begins at the client loop", NodeFaults::pauseSlowly, LATE);
+
+    static final List<Fault> ALL = List.of(
+            KILLED,
+            PAUSED,
+            Fault.ofProcess("pause", hit -> pause(hit, hit.cluster()::pause), LATE),
+            Fault.ofProcess(
+                    "one loop stands still",
+                    hit -> stall(hit, pick(hit.random(), "store", "raft", "snapshot", "read")),
+                    LATE),
+            Fault.ofProcess("stop in good order", hit -> down(hit, hit.cluster()::stop), MASKED),
+            Fault.ofProcess("restart", NodeFaults::restart, MASKED),
+            Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly),
+            Fault.ofProcess("power loss", hit -> down(hit, hit.cluster()::crash), MASKED),
+            Fault.ofProcess("power loss without resets", NodeFaults::fallSilent, MASKED, LATE),
+            Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange),
+            Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL)
+                    .onlyIf(hit -> !hit.others().isEmpty() && hit.cluster().leaderOf(hit.partition()) != 0),
+            Fault.ofProcess(
+                    "snapshot now", hit -> hit.cluster().node(hit.node()).takeSnapshot(hit.partition()), HARMLESS),
+            Fault.ofProcess(
+                    "replicas compared", hit -> hit.cluster().node(hit.node()).compareReplicas(), HARMLESS),
+            Fault.ofProcess("second process with the same id", NodeFaults::startTwin, HARMLESS, ALONE, GLOBAL)
+                    .onlyIf(NodeFaults::isWellConnected),
+            OtherConfiguration.FAULT);
+
+    /** The other loops of a process stop this much later than its client loop. */
+    private static final long PAUSING_MILLIS = 150;
+
+    private static final long CONNECTED_MILLIS = 5_000;
+
     private NodeFaults() {}
 
-    /** After this time, the clients of a silent machine give up their connections. */
-    private static final long SILENT_MAX_MILLIS = 10_000;
-
-    /** One machine loses its power, and falls silent. Any part of its unsynced writes may be lost. */
-    static final Fault POWER_LOSS = Fault.at(
-            "power loss",
-            Scene::anyUpPreferablyLeader,
-            (scene, node) -> scene.cluster().crashSilently(node, SILENT_MAX_MILLIS));
-
-    /**
-     * A machine loses its power in the middle of one of the next changes of its disk. Such a change is a create, write,
-     * truncate, sync, rename or delete.
-     */
-    static final Fault POWER_LOSS_AT_WRITE = Fault.at(
-            "power loss at a write",
-            Scene::anyUpPreferablyLeader,
-            (scene, node) -> scene.cluster().crashAtChange(node, scene.between(1, 40)));
-
-    /**
-     * Picks a node that is down. When this node next starts, it loses its power during one of the first changes of its
-     * disk.
-     */
-    static final Fault POWER_LOSS_IN_RECOVERY = Fault.at(
-            "power loss in recovery",
-            Scene::anyDown,
-            (scene, node) -> scene.cluster().crashAtChange(node, scene.between(1, 10)));
-
-    /** A process is killed. The operating system and all written bytes stay. */
-    static final Fault PROCESS_KILLED = Fault.at(
-            "process killed",
-            Scene::anyUpPreferablyLeader,
-            (scene, node) -> scene.cluster().kill(node));
-
-    /** All machines lose their power at once. */
-    static final Fault ALL_LOSE_POWER = Fault.at("all lose power", Scene::anyUp, (scene, any) -> {
-        scene.cluster().nodes().stream().filter(scene.cluster()::isUp).forEach(scene.cluster()::crash);
-    });
-
-    /** A node dies and restarts several times, each time before it has recovered fully. */
-    static final Fault RESTART_STORM =
-            Fault.at("restart storm", Scene::anyNode, (scene, node) -> restartAgain(scene, node, scene.between(3, 8)));
-
-    private static void restartAgain(Scene scene, int node, int times) {
-        if (scene.cluster().isUp(node)) {
-            if (scene.random().nextBoolean()) {
-                scene.cluster().crash(node);
-            } else {
-                scene.cluster().kill(node);
-            }
-        }
-        scene.start(node);
-        if (times > 1) {
-            scene.later(scene.aboutMillis(150), () -> restartAgain(scene, node, times - 1));
-        }
+    private static void down(Hit hit, IntConsumer how) {
+        how.accept(hit.node());
+        hit.staysDown();
     }
 
-    /** A process pauses and then continues. Other nodes may believe that it is dead. */
-    static final Fault PAUSE = Fault.at(
-            "pause",
-            Scene::anyUpPreferablyLeader,
-            (scene, node) -> scene.cluster().pause(node, scene.aboutMillis(900)),
-            (scene, node) -> scene.cluster().wake(node));
+    private static void fallSilent(Hit hit) {
+        down(hit, node -> hit.cluster().crashSilently(node, Hit.FOREVER));
+    }
 
-    /** An operator asks a node to transfer a leadership to another node, which may be down. */
-    static final Fault LEADERSHIP_TRANSFER = new Fault("leadership transfer", scene -> {
-        int partition = scene.anyPartition();
-        int leader = scene.cluster().leaderOf(partition);
-        int target = leader == 0 ? 0 : scene.anyOther(leader);
-        if (target == 0) {
-            return false;
+    static void restart(Hit hit) {
+        hit.cluster().kill(hit.node());
+        hit.scene().start(hit.node());
+    }
+
+    private static void restartSlowly(Hit hit) {
+        restart(hit);
+        stall(hit, pick(hit.random(), "read", "read", "store"));
+    }
+
+    private static void stall(Hit hit, String loop) {
+        hit.cluster().stallLoop(hit.node(), loop, Hit.FOREVER);
+        hit.lastsInProcess(loop + " loop stalled", () -> hit.cluster().stallLoop(hit.node(), loop, 0));
+    }
+
+    static void pause(Hit hit, BiConsumer<Integer, Long> how) {
+        how.accept(hit.node(), Hit.FOREVER);
+        hit.lasts("paused", () -> hit.cluster().wake(hit.node()));
+    }
+
+    private static void pauseSlowly(Hit hit) {
+        SimCluster cluster = hit.cluster();
+        stall(hit, "client");
+        hit.lasts("paused", () -> cluster.wake(hit.node()));
+        cluster.world().after(PAUSING_MILLIS, () -> {
+            if (cluster.isStalled(hit.node(), "client")) {
+                cluster.pause(hit.node(), Hit.FOREVER);
+            }
+        });
+    }
+
+    /** Cuts the power in the middle of one of the next changes of the disk. If the node is down, it is recovering then. */
+    private static void losePowerAtChange(Hit hit) {
+        if (hit.isUp() && hit.random().nextInt(3) == 0) {
+            hit.cluster().kill(hit.node());
         }
-        scene.cluster().note("partition " + partition + " is to go from " + leader + " to " + target);
-        scene.cluster().node(leader).transferLeadership(partition, target);
-        return true;
-    });
+        hit.cluster().crashAtChange(hit.node(), hit.scene().between(1, hit.isUp() ? 40 : 10));
+        hit.lasts("about to lose power", () -> hit.disk().losePowerAfter(Long.MAX_VALUE / 2));
+    }
 
-    /**
-     * A node takes a snapshot, even if the log is short, and even if another node still needs the entries in the log.
-     */
-    static final Fault SNAPSHOT_NOW = Fault.at("snapshot now", Scene::anyUp, (scene, node) -> {
-        int partition = scene.anyPartition();
-        scene.cluster().note("node " + node + " is to snapshot partition " + partition);
-        scene.cluster().node(node).takeSnapshot(partition);
-    });
+    /** The target may be down, or may have no replica. */
+    private static void transfer(Hit hit) {
+        int leader = hit.cluster().leaderOf(hit.partition());
+        int target = leader == hit.node() ? hit.others().get(0) : hit.node();
+        hit.cluster().note("partition " + hit.partition() + " is to go from " + leader + " to " + target);
+        hit.cluster().node(leader).transferLeadership(hit.partition(), target);
+    }
 
-    /** Replicas compare their states. The states must never differ, because the simulated memory has no faults. */
-    static final Fault REPLICAS_COMPARED = Fault.at(
-            "replicas compared",
-            Scene::anyUp,
-            (scene, node) -> scene.cluster().node(node).compareReplicas());
+    /** The other nodes must keep the process to which they are connected. */
+    private static void startTwin(Hit hit) {
+        hit.lasts("has a twin", new SecondProcess(hit.cluster(), hit.node())::kill);
+    }
 
-    /** A node is stopped in good order. */
-    static final Fault POLITE_STOP = Fault.at(
-            "polite stop",
-            Scene::anyUp,
-            (scene, node) -> scene.cluster().stop(node),
-            (scene, node) -> scene.cluster().endStop(node));
+    /** Suppose the node has just lost its connections. Then the other nodes would accept the second process instead. */
+    private static boolean isWellConnected(Hit hit) {
+        SimCluster cluster = hit.cluster();
+        return !hit.others().isEmpty()
+                && cluster.ring().version() == 1
+                && cluster.options().lookUpMillis == 0
+                && hit.scene().harmSince(cluster.nowMillis() - CONNECTED_MILLIS).isEmpty();
+    }
 }

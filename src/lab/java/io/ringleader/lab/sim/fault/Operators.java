@@ -3,6 +3,8 @@ package io.ringleader.lab.sim.fault;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -77,6 +79,14 @@ public final class Operators {
     private void send(int node, RingRecord next, Consumer<String> answer) {
         byte[] order =
                 RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret());
+        if (cluster.options().logsIn) {
+            String value = new String(order, StandardCharsets.ISO_8859_1);
+            TextClient client = cluster.clientHost().unjudgedClient(node);
+            client.send(
+                    "append " + RingOrder.KEY + " 0 0 " + order.length + "\r\n" + value,
+                    answer.andThen(any -> client.close()));
+            return;
+        }
         Append.send(cluster, node, scene.oneOf(List.of(Append.Protocol.values())), RingOrder.KEY, order, answer);
     }
 

@@ -11,10 +11,9 @@ import java.util.function.Consumer;
  * that must be the same on all nodes, the other nodes must refuse the node. Any other difference must do no harm.
  */
 final class OtherConfiguration {
-    static final Fault FAULT =
-            new Fault("another configuration", OtherConfiguration::inject, OtherConfiguration::correct);
-
-    private static final long MEAN_MILLIS = 2_000;
+    /** A node with a damaged disk may refuse to start because of the damage, and the check would blame the file. */
+    static final Fault FAULT = Fault.ofProcess("another configuration", OtherConfiguration::inject)
+            .onlyIf(hit -> hit.scene().atlas().isWhole(hit.node()));
 
     private enum Kind {
         PARTITIONS,
@@ -24,15 +23,14 @@ final class OtherConfiguration {
 
     private OtherConfiguration() {}
 
-    private static boolean inject(Scene scene) {
-        int node = scene.anyUp();
-        // A node with a damaged disk may refuse to start because of the damage. Then the check would blame the
-        // configuration.
-        if (node == 0 || !scene.atlas().isWhole(node)) {
-            return false;
-        }
+    private static void inject(Hit hit) {
+        Scene scene = hit.scene();
+        int node = hit.node();
         Kind kind = Kind.values()[scene.random().nextInt(Kind.values().length)];
         SimCluster cluster = scene.cluster();
+        if (kind == Kind.PARTITIONS && cluster.options().writesIdentity) {
+            return; // the start changes the disk before the node reads its configuration
+        }
         cluster.note("another configuration for " + node + ": " + kind);
         cluster.kill(node);
         ClusterConfig right = cluster.configurationOf(node);
@@ -42,9 +40,8 @@ final class OtherConfiguration {
             cluster.configure(node, right);
         } else {
             cluster.start(node);
-            scene.later(scene.aboutMillis(MEAN_MILLIS), () -> correct(scene, node));
+            hit.lasts("another configuration", () -> correct(scene, node));
         }
-        return true;
     }
 
     private static ClusterConfig drawn(Scene scene, ClusterConfig right, Kind kind) {

@@ -21,11 +21,11 @@ final class RingChanges {
     }
 
     private static Fault ordered(String name, Change change) {
-        return new Fault(name, scene -> {
-            Optional<RingRecord> next = change.of(scene, scene.cluster().ring());
-            next.ifPresent(scene.operators()::order);
-            return next.isPresent();
-        });
+        return Fault.of(
+                name,
+                hit -> change.of(hit.scene(), hit.cluster().ring())
+                        .ifPresent(hit.scene().operators()::order),
+                Fault.Trait.GLOBAL);
     }
 
     /** Returns the next version of the ring, with these nodes and the present addresses of their machines. */
@@ -127,32 +127,35 @@ final class RingChanges {
      * Cancels a change of the ring, usually before the replicas have moved: applies the former ring again, with a
      * higher version.
      */
-    static final Fault CANCELLED = new Fault("change cancelled", scene -> {
-        RingRecord before = scene.cluster().ring();
-        Optional<RingRecord> next = any(scene, before);
-        next.ifPresent(ring -> {
-            scene.operators().order(ring);
-            scene.later(scene.aboutMillis(CANCELLED_AFTER_MILLIS), () -> {
-                RingRecord now = scene.cluster().ring();
-                if (now.equals(ring)) {
-                    scene.operators().order(next(scene, now, before.replicas(), before.nodeIds()));
-                }
-            });
-        });
-        return next.isPresent();
-    });
+    static final Fault CANCELLED = Fault.of(
+            "change cancelled",
+            hit -> {
+                Scene scene = hit.scene();
+                RingRecord before = scene.cluster().ring();
+                Optional<RingRecord> next = any(scene, before);
+                next.ifPresent(ring -> {
+                    scene.operators().order(ring);
+                    scene.later(scene.aboutMillis(CANCELLED_AFTER_MILLIS), () -> {
+                        RingRecord now = scene.cluster().ring();
+                        if (now.equals(ring)) {
+                            scene.operators().order(next(scene, now, before.replicas(), before.nodeIds()));
+                        }
+                    });
+                });
+            },
+            Fault.Trait.GLOBAL);
 
     /** Two operators apply different rings without knowing of each other. */
-    static final Fault TWO_AT_ONCE = new Fault("two changes at once", scene -> {
-        Optional<RingRecord> one = any(scene, scene.cluster().ring());
-        Optional<RingRecord> other = any(scene, scene.cluster().ring());
-        if (one.isEmpty() || other.isEmpty() || one.equals(other)) {
-            return false;
-        }
-        scene.operators().order(one.get());
-        scene.operators().order(other.get());
-        return true;
-    });
+    static final Fault TWO_AT_ONCE = Fault.of(
+            "two changes at once",
+            hit -> {
+                Scene scene = hit.scene();
+                Optional<RingRecord> one = any(scene, scene.cluster().ring());
+                Optional<RingRecord> other = any(scene, scene.cluster().ring());
+                one.ifPresent(scene.operators()::order);
+                other.filter(ring -> !other.equals(one)).ifPresent(scene.operators()::order);
+            },
+            Fault.Trait.GLOBAL);
 
     private static Optional<RingRecord> any(Scene scene, RingRecord now) {
         return switch (scene.random().nextInt(3)) {
@@ -166,7 +169,9 @@ final class RingChanges {
      * A node restarts with an old configuration file. The file has a ring that was once in force and that contains the
      * node with its present address.
      */
-    static final Fault OLDER_FILE = Fault.at("older file", Scene::anyUp, (scene, node) -> {
+    static final Fault OLDER_FILE = Fault.ofProcess("older file", hit -> {
+        Scene scene = hit.scene();
+        int node = hit.node();
         SimCluster cluster = scene.cluster();
         Member self = cluster.member(node);
         List<RingRecord> rings = scene.operators().rings().stream()
@@ -180,4 +185,15 @@ final class RingChanges {
             scene.start(node);
         }
     });
+
+    static final List<Fault> ALL = List.of(
+            NODES_ADDED,
+            NODE_REMOVED,
+            NODE_GONE,
+            MACHINE_REPLACED,
+            OTHER_REPLICAS,
+            OTHER_PLACEMENT,
+            CANCELLED,
+            TWO_AT_ONCE,
+            OLDER_FILE);
 }

@@ -2,36 +2,29 @@ package io.ringleader.lab.sim.fault;
 
 import io.ringleader.lab.sim.FaultAtlas;
 import io.ringleader.lab.sim.SimCluster;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /**
- * Gives faults what they need: the cluster, its operators and random choices. After {@link #end}, the events that
- * faults have planned no longer happen.
+ * The cluster, its operators, and all troubles that it has or had. After {@link #freeze}, planned events no longer
+ * happen, so every trouble lasts until {@link #heal} ends it.
  */
 public final class Scene {
-    private static final long RESTART_CHECK_MILLIS = 20;
+    static final String DOWN = "down";
+    private static final long LOOK_MILLIS = 20;
     private static final int REFUSALS_BELIEVED = 2;
-
-    /**
-     * Where a fault has hit, or is to hit.
-     *
-     * @param node 0 if the fault has no node
-     * @param partition -1 if the fault has no partition
-     */
-    record Aim(int node, int partition) {
-        static final Aim NONE = new Aim(0, -1);
-    }
+    private static final Fault ENDED = Fault.of("process ended", Hit::staysDown);
 
     private final SimCluster cluster;
     private final FaultAtlas atlas;
     private final Random random;
     private final Operators operators;
-    private boolean over;
-    /** The methods that choose a node or a partition prefer these. */
-    private Aim aim = Aim.NONE;
-    /** What these methods have chosen since {@link #aim} was called. */
-    private Aim chosen = Aim.NONE;
+    private final List<Trouble> troubles = new ArrayList<>();
+    private final List<Trouble> active = new ArrayList<>();
+    private boolean isFrozen;
 
     public Scene(SimCluster cluster) {
         this.cluster = cluster;
@@ -49,15 +42,78 @@ public final class Scene {
         return atlas;
     }
 
+    /** Returns the operators, who change the ring. */
+    public Operators operators() {
+        return operators;
+    }
+
+    public Random random() {
+        return random;
+    }
+
+    // ---- troubles
+
+    void begin(Hit hit, String state, List<Integer> nodes, Runnable end) {
+        Trouble trouble = new Trouble(hit, state, nodes, end);
+        troubles.add(trouble);
+        active.add(trouble);
+        later(hit.millis(), () -> end(trouble));
+    }
+
+    /** Records a fault that is over at once. */
+    void record(Hit hit) {
+        begin(hit, hit.fault().name(), List.of(hit.node()), () -> {});
+        end(troubles.get(troubles.size() - 1));
+    }
+
+    /** Records that clients have given other clients a reason for errors, for example with the hold of a backup. */
+    public void disturb(String name) {
+        record(new Hit(this, Fault.of(name, hit -> {}), 0, List.of(), 0, 0));
+    }
+
+    private void end(Trouble trouble) {
+        if (active.remove(trouble)) {
+            trouble.endedMillis = cluster.nowMillis();
+            if (!has(trouble.state, trouble.nodes)) {
+                trouble.end.run();
+            }
+        }
+    }
+
+    private boolean has(String state, List<Integer> nodes) {
+        return active.stream().anyMatch(each -> each.state.equals(state) && each.nodes.equals(nodes));
+    }
+
+    /** Ends these troubles now. Nodes start last, because they may need a disk that works. */
+    public void heal(Predicate<Trouble> which) {
+        active.stream()
+                .filter(which)
+                .sorted(Comparator.comparing(trouble -> trouble.state.equals(DOWN)))
+                .toList()
+                .forEach(this::end);
+    }
+
+    /** Returns the troubles that are a reason for errors, and that have lasted at some moment since this time. */
+    public List<Trouble> harmSince(long millis) {
+        return troubles.stream()
+                .filter(trouble -> trouble.endedMillis >= millis && !trouble.is(Fault.Trait.HARMLESS))
+                .toList();
+    }
+
+    /** Returns the troubles that are a reason for errors, and that still last. */
+    public List<Trouble> harm() {
+        return harmSince(Long.MAX_VALUE);
+    }
+
+    // ---- operators
+
     /**
-     * Starts a node that is down, as an operator does. If the node refuses to start twice in a row because its files
+     * Starts a node if it is down, as an operator does. If the node refuses to start twice in a row because its files
      * are damaged, the operator empties its directory.
-     *
-     * @return whether the node is up now
      */
-    public boolean start(int node) {
-        if (cluster.spares().contains(node)) {
-            return false; // the machine was put away meanwhile
+    public void start(int node) {
+        if (cluster.isUp(node) || cluster.spares().contains(node)) {
+            return;
         }
         boolean damaged = !atlas.isWhole(node);
         if (damaged) {
@@ -71,116 +127,57 @@ public final class Scene {
             // damage later.
             cluster.mayFail(node);
         }
-        return up;
     }
 
-    /** Returns the operators, who change the ring. */
-    public Operators operators() {
-        return operators;
-    }
-
-    public Random random() {
-        return random;
-    }
-
-    public void end() {
-        over = true;
-    }
-
-    /** Runs the task after this time, unless {@link #end} is called before. */
-    public void later(long millis, Runnable what) {
-        cluster.world().after(millis, () -> {
-            if (!over) {
-                what.run();
-            }
-        });
-    }
-
-    /**
-     * Returns a random time with this mean. Most of the times are shorter, and a few are much longer (exponential
-     * distribution).
-     */
-    public long aboutMillis(long meanMillis) {
-        return 1 + (long) (-Math.log(1 - random.nextDouble()) * meanMillis);
-    }
-
-    public int between(int least, int most) {
-        return least + random.nextInt(most - least + 1);
-    }
-
-    public <T> T oneOf(List<T> all) {
-        return all.get(random.nextInt(all.size()));
-    }
-
-    /** Lets the next fault hit this node, or the leader of this partition, if the fault can hit them. */
-    void aim(Aim at) {
-        aim = at;
-        chosen = Aim.NONE;
-    }
-
-    /** Ends the effect of {@link #aim}. Returns where the last fault has hit. */
-    Aim takeAim() {
-        aim = Aim.NONE;
-        return new Aim(chosen.node, chosen.partition);
-    }
-
-    int anyPartition() {
-        int partition = aim.partition >= 0
-                ? aim.partition
-                : random.nextInt(cluster.config().partitions());
-        chosen = new Aim(chosen.node, partition);
-        return partition;
-    }
-
-    /** Returns one of these nodes; 0 if there is none. */
-    private int choose(List<Integer> nodes) {
-        int node = nodes.isEmpty() ? 0 : nodes.contains(aim.node) ? aim.node : oneOf(nodes);
-        chosen = new Aim(node, chosen.partition);
-        return node;
-    }
-
-    public int anyNode() {
-        return choose(cluster.nodes());
-    }
-
-    /** Returns a random node that is up; 0 if none is. */
-    public int anyUp() {
-        return choose(cluster.nodes().stream().filter(cluster::isUp).toList());
-    }
-
-    /**
-     * Returns a random node that is up; 0 if none is. In half of the calls, this is the leader of a random partition,
-     * because a fault of a leader does most harm.
-     */
-    public int anyUpPreferablyLeader() {
-        int leader = cluster.leaderOf(anyPartition());
-        return random.nextBoolean() && leader != 0 ? choose(List.of(leader)) : anyUp();
-    }
-
-    /** Returns a random node that is down; 0 if none is. */
-    public int anyDown() {
-        return choose(cluster.nodes().stream().filter(id -> !cluster.isUp(id)).toList());
-    }
-
-    /** Returns a random node other than this one; 0 if there is no other node. */
-    public int anyOther(int node) {
-        List<Integer> others = cluster.nodes().stream().filter(id -> id != node).toList();
-        return others.isEmpty() ? 0 : oneOf(others);
-    }
-
-    /**
-     * From now on, restarts every node that goes down, as operators do. On average, a node stays down for this time.
-     */
-    public void restartNodes(long meanMillis) {
-        later(RESTART_CHECK_MILLIS, () -> {
+    /** Until {@link #freeze}, starts each node that has ended by itself or could not start, after a random time. */
+    public void watchNodes(long meanMillis) {
+        later(LOOK_MILLIS, () -> {
             atlas.look();
             operators.look();
             for (int node : cluster.nodes()) {
-                if (!cluster.isUp(node) && random.nextDouble() * meanMillis < RESTART_CHECK_MILLIS) {
-                    start(node);
+                if (!cluster.isUp(node) && !has(DOWN, List.of(node))) {
+                    new Hit(this, ENDED, node, List.of(), 0, aboutMillis(meanMillis)).staysDown();
                 }
             }
-            restartNodes(meanMillis);
+            watchNodes(meanMillis);
         });
+    }
+
+    // ---- time and chance
+
+    public void freeze() {
+        isFrozen = true;
+    }
+
+    /** Runs the task after this time, unless {@link #freeze} is called before. */
+    void later(long millis, Runnable what) {
+        cluster.world().after(millis, unlessFrozen(what));
+    }
+
+    Runnable unlessFrozen(Runnable what) {
+        return () -> {
+            if (!isFrozen) {
+                what.run();
+            }
+        };
+    }
+
+    /** Returns a random time with this mean. Most times are shorter, and a few are much longer. */
+    long aboutMillis(long meanMillis) {
+        return 1 + (long) (-StrictMath.log(1 - random.nextDouble()) * meanMillis);
+    }
+
+    int between(int least, int most) {
+        return least + random.nextInt(most - least + 1);
+    }
+
+    <T> T oneOf(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    /** Returns a random node that is up; 0 if none is. */
+    int anyUp() {
+        List<Integer> up = cluster.nodes().stream().filter(cluster::isUp).toList();
+        return up.isEmpty() ? 0 : oneOf(up);
     }
 }

@@ -1,140 +1,110 @@
 package io.ringleader.lab.sim.fault;
 
+import static io.ringleader.lab.sim.Settings.pick;
+
 import io.ringleader.lab.sim.DiskFault;
+import io.ringleader.lab.sim.SimCluster;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Faults of disks. */
 final class StorageFaults {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final List<DiskFault> COSTING_STATE =
-            Stream.of(DiskFault.values()).filter(DiskFault::costsState).toList();
+    /** Tasks that need the disk must wait, and all other work of the node must continue. */
+    static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang);
 
-    private static final Fault.Hit NO_MORE_FAULTS =
-            (scene, node) -> scene.cluster().disk(node).faults().clear();
+    static final List<Fault> ALL = List.of(
+            HANGING,
+            Fault.of("slow syncs", StorageFaults::slowSyncs),
+            Fault.of("disk with delays", StorageFaults::delay),
+            Fault.of("full disk", StorageFaults::fill),
+            Fault.of("no file descriptors", StorageFaults::useUpDescriptors),
+            Fault.of("failed sync", StorageFaults::failSync),
+            Fault.of("failed write", hit -> strike(hit, DiskFault.FAILED_WRITE)),
+            Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ)),
+            Fault.of("damage of what is durable", StorageFaults::damage).onlyIf(StorageFaults::mayLoseData),
+            Fault.of("disk lost", StorageFaults::loseDisk).onlyIf(StorageFaults::mayLoseData));
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private StorageFaults() {}
 
-    /**
-     * A sync fails, and any mixture of the old and the new sectors is durable. The node must end. When it starts again,
-     * its reads still return the new bytes from the page cache, but the node must not treat these bytes as durable.
-     */
-    static final Fault FAILED_SYNC = Fault.at(
-            "failed sync",
-            Scene::anyUpPreferablyLeader,
-            (scene, node) -> {
-                String where = scene.random().nextInt(3) == 0 ? "snapshots" : "wal";
-                scene.cluster().noteDiskFault(node, "syncs of " + where + " fail");
-                boolean[] failed = new boolean[1];
-                scene.cluster().disk(node).failSyncs(path -> {
-                    boolean fails = !failed[0] && path.startsWith(where);
-                    failed[0] |= fails;
-                    return fails;
-                });
-            },
-            (scene, node) -> scene.cluster().disk(node).failSyncs(path -> false));
-
-    /**
-     * Creates a fault that happens once and destroys no stored data. Because of the fault, the node may end, or may
-     * refuse one start.
-     *
-     * @throws IllegalArgumentException if the fault destroys stored data
-     */
-    static Fault passing(String name, DiskFault fault) {
-        if (fault.costsState()) {
-            throw new IllegalArgumentException(fault + " costs what is stored: only the atlas may allow it.");
-        }
-        return new Fault(
-                name,
-                scene -> {
-                    int node = scene.anyNode();
-                    boolean hit = fault.strike(scene.cluster().disk(node), scene.random());
-                    if (hit) {
-                        scene.cluster().noteDiskFault(node, name);
-                    }
-                    return hit;
-                },
-                NO_MORE_FAULTS);
+    private static void hang(Hit hit) {
+        hit.cluster().stallDisk(hit.node(), Hit.FOREVER);
+        hit.lastsInProcess("disk hangs", () -> hit.cluster().stallDisk(hit.node(), 0));
     }
 
-    /** Durable data is damaged. The node must notice this, and set its files aside or refuse to start. */
-    static final Fault DURABLE_DAMAGE = new Fault(
-            "damage of what is durable",
-            scene -> {
-                DiskFault kind = scene.oneOf(COSTING_STATE);
-                return scene.atlas().strike(scene.anyNode(), kind, scene.random());
-            },
-            NO_MORE_FAULTS);
-
-    /** A node loses its data directory, and restarts with an empty one. */
-    static final Fault DISK_LOST = new Fault("disk lost", scene -> {
-        int node = scene.random().nextBoolean() ? scene.anyNode() : scene.anyUpPreferablyLeader();
-        if (node == 0 || !scene.atlas().mayDamage(node)) {
-            return false;
-        }
-        if (scene.cluster().isUp(node)) {
-            scene.cluster().crash(node);
-        }
-        scene.operators().empty(node);
-        return true;
-    });
-
-    /** A disk becomes full, and has room again later. */
-    static final Fault FULL_DISK = Fault.at(
-            "full disk",
-            Scene::anyNode,
-            (scene, node) -> {
-                scene.cluster().note("the disk of " + node + " is full");
-                scene.cluster().disk(node).setCapacityBytes(0);
-                scene.later(scene.aboutMillis(1_500), () -> {
-                    scene.cluster().note("the disk of " + node + " has room again");
-                    scene.cluster().disk(node).setCapacityBytes(Long.MAX_VALUE);
-                });
-            },
-            (scene, node) -> scene.cluster().disk(node).setCapacityBytes(Long.MAX_VALUE));
-
-    /** A node runs out of file descriptors, so that it can open no file. Later, it can open files again. */
-    static final Fault NO_DESCRIPTORS = Fault.at(
-            "no file descriptors",
-            Scene::anyNode,
-            (scene, node) -> {
-                scene.cluster().note("node " + node + " can open no files");
-                scene.cluster().disk(node).faults().setDescriptorsGone(true);
-                scene.later(scene.aboutMillis(1_500), () -> {
-                    scene.cluster().note("node " + node + " can open files again");
-                    scene.cluster().disk(node).faults().setDescriptorsGone(false);
-                });
-            },
-            (scene, node) -> scene.cluster().disk(node).faults().setDescriptorsGone(false));
-
-    /**
-     * Creates a fault that makes a disk slow for a while.
-     *
-     * @param mostMillis the upper limit for the delay of one task that uses the disk
-     */
-    static Fault slow(String name, int mostMillis) {
-        Fault.Hit usual =
-                (scene, node) -> scene.cluster().diskDelay(node, scene.cluster().options().diskDelayNanos);
-        return Fault.at(
-                name,
-                Scene::anyUpPreferablyLeader,
-                (scene, node) -> {
-                    long millis = scene.between(2, mostMillis);
-                    scene.cluster().note("the disk of " + node + " takes up to " + millis + " ms");
-                    scene.cluster().diskDelay(node, millis * NANOS_PER_MILLI);
-                    scene.later(scene.aboutMillis(1_000), () -> usual.at(scene, node));
-                },
-                usual);
+    private static void slowSyncs(Hit hit) {
+        SimCluster cluster = hit.cluster();
+        long more = pick(hit.random(), 50, 300, 800, 3_000);
+        cluster.syncDelay(hit.node(), cluster.syncMillis(hit.node()) + more);
+        // Each occurrence has a state of its own, because it must take back what it has added.
+        String state = "slow syncs " + hit.random().nextLong();
+        hit.lasts(state, () -> cluster.syncDelay(hit.node(), cluster.syncMillis(hit.node()) - more));
     }
 
-    /** A disk stalls for a while. Tasks that need the disk must wait, and all other work of the node must continue. */
-    static final Fault STALLED = Fault.at(
-            "disk that does not answer",
-            Scene::anyUpPreferablyLeader,
-            (scene, node) -> scene.cluster().stallDisk(node, scene.aboutMillis(1_500)),
-            (scene, node) -> {
-                if (scene.cluster().isUp(node)) {
-                    scene.cluster().stallDisk(node, 0);
-                }
-            });
+    private static void delay(Hit hit) {
+        SimCluster cluster = hit.cluster();
+        cluster.diskDelay(hit.node(), hit.scene().between(2, pick(hit.random(), 50, 6_000)) * NANOS_PER_MILLI);
+        hit.lasts("disk with delays", () -> cluster.diskDelay(hit.node(), cluster.options().diskDelayNanos));
+    }
+
+    private static void fill(Hit hit) {
+        hit.disk().setCapacityBytes(0);
+        hit.lasts("disk full", () -> hit.disk().setCapacityBytes(Long.MAX_VALUE));
+    }
+
+    private static void useUpDescriptors(Hit hit) {
+        hit.disk().faults().setDescriptorsGone(true);
+        hit.lasts("no descriptors", () -> hit.disk().faults().setDescriptorsGone(false));
+    }
+
+    /**
+     * Any mixture of the old and the new sectors is durable, and the node must end. When it starts again, its reads
+     * still return the new bytes from the page cache, but the node must not treat these bytes as durable.
+     */
+    private static void failSync(Hit hit) {
+        String where = pick(hit.random(), "snapshots", "wal", "wal", "");
+        boolean[] failed = new boolean[1];
+        hit.disk().failSyncs(path -> {
+            boolean fails = !failed[0] && path.startsWith(where);
+            failed[0] |= fails;
+            return fails;
+        });
+        awaitsAccess(hit, "a failed sync of " + where);
+    }
+
+    private static void strike(Hit hit, DiskFault fault) {
+        fault.strike(hit.disk(), hit.random());
+        awaitsAccess(hit, hit.fault().name());
+    }
+
+    /** The node must notice the damage, and set its files aside or refuse to start. */
+    private static void damage(Hit hit) {
+        DiskFault kind = hit.scene()
+                .oneOf(Stream.of(DiskFault.values())
+                        .filter(DiskFault::costsState)
+                        .toList());
+        hit.scene().atlas().strike(hit.node(), kind, hit.random());
+        awaitsAccess(hit, hit.fault().name());
+        if (hit.isUp() && hit.random().nextBoolean()) {
+            NodeFaults.restart(hit); // a node reads most of its files only when it starts
+        }
+    }
+
+    private static void awaitsAccess(Hit hit, String what) {
+        hit.cluster().noteDiskFault(hit.node(), what);
+        hit.lasts("faulty disk", () -> hit.disk().faults().clear());
+    }
+
+    private static boolean mayLoseData(Hit hit) {
+        return hit.scene().atlas().mayDamage(hit.node());
+    }
+
+    private static void loseDisk(Hit hit) {
+        if (hit.isUp()) {
+            hit.cluster().crash(hit.node());
+        }
+        hit.scene().operators().empty(hit.node());
+        hit.staysDown();
+    }
 }

@@ -1,89 +1,70 @@
 package io.ringleader.lab.sim.fault;
 
-import java.util.function.ToIntFunction;
+import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.fault.Fault.Trait.FAST_CLOCK;
+import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
+import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
+import static io.ringleader.lab.sim.fault.Fault.Trait.WRONG_CLOCK;
+
+import io.ringleader.lab.sim.MachineClock;
+import java.util.List;
+import java.util.Random;
 
 /** Faults of clocks, and pauses of whole machines. */
-final class TimeFaults {
-    private static final int SMALL_JUMP_MILLIS = 1_000;
-    private static final int LARGE_JUMP_MILLIS = 5 * 3_600_000;
+public final class TimeFaults {
+    static final List<Fault> ALL = List.of(
+            Fault.of("wall clock jumps", TimeFaults::jump, WRONG_CLOCK, HARMLESS),
+            Fault.of("wall clock stands still", TimeFaults::freeze, WRONG_CLOCK, HARMLESS),
+            Fault.ofProcess("power loss that sets the wall clock wrong", TimeFaults::coldStart, WRONG_CLOCK),
+            Fault.of("clock drift", TimeFaults::drift, WRONG_CLOCK, FAST_CLOCK, LATE),
+            // Leases need monotonic clocks that neither jump nor stop.
+            Fault.ofProcess("machine asleep", hit -> NodeFaults.pause(hit, hit.cluster()::sleep), LATE)
+                    .onlyIf(TimeFaults::hasNoLeases),
+            Fault.ofProcess("monotonic clock jumps", TimeFaults::jumpAhead, FAST_CLOCK)
+                    .onlyIf(TimeFaults::hasNoLeases));
+
+    private static final long HOUR_MILLIS = 3_600_000;
 
     private TimeFaults() {}
 
-    /**
-     * Returns a function that chooses a node in the same way as {@code choice}. But if the cluster reads with leases,
-     * the function chooses no node, because leases need monotonic clocks that neither jump nor stop.
-     */
-    private static ToIntFunction<Scene> withoutLeases(ToIntFunction<Scene> choice) {
-        return scene -> scene.cluster().config().reads().lease() ? 0 : choice.applyAsInt(scene);
+    /** Returns by how much a clock is wrong: up to a second, a minute, five hours or four months, ahead or behind. */
+    public static long anyOffsetMillis(Random random) {
+        long span = pick(random, 1_000L, 70_000L, 5 * HOUR_MILLIS, 3_000 * HOUR_MILLIS);
+        return random.nextLong(2 * span) - span;
     }
 
-    /** A wall clock is set wrong, forwards or back, by up to a second or by up to five hours. */
-    static final Fault CLOCK_JUMP = Fault.at(
-            "clock jump",
-            Scene::anyNode,
-            (scene, node) -> {
-                int span = scene.random().nextBoolean() ? SMALL_JUMP_MILLIS : LARGE_JUMP_MILLIS;
-                long offsetMillis = scene.between(-span, span);
-                scene.cluster().note("the clock of " + node + " is set to be off by " + offsetMillis + " ms");
-                scene.cluster().skew(node, offsetMillis);
-            },
-            (scene, node) -> scene.cluster().skew(node, 0));
+    private static boolean hasNoLeases(Hit hit) {
+        return !hit.cluster().config().reads().lease();
+    }
 
-    /**
-     * The clocks and timers of a machine run too fast or too slow. The speeds of two machines differ at most as much as
-     * the configuration allows.
-     */
-    static final Fault CLOCK_DRIFT = Fault.at(
-            "clock drift",
-            Scene::anyNode,
-            (scene, node) -> {
-                double apart = 1 + scene.cluster().config().reads().clockDriftMaxPercent() / 100.0;
-                double rate = Math.pow(apart, scene.random().nextDouble() - 0.5);
-                scene.cluster().note("the clocks of " + node + " run " + rate + " times as fast");
-                scene.cluster().clock(node).setRate(rate);
-            },
-            (scene, node) -> scene.cluster().clock(node).setRate(1));
+    private static void jump(Hit hit) {
+        long offsetMillis = anyOffsetMillis(hit.random());
+        hit.cluster().note("the clock of " + hit.node() + " is off by " + offsetMillis + " ms");
+        hit.cluster().skew(hit.node(), offsetMillis);
+        hit.lasts("wrong wall clock", () -> hit.cluster().skew(hit.node(), 0));
+    }
 
-    /** A wall clock stops, and later shows the right time again. */
-    static final Fault FROZEN_CLOCK = Fault.at(
-            "frozen clock",
-            Scene::anyNode,
-            (scene, node) -> {
-                scene.cluster().note("the wall clock of " + node + " stands still");
-                scene.cluster().clock(node).freeze(true);
-                scene.later(
-                        scene.aboutMillis(2_000),
-                        () -> scene.cluster().clock(node).freeze(false));
-            },
-            (scene, node) -> scene.cluster().clock(node).freeze(false));
+    private static void freeze(Hit hit) {
+        MachineClock clock = hit.cluster().clock(hit.node());
+        clock.freeze(true);
+        hit.lasts("frozen wall clock", () -> clock.freeze(false));
+    }
 
-    /** A machine is suspended. Its monotonic clock stands still during this time, but its wall clock goes on. */
-    static final Fault ASLEEP = Fault.at(
-            "machine asleep",
-            withoutLeases(Scene::anyUpPreferablyLeader),
-            (scene, node) -> scene.cluster().sleep(node, scene.aboutMillis(1_500)),
-            (scene, node) -> scene.cluster().wake(node));
+    private static void coldStart(Hit hit) {
+        hit.cluster().crash(hit.node());
+        jump(hit);
+    }
 
-    /** A monotonic clock jumps ahead by up to hours, as when a virtual machine is moved. */
-    static final Fault MONOTONIC_JUMP =
-            Fault.at("monotonic clock jumps", withoutLeases(Scene::anyUp), (scene, node) -> {
-                int span = scene.random().nextBoolean() ? SMALL_JUMP_MILLIS : LARGE_JUMP_MILLIS;
-                long millis = scene.between(1, span);
-                scene.cluster().note("the monotonic clock of " + node + " jumps ahead by " + millis + " ms");
-                scene.cluster().clock(node).jumpAhead(millis);
-            });
+    /** The speeds of two machines differ at most as much as the configuration allows. */
+    private static void drift(Hit hit) {
+        MachineClock clock = hit.cluster().clock(hit.node());
+        double apart = 1 + hit.cluster().config().reads().clockDriftMaxPercent() / 100.0;
+        clock.setRate(StrictMath.pow(apart, hit.random().nextDouble() - 0.5));
+        hit.lasts("drifting", () -> clock.setRate(1));
+    }
 
-    /** All machines lose their power at once, and restart with wall clocks that are hours apart. */
-    static final Fault COLD_START = Fault.at(
-            "cold start with wrong clocks",
-            Scene::anyUp,
-            (scene, any) -> {
-                for (int node : scene.cluster().nodes()) {
-                    if (scene.cluster().isUp(node)) {
-                        scene.cluster().crash(node);
-                    }
-                    scene.cluster().skew(node, scene.between(-LARGE_JUMP_MILLIS, LARGE_JUMP_MILLIS));
-                }
-            },
-            (scene, node) -> scene.cluster().skew(node, 0));
+    /** This happens when a virtual machine is moved. */
+    private static void jumpAhead(Hit hit) {
+        hit.cluster().clock(hit.node()).jumpAhead(1 + Math.abs(anyOffsetMillis(hit.random())));
+    }
 }

@@ -137,9 +137,9 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         }
         send(client, commands, answer -> {
             if (answer.equals("STORED")) {
-                coverage.saw(Pipelines.TRANSFER);
+                coverage.saw(Workload.TRANSFER);
             } else if (answer.contains("out of memory")) {
-                coverage.saw(Pipelines.NO_ROOM);
+                coverage.saw(Workload.NO_ROOM);
             }
         });
     }
@@ -154,7 +154,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         int least = paid;
         send(client, commands, answer -> {
             if (answer.equals("STORED")) {
-                coverage.saw(Pipelines.AUDIT);
+                coverage.saw(Workload.AUDIT);
                 requireSum(accounts.stream().mapToInt(Account::balance).sum(), least, "An audit finds ");
             }
         });

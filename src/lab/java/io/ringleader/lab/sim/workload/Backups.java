@@ -1,28 +1,39 @@
 package io.ringleader.lab.sim.workload;
 
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.backup.BackupReader;
+import io.ringleader.cli.backup.RunningCluster;
+import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.MachineClock;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
 import io.ringleader.lab.sim.workload.PartitionAges.Age;
-import io.ringleader.store.ItemRecord;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
- * A client that makes backups in the same way as the backup command. First it holds transactions back, so that none can
- * begin. Then it starts the backup of each partition. Later changes do not get into the backup, so the client can end
- * the hold before it has read all items. A finished backup must contain all changes of a transaction or none.
+ * An operator who runs the real {@code backup} command again and again, and sometimes kills it. A finished backup must
+ * contain all changes of a transaction or none. At the end, the real {@code restore} may store it in a new cluster.
  *
- * <p>Sometimes the client disappears during the hold. Then transactions must wait until the time of the hold is over,
- * and succeed after that.
+ * <p>Another client only <i>holds</i> transactions back, as a backup does at its beginning, and sometimes disappears
+ * meanwhile. Transactions must wait until the time of the hold is over, and succeed after that.
  */
 final class Backups extends PausingClients<SimCluster> {
     /** Checks whether a backup has the right items. */
@@ -31,119 +42,109 @@ final class Backups extends PausingClients<SimCluster> {
         Consumer<Map<String, Content>> beforeBackup();
     }
 
-    private static final int BACKUP_ONE_IN = 12;
-    private static final int KILLED_ONE_IN = 4;
-    /**
-     * At the end of a run, {@link #verify} is called for each node. Each call restores the last backup into a new
-     * cluster with a probability of 1 / {@code RESTORED_ONE_IN}.
-     */
-    private static final int RESTORED_ONE_IN = 6;
-
-    private static final int HOLDER_MAX = 999_999_999;
-    private static final int HELD_MIN_MILLIS = 300;
+    private static final int HOLD_ONE_IN = 20;
     private static final int HELD_MAX_MILLIS = 2_000;
     private static final long WAIT_MILLIS = 60_000;
-    /** The client gives up the backup of a partition after this time, because a node may have a hanging disk. */
-    private static final long PATIENCE_MILLIS = 10_000;
-
-    private static final int TRIES = 5;
+    private static final long UNREST_MILLIS = 10_000;
     private static final long AGAIN_MILLIS = 300;
+    /** The longest hold of the backup command. */
+    private static final long KILLED_HOLD_MILLIS = 16_000;
 
-    /**
-     * One {@code backup hold} command. After it, no transaction may begin for {@code millis} ms, unless the client ends
-     * the hold earlier.
-     */
-    private static final class Hold {
-        final int holder;
-        final int millis;
-        final List<Age> ages = new ArrayList<>();
-        boolean isReleased;
+    private record Hold(long millis, List<Age> ages) {}
 
-        Hold(int holder, int millis) {
-            this.holder = holder;
-            this.millis = millis;
-        }
-    }
-
+    private final Scene scene;
     private final Coverage coverage;
     private final PartitionAges ages;
     private final List<Witness> witnesses;
-    /**
-     * Holds that may still be in force, because it is not certain that this client has ended them. Each of them ends by
-     * itself after its time.
-     */
+    /** Holds that may still be in force. Each of them ends by itself after its time. */
     private final List<Hold> forgotten = new ArrayList<>();
-    /** The items of the last finished backup. */
-    private List<ItemRecord> lastItems = List.of();
+    /** The last finished backup; null if there is none. */
+    private byte[] backup;
 
-    /** The highest cas id that the cluster had assigned when the last finished backup began. */
-    private long lastCas;
-
-    Backups(SimCluster cluster, Random random, Coverage coverage, PartitionAges ages, List<Witness> witnesses) {
-        super(cluster, random, 1);
+    Backups(Scene scene, Random random, Coverage coverage, PartitionAges ages, List<Witness> witnesses) {
+        super(scene.cluster(), random, 1);
+        this.scene = scene;
         this.coverage = coverage;
         this.ages = ages;
         this.witnesses = witnesses;
     }
 
+    // ---- backups
+
+    @Override
+    public void runCommands(long millis) {
+        long endMillis = cluster.nowMillis() + millis;
+        while (cluster.nowMillis() < endMillis) {
+            cluster.runMillis(random.nextLong(millis / 3));
+            long beganMillis = cluster.nowMillis();
+            List<Consumer<Map<String, Content>>> judges =
+                    witnesses.stream().map(Witness::beforeBackup).toList();
+            scene.disturb("backup");
+            try {
+                backup = backUp(new Terminal(cluster, pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000)));
+                Map<String, Content> contents = new TreeMap<>();
+                BackupReader.read(
+                        new ByteArrayInputStream(backup),
+                        item -> contents.put(
+                                Restore.text(item.key()),
+                                new Content(Restore.text(item.value()), Integer.toUnsignedString(item.flags()))));
+                judges.forEach(judge -> judge.accept(contents));
+                coverage.saw(Workload.BACKUP);
+            } catch (Terminal.Killed e) {
+                forgotten.add(hold(KILLED_HOLD_MILLIS));
+            } catch (IOException | InterruptedException | CommandFailedException e) {
+                forgotten.add(hold(KILLED_HOLD_MILLIS));
+                if (scene.harmSince(beganMillis - UNREST_MILLIS).stream().allMatch(each -> each.hit.node() == 0)) {
+                    throw cluster.failure("A backup fails without a reason: " + e, null);
+                }
+            }
+            scene.disturb("backup");
+        }
+    }
+
+    private byte[] backUp(Terminal terminal) throws IOException, InterruptedException {
+        Path path = Files.createTempFile("ringleader-simulated", ".backup");
+        try (SeekableByteChannel file = Files.newByteChannel(path, StandardOpenOption.WRITE)) {
+            new RunningCluster(cluster.file(cluster.ring()), terminal)
+                    .backUp(file, new PrintWriter(Writer.nullWriter()));
+            return Files.readAllBytes(path);
+        } finally {
+            Files.delete(path);
+        }
+    }
+
+    // ---- holds
+
+    private Hold hold(long millis) {
+        return new Hold(
+                millis,
+                IntStream.range(0, cluster.config().partitions())
+                        .mapToObj(ages::begin)
+                        .toList());
+    }
+
     @Override
     void begin(int client) {
-        if (random.nextInt(BACKUP_ONE_IN) > 0) {
+        if (random.nextInt(HOLD_ONE_IN) > 0) {
             rest(client);
             return;
         }
-        Hold hold = new Hold(
-                1 + random.nextInt(HOLDER_MAX), HELD_MIN_MILLIS + random.nextInt(HELD_MAX_MILLIS - HELD_MIN_MILLIS));
-        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
-            hold.ages.add(ages.begin(partition));
-        }
-        List<Consumer<Map<String, Content>>> judges =
-                witnesses.stream().map(Witness::beforeBackup).toList();
-        TextClient first = cluster.client(cluster.anyNode(random));
-        first.send("backup hold " + hold.holder + " " + hold.millis, answer -> {
-            if (!answer.equals("OK")) {
-                release(first, hold, ended -> {});
-            } else {
-                tryTransaction(hold);
-                if (random.nextInt(KILLED_ONE_IN) == 0) {
-                    forget(hold);
-                    first.close();
-                    rest(0);
-                } else {
-                    new Reading(first, hold, judges).open();
-                }
-            }
-        });
-    }
-
-    /** Lets the hold end by itself after its time. */
-    private void forget(Hold hold) {
-        hold.ages.forEach(ages::restart);
-        forgotten.add(hold);
-    }
-
-    /**
-     * Ends the hold. The answer OK means that the hold was in force until now, and that no transaction has begun since
-     * the hold began.
-     */
-    private void release(TextClient first, Hold hold, Consumer<String> answered) {
-        hold.isReleased = true;
-        first.send("backup hold " + hold.holder + " 0", answer -> {
+        scene.disturb("hold");
+        Hold hold = hold(1 + random.nextInt(HELD_MAX_MILLIS));
+        TextClient holder = cluster.client(cluster.anyNode(random));
+        holder.send("backup hold " + (1 + random.nextInt(1_000_000)) + " " + hold.millis, answer -> {
+            hold.ages.forEach(ages::restart);
+            forgotten.add(hold);
+            holder.close();
             if (answer.equals("OK")) {
-                hold.ages.forEach(ages::end);
+                tryTransaction(hold);
             } else {
-                forget(hold);
+                rest(client);
             }
-            first.close();
-            answered.accept(answer);
-            rest(0);
         });
     }
 
-    /**
-     * Returns a transaction that needs a lock in each partition: it deletes one key in each partition. No client needs
-     * these keys, and usually they do not exist.
-     */
+    /** Returns a transaction that needs a lock in each partition. No client needs its keys. */
     private String transaction() {
         StringBuilder commands = new StringBuilder();
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
@@ -156,122 +157,33 @@ final class Backups extends PausingClients<SimCluster> {
         TextClient other = cluster.client(cluster.anyNode(random));
         other.send(transaction(), answer -> {
             ages.look();
-            boolean isEarly = hold.ages.stream().anyMatch(age -> age.most() < hold.millis);
-            if (answer.equals("STORED") && !hold.isReleased && isEarly) {
-                throw cluster.failure(
-                        "Transactions were to be held for " + hold.millis + " ms, but one was done", null);
+            if (answer.equals("STORED") && hold.ages.stream().anyMatch(age -> age.most() < hold.millis)) {
+                throw cluster.failure("A hold ends early: it was for " + hold.millis + " ms", null);
             }
             other.close();
+            rest(0);
         });
     }
 
-    /** Reads all partitions, each from its leader. */
-    private final class Reading {
-        private final TextClient first;
-        private final Hold hold;
-        private final List<Consumer<Map<String, Content>>> judges;
-        private final List<ItemRecord> items = new ArrayList<>();
-        private long highestCas;
-        private final int partitions = cluster.config().partitions();
-        private int fixed;
-        private int read;
-        private boolean isWhole = true;
-        private boolean wasHeld;
-
-        Reading(TextClient first, Hold hold, List<Consumer<Map<String, Content>>> judges) {
-            this.first = first;
-            this.hold = hold;
-            this.judges = judges;
-        }
-
-        void open() {
-            for (int partition = 0; partition < partitions; partition++) {
-                int leader = cluster.leaderOf(partition);
-                TextClient source = cluster.client(leader == 0 ? cluster.anyNode(random) : leader);
-                source.send("backup " + partition + " " + hold.holder + " cas", answer -> {
-                    if (answer.startsWith("PARTITION ")) {
-                        highestCas = Math.max(highestCas, Long.parseLong(answer.split(" ")[4]));
-                        source.expect(rest -> finish(source, rest));
-                    } else {
-                        finish(source, answer);
-                    }
-                    fixed++;
-                    if (fixed == partitions) {
-                        release(first, hold, this::released);
-                    }
-                });
-                cluster.world().after(PATIENCE_MILLIS, source::close);
-            }
-        }
-
-        private void released(String answer) {
-            wasHeld = answer.equals("OK");
-            judge();
-        }
-
-        private void finish(TextClient source, String answer) {
-            read++;
-            isWhole &= answer.endsWith("END");
-            if (isWhole) {
-                take(answer);
-            }
-            source.close();
-            judge();
-        }
-
-        private void take(String answer) {
-            int at = 0;
-            while (answer.startsWith("ITEMS ", at)) {
-                int from = answer.indexOf("\r\n", at) + 2;
-                int length = Integer.parseInt(answer.substring(at + "ITEMS ".length(), from - 2));
-                String records = answer.substring(from, from + length);
-                ByteBuffer in = ByteBuffer.wrap(records.getBytes(StandardCharsets.ISO_8859_1));
-                while (in.hasRemaining()) {
-                    items.add(ItemRecord.read(in));
-                }
-                at = from + length + 2;
-            }
-        }
-
-        private static String text(byte[] bytes) {
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
-
-        private void judge() {
-            if (read == partitions && wasHeld && isWhole) {
-                Map<String, Content> contents = new TreeMap<>();
-                items.forEach(item -> contents.put(
-                        text(item.key()), new Content(text(item.value()), Integer.toUnsignedString(item.flags()))));
-                judges.forEach(judge -> judge.accept(contents));
-                coverage.saw(Pipelines.BACKUP);
-                lastItems = items;
-                lastCas = highestCas;
-            }
-        }
-    }
-
-    /**
-     * Waits until all holds are over. Then a transaction must succeed. Sometimes also restores the last backup into a
-     * new cluster.
-     */
+    /** A transaction must succeed at the latest when all holds are over. */
     @Override
     public void verify(int node) {
-        cluster.runUntil(() -> forgotten.stream().allMatch(this::isOver), WAIT_MILLIS, "all holds are over");
-        TextClient client = cluster.client(node);
-        String answer = client.ask(transaction());
-        for (int tries = 1; !answer.equals("STORED") && tries < TRIES; tries++) {
-            cluster.runMillis(AGAIN_MILLIS); // there may be an election meanwhile
+        long deadlineMillis = cluster.nowMillis() + WAIT_MILLIS;
+        for (String answer = ""; !answer.equals("STORED"); cluster.runMillis(AGAIN_MILLIS)) {
+            boolean areOver = forgotten.stream().allMatch(this::isOver) || cluster.nowMillis() > deadlineMillis;
+            scene.disturb("hold");
+            TextClient client = cluster.client(node);
             answer = client.ask(transaction());
+            client.close();
+            if (areOver && !answer.equals("STORED")) {
+                throw cluster.failure("A hold does not end: a transaction is answered " + answer, null);
+            }
         }
-        if (!answer.equals("STORED")) {
-            throw cluster.failure("Nobody holds transactions any more, but the answer to one is " + answer, null);
+        if (backup != null && backup.length < 1 << 20 && random.nextBoolean()) {
+            new Restore(random.nextLong(), cluster.options(), backup).run();
+            coverage.saw(Workload.RESTORE);
         }
-        client.close();
-        if (!lastItems.isEmpty() && random.nextInt(RESTORED_ONE_IN) == 0) {
-            long unixMillis = cluster.nowMillis() + MachineClock.WALL_ORIGIN_MILLIS;
-            new Restore(random.nextLong(), cluster.options(), lastItems, lastCas, unixMillis).run();
-            coverage.saw(Pipelines.RESTORE);
-        }
+        backup = null;
     }
 
     private boolean isOver(Hold hold) {

@@ -34,6 +34,12 @@ final class BinaryDialect implements Dialect {
         return bytes.toString();
     }
 
+    /** Returns the error "busy" or "internal error" as the text protocol has it. Returns OK for all other packets. */
+    static String asLine(Piece piece) {
+        long status = number(piece.head(), STATUS_AT, 2);
+        return status == 0x84 || status == 0x85 ? "SERVER_ERROR " + piece.data() : "OK";
+    }
+
     @Override
     public Piece take(StringBuilder input) {
         if (input.length() < HEADER_BYTES) {

@@ -33,6 +33,7 @@ final class Client implements Conversation.Listener {
     private Conversation conversation;
     private long answeredMillis;
     private int silent;
+    private TextClient.Listener judge;
 
     Client(MixedWorkload workload, int number, int home, Dialect dialect) {
         this.workload = workload;
@@ -52,6 +53,7 @@ final class Client implements Conversation.Listener {
         int node = nodes.contains(home) ? home : nodes.get(workload.draw().below(nodes.size()));
         conversation = new Conversation(dialect, this);
         silent = 0;
+        judge = cluster.clientHost().judgeAt(node);
         cluster.connect(node, conversation);
     }
 
@@ -111,6 +113,7 @@ final class Client implements Conversation.Listener {
         }
         if (!sent.isEmpty()) {
             conversation.send(sent);
+            judge.sent("", false);
         }
     }
 
@@ -140,19 +143,22 @@ final class Client implements Conversation.Listener {
 
     @Override
     public void arrived(Piece piece) {
-        Sent oldest = conversation.waiting().stream().findFirst().orElse(null);
-        if (oldest != null && workload.answers() != TextClient.Listener.NONE) {
+        Sent oldest = conversation.waiting().stream()
+                .filter(each -> !each.request().quiet())
+                .findFirst()
+                .orElse(null);
+        if (oldest != null) {
             long waitedMillis = workload.cluster().nowMillis() - Math.max(oldest.sentMillis(), answeredMillis);
-            workload.answers().answered(dialect == Dialect.TEXT ? piece.head() : piece.data(), waitedMillis);
+            judge.answered(
+                    oldest.request().bytes(),
+                    oldest.silent(),
+                    dialect == Dialect.TEXT ? piece.head() : BinaryDialect.asLine(piece),
+                    waitedMillis);
         }
     }
 
     @Override
     public void answered(Sent sent, List<Heard> heard) {
-        boolean lost = conversation.isClosed();
-        if (!lost) {
-            workload.requireInTime(number, sent, answeredMillis);
-        }
         answeredMillis = workload.cluster().nowMillis();
         ClientRequest request = sent.request();
         workload.journal().hears(request, sent.operations(), heard);

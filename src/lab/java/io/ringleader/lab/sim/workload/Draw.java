@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.lab.sim.Settings;
 import java.util.List;
 import java.util.Random;
 
@@ -8,10 +9,10 @@ final class Draw {
     private static final int SMALL_BYTES = 24;
     private static final long MILLIS_PER_SECOND = 1_000;
     /**
-     * Times to live in seconds. Some end during the run, and some long after it. The longest is nearly 30 days, because
+     * Times to live in seconds. Some end during the run, and some long after it. The longest is 30 days, because
      * higher numbers would count as Unix times.
      */
-    private static final List<Long> DISTANCES = List.of(1L, 1L, 2L, 3L, 5L, 100L, 100_000L, 2_500_000L);
+    private static final List<Long> DISTANCES = List.of(1L, 1L, 2L, 3L, 5L, 100L, 100_000L, 2_592_000L);
 
     private static final long DAY_SECONDS = 86_400;
 
@@ -55,7 +56,7 @@ final class Draw {
         }
         int length = SMALL_BYTES;
         if (dice < 9) {
-            length = random.nextInt(mix.valueMaxBytes());
+            length = Settings.nearBoundary(random, mix.valueMaxBytes());
         } else if (dice == 9 && oneIn(20)) {
             length = mix.itemMaxBytes() - random.nextInt(3);
         }

@@ -34,7 +34,6 @@ final class Journal {
     private final HistoryRecorder recorder = new HistoryRecorder();
     private Optional<FlushListener> flushListener = Optional.empty();
     private int operations;
-    private long answered;
 
     Journal(VirtualWorld world, Coverage coverage, Ears ears) {
         this.world = world;
@@ -68,11 +67,6 @@ final class Journal {
 
     int operations() {
         return operations;
-    }
-
-    /** Returns the number of operations that were answered without an error. */
-    long answered() {
-        return answered;
     }
 
     /**
@@ -122,10 +116,7 @@ final class Journal {
 
     private void take(int number, Heard heard) {
         switch (heard.outcome()) {
-            case COMPLETED -> {
-                answered++;
-                recorder.completed(number, heard.answer(), now());
-            }
+            case COMPLETED -> recorder.completed(number, heard.answer(), now());
             case NOT_APPLIED -> recorder.notApplied(number, now());
             case UNKNOWN -> recorder.unknown(number, now());
         }

@@ -136,7 +136,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
             if (life.age.most() < toldMillis) {
                 throw cluster.failure(life + " ended early, after " + (long) life.age.most() + " ms at most", null);
             }
-            coverage.saw(Pipelines.ENDED);
+            coverage.saw(Workload.ENDED);
             lives.remove(life);
             ages.end(life.age);
         } else if (answer.startsWith("VALUE ") && least > toldMillis + ages.lateMillis()) {

@@ -13,7 +13,7 @@ import java.util.Random;
  *
  * <p>If a client loses its connection, it may never release the lock. Then the clients use another lock.
  */
-final class LockTurns implements SideClients {
+final class LockTurns implements Clients {
     private static final int CLIENTS = 4;
     private static final int PAUSE_MAX_MILLIS = 30;
     private static final int STUCK_MILLIS = 500;
@@ -42,6 +42,7 @@ final class LockTurns implements SideClients {
     private final TextClient[] clients = new TextClient[CLIENTS];
     private final List<Pair> pairs = new ArrayList<>();
     private boolean stopped;
+    private int tempo;
 
     LockTurns(Target cluster, Random random, Coverage coverage) {
         this.cluster = cluster;
@@ -50,7 +51,8 @@ final class LockTurns implements SideClients {
     }
 
     @Override
-    public void start() {
+    public void start(int newTempo) {
+        tempo = newTempo;
         for (int client = 0; client < CLIENTS; client++) {
             clients[client] = connect();
             act(client);
@@ -86,7 +88,7 @@ final class LockTurns implements SideClients {
         if (clients[number].waiting() == 0) {
             take(clients[number], pair());
         }
-        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS), () -> act(number));
+        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS * tempo), () -> act(number));
     }
 
     /**
@@ -129,7 +131,7 @@ final class LockTurns implements SideClients {
         String write = "";
         if (answer.equals("END") || answer.startsWith("VALUE ")) {
             requireLast(pair, answer.equals("END") ? 0 : Integer.parseInt(TextClient.valueOf(answer)));
-            coverage.saw(Pipelines.TURN);
+            coverage.saw(Workload.TURN);
             pair.version++;
             String value = Integer.toString(pair.version);
             write = "set " + pair.data + " 0 0 " + value.length() + " noreply\r\n" + value + "\r\n";

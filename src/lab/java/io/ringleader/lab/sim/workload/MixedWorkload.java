@@ -5,9 +5,8 @@ import io.ringleader.lab.linearizability.Verdict;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.MachineClock;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.lab.sim.TextClient;
-import io.ringleader.lab.sim.Workload;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -21,7 +20,7 @@ import java.util.Random;
  * of a machine may run too fast or jump, even the monotonic clock. Then an item may expire early by up to
  * {@link Mix#earlyMillis}.
  */
-public final class MixedWorkload implements Workload {
+public final class MixedWorkload implements Clients {
     /** The name under which {@link Coverage} counts the keys whose histories were checked. */
     public static final String KEYS_JUDGED = "workload: keys judged";
 
@@ -43,7 +42,6 @@ public final class MixedWorkload implements Workload {
     private final Journal journal;
     private final Judgement judgement;
     private final List<Client> clients = new ArrayList<>();
-    private TextClient.Listener answers = TextClient.Listener.NONE;
     private int flushes;
     private boolean stopped;
 
@@ -72,17 +70,9 @@ public final class MixedWorkload implements Workload {
         return MachineClock.WALL_ORIGIN_MILLIS + cluster.nowMillis();
     }
 
-    /** Sets a listener for the answers that the clients get. */
-    public void inform(TextClient.Listener listener) {
-        answers = listener;
-    }
-
-    TextClient.Listener answers() {
-        return answers;
-    }
-
-    void notifyOfFlushes(FlushListener listener) {
+    WholeTransactions notifyOfFlushes(WholeTransactions listener) {
         journal.notifyOfFlushes(listener);
+        return listener;
     }
 
     /** Returns the situations that must occur at least once in a suite of runs. */
@@ -94,7 +84,7 @@ public final class MixedWorkload implements Workload {
     }
 
     @Override
-    public void start() {
+    public void start(int tempo) {
         clients.forEach(Client::begin);
         for (int i = 0; i < mix.flushes(); i++) {
             later(random.nextInt(mix.flushSpanMillis()), () -> flushes++);
@@ -111,34 +101,21 @@ public final class MixedWorkload implements Workload {
         return clients.stream().allMatch(client -> client.outstanding().isEmpty());
     }
 
-    @Override
-    public String outstanding() {
-        return clients.stream()
-                .flatMap(client -> client.outstanding().stream())
-                .toList()
-                .toString();
-    }
-
-    @Override
-    public long acknowledged() {
-        return journal.answered();
-    }
-
-    @Override
     public History history() {
         return journal.history();
     }
 
-    @Override
     public Optional<Verdict> verdict() {
         return judgement.verdict();
     }
 
+    /** After the reads at the last node, judges the whole history. */
     @Override
-    public void verify() {
-        FinalReads reads = new FinalReads(cluster, mix, journal, keys.all(), clients.size());
-        cluster.nodes().forEach(reads::readAll);
-        judgement.judge(journal.history(), keys.all());
+    public void verify(int node) {
+        new FinalReads(cluster, mix, journal, keys.all(), clients.size()).readAll(node);
+        if (node == Collections.max(cluster.nodes())) {
+            judgement.judge(journal.history(), keys.all());
+        }
     }
 
     // ---- for its clients
@@ -205,24 +182,5 @@ public final class MixedWorkload implements Workload {
 
     ClientRequest nothing(Dialect dialect) {
         return dialect == Dialect.TEXT ? requests.nothing() : binary.nothing();
-    }
-
-    /**
-     * Fails the run if a client has waited too long for the answer to a command. Reads and writes of one connection
-     * wait for each other. So the time begins when the command was sent or when the previous answer arrived, whichever
-     * was later.
-     *
-     * <p>The limit is twice {@link Mix#answerMaxMillis}, because a read that needs the log takes twice the time.
-     * Suppose the client has sent three commands with {@code noreply} directly before this command. Each of these three
-     * commands may take another {@code answerMaxMillis}, so the limit is then five times {@code answerMaxMillis}.
-     */
-    void requireInTime(int client, Sent sent, long answeredMillis) {
-        if (mix.answerMaxMillis() == Long.MAX_VALUE) {
-            return;
-        }
-        long tookMillis = cluster.nowMillis() - Math.max(sent.sentMillis(), answeredMillis);
-        if (tookMillis > (2 + sent.silent()) * mix.answerMaxMillis()) {
-            throw cluster.failure("Client " + client + " waited " + tookMillis + " ms for an answer to " + sent, null);
-        }
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  *
  * <p>After a lost connection, the writer begins a row of new keys.
  */
-final class OrderedWrites implements SideClients {
+final class OrderedWrites implements Clients {
     private static final int KEYS = 7;
     private static final int ROUNDS_MAX = 3;
     private static final int PAUSE_MAX_MILLIS = 60;
@@ -51,6 +51,7 @@ final class OrderedWrites implements SideClients {
     private TextClient writer;
     private Row row = new Row(0);
     private boolean stopped;
+    private int tempo;
 
     OrderedWrites(SimCluster cluster, Random random, Coverage coverage) {
         this.cluster = cluster;
@@ -60,7 +61,8 @@ final class OrderedWrites implements SideClients {
     }
 
     @Override
-    public void start() {
+    public void start(int newTempo) {
+        tempo = newTempo;
         for (int i = 0; i < readers.length; i++) {
             readers[i] = cluster.client(cluster.nodes().get(i));
         }
@@ -86,7 +88,7 @@ final class OrderedWrites implements SideClients {
 
     private void later(Runnable what) {
         if (!stopped) {
-            cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS), what);
+            cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS * tempo), what);
         }
     }
 
@@ -157,7 +159,7 @@ final class OrderedWrites implements SideClients {
 
     private void read(Row of, int place, int least) {
         if (place < 0) {
-            coverage.saw(Pipelines.ROW);
+            coverage.saw(Workload.ROW);
             later(this::read);
             return;
         }

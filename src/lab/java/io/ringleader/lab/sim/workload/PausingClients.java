@@ -5,13 +5,14 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.Random;
 
 /** Clients that each do one task after another, with pauses in between. */
-abstract class PausingClients<T extends Target> implements SideClients {
+abstract class PausingClients<T extends Target> implements Clients {
     private static final int PAUSE_MAX_MILLIS = 80;
 
     final T cluster;
     final Random random;
     final TextClient[] clients;
     private int underWay;
+    private int tempo;
     private boolean stopped;
 
     PausingClients(T cluster, Random random, int count) {
@@ -24,14 +25,15 @@ abstract class PausingClients<T extends Target> implements SideClients {
     abstract void begin(int client);
 
     @Override
-    public final void start() {
+    public final void start(int newTempo) {
+        tempo = newTempo;
         for (int client = 0; client < clients.length; client++) {
             go(client);
         }
     }
 
     @Override
-    public final void stop() {
+    public void stop() {
         stopped = true;
     }
 
@@ -40,7 +42,7 @@ abstract class PausingClients<T extends Target> implements SideClients {
     }
 
     @Override
-    public final boolean isAnswered() {
+    public boolean isAnswered() {
         return underWay == 0;
     }
 
@@ -56,7 +58,12 @@ abstract class PausingClients<T extends Target> implements SideClients {
         afterPause(() -> go(client));
     }
 
+    /** Ends the task, and begins no other task for this client. */
+    final void retire() {
+        underWay--;
+    }
+
     final void afterPause(Runnable task) {
-        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS), task);
+        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS * tempo), task);
     }
 }

@@ -1,94 +1,77 @@
 package io.ringleader.lab.sim.workload;
 
-import io.ringleader.backup.ItemRestorer;
+import io.ringleader.backup.BackupReader;
+import io.ringleader.backup.BackupReader.Summary;
+import io.ringleader.cli.backup.Restoration;
+import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.ring.Layout;
 import io.ringleader.store.ItemRecord;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
 /**
- * Restores a backup into a new cluster in the same way as the restore command. Meanwhile, a node of the new cluster is
- * killed and started again. After an error, the client empties the new cluster and begins again.
- *
- * <p>In the end, the new cluster must have the same items. Their cas ids must be higher than all cas ids of the old
- * cluster.
+ * Runs the real {@code restore} command on a new cluster, of which a node is killed and started again meanwhile. In the
+ * end, the new cluster must have the same items. Their cas ids must be higher than all cas ids of the old cluster.
  */
 final class Restore {
-    private static final int TRIES = 20;
-    private static final int KILLED_WITHIN_MILLIS = 300;
     private static final int DOWN_MILLIS = 500;
-    private static final int AGAIN_MILLIS = 200;
+    private static final long PATIENCE_MILLIS = 600_000;
 
-    private final List<ItemRecord> items;
-    private final long lastCas;
-    private final long unixMillis;
+    private final byte[] backup;
     private final SimCluster cluster;
     private final Random random;
 
-    /**
-     * @param options the options of the old cluster. The new cluster has the same options, so that it accepts items of
-     *     the same size
-     * @param lastCas the highest cas id that the old cluster has given
-     */
-    Restore(long seed, ClusterOptions options, List<ItemRecord> items, long lastCas, long unixMillis) {
-        this.items = items;
-        this.lastCas = lastCas;
-        this.unixMillis = unixMillis;
-        // The old cluster may have grown, and then it had more memory than its first nodes.
-        cluster = new SimCluster(seed, options.copy(roomy -> roomy.memoryBytes *= options.nodes + options.spares));
+    /** @param options the options of the old cluster, so that the new cluster accepts items of the same size */
+    Restore(long seed, ClusterOptions options, byte[] backup) {
+        this.backup = backup;
+        cluster = new SimCluster(seed, options.copy(other -> {
+            other.memoryBytes = 1 << 30;
+            other.partitions = 1 + options.partitions % 3;
+            other.nodes = Math.min(options.nodes, 3);
+            other.layout = Layout.SPREAD;
+            other.lookUpMillis = 0;
+        }));
         random = cluster.world().random();
     }
 
     void run() {
-        cluster.start().awaitLeaders();
+        cluster.start().awaitLeaders().awaitVoters();
+        cluster.runMillis(DOWN_MILLIS);
         int victim = cluster.anyNode(random);
-        cluster.world().after(random.nextInt(KILLED_WITHIN_MILLIS), () -> {
+        // The command first asks each node for its state, and ends if no node serves.
+        cluster.world().after(50 + random.nextInt(20), () -> {
             cluster.kill(victim);
             cluster.world().after(DOWN_MILLIS, () -> cluster.start(victim));
         });
-        int tries = 0;
-        for (String answer = attempt(); !answer.equals("MN"); answer = attempt()) {
-            tries++;
-            if (tries == TRIES) {
-                throw cluster.failure("A backup cannot be restored: " + answer, null);
-            }
-            cluster.runMillis(AGAIN_MILLIS);
-        }
-        cluster.runMillis(KILLED_WITHIN_MILLIS + DOWN_MILLIS);
-        cluster.awaitLeaders();
-        cluster.runMillis(cluster.options().lookUpsMillis()); // now each node can reach all others
-        cluster.nodes().forEach(this::requireAll);
-    }
-
-    /** Returns the first answer that is an error; otherwise the answer to the last command. */
-    private String attempt() {
-        TextClient client = cluster.client(cluster.anyNode(random));
-        String answer = client.ask("flush_all");
-        if (answer.equals("OK")) {
-            answer = client.ask("backup raise " + lastCas);
-        }
-        if (answer.equals("OK")) {
-            items.forEach(item -> send(client, item));
-            answer = client.ask("mn");
-        }
-        client.close();
-        return answer;
-    }
-
-    private void send(TextClient client, ItemRecord item) {
+        List<ItemRecord> items = new ArrayList<>();
         try {
-            ItemRestorer.store(item, unixMillis, bytes -> client.sendOnly(text(bytes)));
-        } catch (IOException e) {
-            throw new AssertionError("A simulated connection fails without an exception.", e);
+            Summary summary = BackupReader.read(new ByteArrayInputStream(backup), items::add);
+            new Restoration(
+                            cluster.config(),
+                            Path.of("new.toml"),
+                            false,
+                            new PrintWriter(Writer.nullWriter()),
+                            new Terminal(cluster, PATIENCE_MILLIS))
+                    .run(summary, new ByteArrayInputStream(backup));
+            cluster.runMillis(4 * DOWN_MILLIS);
+            requireAll(cluster.awaitLeaders().client(cluster.anyNode(random)), items, summary.lastCas());
+        } catch (IOException | CommandFailedException e) {
+            throw cluster.failure("A backup cannot be restored: " + e, null);
         }
     }
 
-    private void requireAll(int node) {
-        TextClient client = cluster.client(node);
+    private void requireAll(TextClient client, List<ItemRecord> items, long lastCas) {
         for (ItemRecord item : items) {
             if (item.expiresAtMillis() != ItemRecord.NEVER) {
                 continue; // its expiry depends on the wall clocks of both clusters
@@ -100,15 +83,13 @@ final class Restore {
             String cas = answer.startsWith(head) ? answer.substring(head.length(), answer.indexOf("\r\n")) : "0";
             if (Long.parseLong(cas) <= lastCas || !TextClient.valueOf(answer).equals(text(item.value()))) {
                 throw cluster.failure(
-                        "After a restore, node " + node + " answers " + answer + " instead of " + head
-                                + "and a cas id above " + lastCas,
+                        "A restored item is wrong: " + answer + " instead of " + head + "and a cas id above " + lastCas,
                         null);
             }
         }
-        client.close();
     }
 
-    private static String text(byte[] bytes) {
+    static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 }

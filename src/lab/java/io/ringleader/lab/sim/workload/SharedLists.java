@@ -127,7 +127,7 @@ final class SharedLists extends PausingClients<SimCluster> {
             boolean unknown = answer.equals(TextClient.LOST) || answer.contains("outcome unknown");
             if (!unknown || isStopped()) {
                 if (times > 0 && answer.equals("STORED")) {
-                    coverage.saw(Pipelines.SENT_AGAIN);
+                    coverage.saw(Workload.SENT_AGAIN);
                 }
                 // An error such as "not applied" is only about this attempt. An earlier attempt may have taken effect,
                 // or may still do so.
@@ -167,12 +167,12 @@ final class SharedLists extends PausingClients<SimCluster> {
         boolean stored = answer.equals("STORED") || answer.equals("COMMITTED");
         if (stored) {
             done.add(new ListTransaction(wish.invoked, now(), wish.reads, wish.appends));
-            coverage.saw(wish.reads.size() > 1 ? Pipelines.TRANSACTION : Pipelines.BESIDE);
+            coverage.saw(wish.reads.size() > 1 ? Workload.TRANSACTION : Workload.BESIDE);
         } else if (answer.equals(TextClient.LOST) || answer.contains("outcome unknown")) {
             done.add(new ListTransaction(wish.invoked, ListTransaction.NEVER, Map.of(), wish.appends));
-            coverage.saw(Pipelines.UNKNOWN);
+            coverage.saw(Workload.UNKNOWN);
         } else {
-            coverage.saw(Pipelines.REFUSED);
+            coverage.saw(Workload.REFUSED);
         }
         rest(client);
     }

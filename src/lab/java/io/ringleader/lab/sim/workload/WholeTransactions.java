@@ -158,7 +158,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
                     throw cluster.failure("The answer is " + answer + " to " + request, null);
                 }
                 group.end(!isRefused);
-                coverage.saw(isRefused ? Pipelines.REFUSED : Pipelines.TRANSACTION);
+                coverage.saw(isRefused ? Workload.REFUSED : Workload.TRANSACTION);
                 rest(client);
             } else if (isFirst && !isUnknown(answer)) {
                 group.end(false);
@@ -226,7 +226,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
         clients[client].send("get " + String.join(" ", keys), answer -> {
             if (answer.endsWith("END") && !isUnclear && !isFlushing && flushes == flushesBefore) {
                 require(group, least, keys, answer);
-                coverage.saw(group.size() > least && keys.size() > 1 ? Pipelines.SEEN_BESIDE : Pipelines.SEEN);
+                coverage.saw(group.size() > least && keys.size() > 1 ? Workload.SEEN_BESIDE : Workload.SEEN);
             }
             rest(client);
         });

@@ -5,20 +5,27 @@ import io.ringleader.lab.sim.Target;
 import java.util.List;
 import java.util.Random;
 
-/** Clients that check their answers themselves. Their commands are not in the history that the checker judges. */
-public interface SideClients {
+/** The clients of one workload. They check the contents of their answers, and fail the run if one is wrong. */
+public interface Clients {
     /** Clients that protect values by locks. */
-    static List<SideClients> locks(Target cluster, Random random, Coverage coverage) {
+    static List<Clients> locks(Target cluster, Random random, Coverage coverage) {
         return List.of(new LockTurns(cluster, random, coverage));
     }
 
     /** Clients that transfer money, and clients that check that each get shows whole transactions. */
-    static List<SideClients> bank(Target cluster, Random random, Coverage coverage) {
+    static List<Clients> bank(Target cluster, Random random, Coverage coverage) {
         return List.of(
                 new Accounts(cluster, random, coverage, 0), new WholeTransactions(cluster, random, coverage, false));
     }
 
-    void start();
+    /** Stores what the clients need, before any fault happens. */
+    default void prepare() {}
+
+    /** @param tempo stretches the pauses of the clients by this factor */
+    void start(int tempo);
+
+    /** Runs commands that wait for the cluster, for about this time, while faults happen. */
+    default void runCommands(long millis) {}
 
     /** Called when the clients must send no new commands. */
     void stop();

@@ -1,4 +1,4 @@
-package io.ringleader.lab.sim.episode;
+package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.TextClient;

@@ -1,4 +1,4 @@
-package io.ringleader.lab.sim.lasting;
+package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
@@ -13,9 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
-/** Lets time pass, and requires that no heap of a node keeps growing. */
-final class HeapWatch {
+/** Requires that no node needs more heap than it has, and that no heap keeps growing. */
+public final class HeapWatch {
+    private static final long LOOK_MILLIS = 15;
+    /** Java, the garbage collector and the buffers of connections need the rest of a small heap. */
+    private static final int USABLE_PERCENT = 77;
+
     private static final long STEP_MILLIS = 15_000;
     private static final int STEPS = 3;
     /** So many steps are needed only if a heap has grown in each step. */
@@ -35,19 +41,52 @@ final class HeapWatch {
     private final SimCluster cluster;
     private final List<Sample> samples = new ArrayList<>();
 
-    HeapWatch(SimCluster cluster) {
+    public HeapWatch(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    void watch() {
+    /** From now on, measures each node again and again, more often while much data moves. */
+    public void keepWithin(long heapBytes) {
+        for (int node : cluster.nodes()) {
+            if (cluster.isUp(node)) {
+                RetainedHeap heap = cluster.heap(node);
+                // Real sockets have a limit for the buffers of all clients, which simulated connections lack.
+                long excessBytes = Math.max(
+                        0, heap.inputBytes() - cluster.config().limits().clientBuffersMaxBytes());
+                if (heap.bytes() - excessBytes > heapBytes / 100 * USABLE_PERCENT) {
+                    throw cluster.failure(
+                            "A node needs more heap than it has: node " + node + " has " + heapBytes
+                                    + " bytes, and needs " + heap.bytes() + " for " + heap.largest(),
+                            null);
+                }
+            }
+        }
+        awaitTraffic(
+                heapBytes, cluster.world().bytesArrived() + heapBytes / 16, cluster.nowMillis() + 100 * LOOK_MILLIS);
+    }
+
+    private void awaitTraffic(long heapBytes, long bytes, long millis) {
+        cluster.world().after(LOOK_MILLIS, () -> {
+            if (cluster.world().bytesArrived() >= bytes || cluster.nowMillis() >= millis) {
+                keepWithin(heapBytes);
+            } else {
+                awaitTraffic(heapBytes, bytes, millis);
+            }
+        });
+    }
+
+    /** @param wait lets this many ms pass */
+    public void requireNoGrowth(LongConsumer wait) {
+        wait.accept(STEP_MILLIS);
         samples.add(measure());
         Set<Integer> growing = new TreeSet<>(samples.get(0).heaps.keySet());
         for (int step = 1; step <= STEPS || !growing.isEmpty(); step++) {
-            cluster.runMillis(STEP_MILLIS);
+            wait.accept(STEP_MILLIS);
             Sample before = samples.get(step - 1);
             Sample now = measure();
             samples.add(now);
-            growing.removeIf(id -> now.sizes.get(id) - before.sizes.get(id) < GROWTH_BYTES);
+            growing.removeIf(
+                    id -> !now.sizes.containsKey(id) || now.sizes.get(id) - before.sizes.get(id) < GROWTH_BYTES);
             if (step == STEPS_MAX && !growing.isEmpty()) {
                 throw needsMore(growing.iterator().next());
             }
@@ -57,7 +96,9 @@ final class HeapWatch {
     private Sample measure() {
         Sample sample = new Sample(new TreeMap<>(), new TreeMap<>());
         for (int id : cluster.nodes()) {
-            if (cluster.isUp(id)) {
+            // A node reports its counts only if its loops run.
+            if (cluster.isAwake(id)
+                    && Stream.of("client", "raft", "store").noneMatch(loop -> cluster.isStalled(id, loop))) {
                 long countedBytes = countedBytes(id);
                 RetainedHeap heap = cluster.heap(id);
                 sample.heaps.put(id, heap);
@@ -105,7 +146,7 @@ final class HeapWatch {
         RetainedHeap first = samples.get(0).heaps.get(id);
         RetainedHeap last = samples.get(samples.size() - 1).heaps.get(id);
         return cluster.failure(
-                "Node " + id + " needs more and more memory: " + sizes + " bytes, for " + last.growthSince(first),
+                "A heap keeps growing: node " + id + " needs " + sizes + " bytes, for " + last.growthSince(first),
                 null);
     }
 }

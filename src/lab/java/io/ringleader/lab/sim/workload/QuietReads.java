@@ -11,13 +11,13 @@ import java.util.Random;
  * as the end of all answers, and the client goes on to use the connection. Each value must belong to a key that the
  * client has asked for last.
  */
-final class LibraryClients extends PausingClients<SimCluster> {
+final class QuietReads extends PausingClients<SimCluster> {
     private static final int CLIENTS = 2;
     private static final int KEYS = 12;
     private static final int KEYS_AT_ONCE = 4;
     private static final String KEY = "library";
 
-    LibraryClients(SimCluster cluster, Random random) {
+    QuietReads(SimCluster cluster, Random random) {
         super(cluster, random, CLIENTS);
     }
 

@@ -1,4 +1,4 @@
-package io.ringleader.lab.sim.episode;
+package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.SimCluster;
@@ -33,22 +33,10 @@ final class LibraryClient {
     private static final Set<Call.Kind> MAY_OVERTAKE = Set.of(
             Call.Kind.SET, Call.Kind.SET_TO_EXPIRE, Call.Kind.SET_TOO_LARGE, Call.Kind.META_SET, Call.Kind.TRANSACTION);
 
-    /** What a client tells its run. */
-    interface Listener {
-        /** Called when the client has got an error, or has lost or given up its connection. */
-        void failed(int node, String what);
-
-        void answered(int node, Call call, long waitedMillis);
-
-        /** Called when a node has acknowledged that the abandoned keys have this value now. */
-        void overwritten(List<String> keys, String value, int abandonedNode);
-    }
-
     private final SimCluster cluster;
-    private final Plan plan;
+    private final OwnKeys plan;
     private final Random random;
     private final Values values;
-    private final Listener listener;
 
     private List<String> keys;
     /** The values of the keys after all commands whose outcome is known. */
@@ -63,19 +51,13 @@ final class LibraryClient {
 
     private boolean isRecovering;
 
-    LibraryClient(SimCluster cluster, Plan plan, Values values, Listener listener) {
+    LibraryClient(SimCluster cluster, OwnKeys plan) {
         this.cluster = cluster;
         this.plan = plan;
-        this.values = values;
-        this.listener = listener;
+        values = plan.values;
         random = cluster.world().random();
         keys = values.newKeys(KEYS);
         node = cluster.anyNode(random);
-    }
-
-    /** Returns the node that gets the next pipeline. */
-    int node() {
-        return node;
     }
 
     List<String> keys() {
@@ -99,7 +81,7 @@ final class LibraryClient {
             boolean mustBeQuiet = quiet && MAY_OVERTAKE.contains(kind);
             kind = mustBeQuiet && kind == Call.Kind.META_SET ? Call.Kind.SET_TO_EXPIRE : kind;
             boolean wanted = mustBeQuiet || random.nextDouble() < plan.quietShare;
-            Call call = Call.draw(kind, Settings.some(random, keys, KEYS), values.newWord(), wanted, plan.cluster);
+            Call call = Call.draw(kind, Settings.some(random, keys, KEYS), values.newWord(), wanted, cluster.options());
             pipeline.add(call);
             quiet = call.answer() == null;
         }
@@ -107,15 +89,6 @@ final class LibraryClient {
             pipeline.add(Call.read("get", Settings.some(random, keys, 1)));
         }
         send(pipeline);
-    }
-
-    /** Gives the keys values if most of them have none. Otherwise many commands could show no effect. */
-    void fill() {
-        if (isIdle() && state.size() < KEYS - 1) {
-            send(keys.stream()
-                    .map(key -> Call.draw(Call.Kind.SET, List.of(key, key), values.newWord(), false, plan.cluster))
-                    .toList());
-        }
     }
 
     /** Reads all keys. */
@@ -127,12 +100,12 @@ final class LibraryClient {
         if (pipeline.isEmpty()) {
             return;
         }
-        long idleMillis = plan.cluster.clientAccess.idleMillis();
+        long idleMillis = cluster.options().clientAccess.idleMillis();
         boolean isStale = idleMillis > 0 && cluster.nowMillis() - activeMillis > idleMillis / 2;
         if (connection == null || connection.isClosed() || isStale) {
             connect();
         }
-        cluster.note("a client of " + node + " sends " + pipeline);
+
         activeMillis = cluster.nowMillis();
         open.addAll(pipeline);
         TextClient used = connection;
@@ -183,10 +156,14 @@ final class LibraryClient {
             }
             String right = open.poll().answer().apply(state);
             if (!answer.equals(right)) {
-                throw cluster.failure((call + " is answered " + answer + ", not " + right).replace("\r\n", " "), null);
+                throw cluster.failure(
+                        ("A client gets a wrong answer for its own keys: " + call + " is answered " + answer + ", not "
+                                        + right)
+                                .replace("\r\n", " "),
+                        null);
             }
             call.effect().accept(state);
-            listener.answered(node, call, cluster.nowMillis() - activeMillis);
+
             activeMillis = cluster.nowMillis();
             awaitAnswer(used);
         }
@@ -195,8 +172,8 @@ final class LibraryClient {
     // ---- after a failure
 
     private void abandon(String why) {
-        cluster.note("a client of " + node + " gives up: " + why);
-        listener.failed(node, why);
+        cluster.note("a client of " + node + " gives up " + open + ": " + why);
+
         isRecovering = true;
         connection.close();
         connection = null;
@@ -218,7 +195,8 @@ final class LibraryClient {
                     .collect(Collectors.joining());
             ask("append ringleader:transaction 0 0 " + sets.length() + "\r\n" + sets, stored -> {
                 if (stored.equals("STORED")) {
-                    listener.overwritten(abandoned, word, abandonedNode);
+                    plan.overwritten.add(
+                            new OwnKeys.Overwritten(abandoned, word, abandonedNode, activeMillis, cluster.nowMillis()));
                 }
                 keys = values.newKeys(KEYS);
                 state.clear();
@@ -252,7 +230,9 @@ final class LibraryClient {
         String value = found.find() ? found.group(1) : null;
         if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value))) {
             throw cluster.failure(
-                    key + " was " + state.get(key) + ", and is " + value + " after perhaps " + open, null);
+                    "A key has an impossible value: " + key + " was " + state.get(key) + ", and is " + value
+                            + " after perhaps " + open,
+                    null);
         }
     }
 }

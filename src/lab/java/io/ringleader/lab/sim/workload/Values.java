@@ -1,4 +1,4 @@
-package io.ringleader.lab.sim.episode;
+package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -27,14 +27,17 @@ final class Values {
     private static final long PATIENCE_MILLIS = 500;
 
     private final SimCluster cluster;
+    private final boolean checksTimes;
     /** By key and value: the cas id. */
     private final Map<String, String> casIds = new HashMap<>();
 
     private int keys;
     private int words;
 
-    Values(SimCluster cluster) {
+    /** @param checksTimes false if clocks may run too fast */
+    Values(SimCluster cluster, boolean checksTimes) {
         this.cluster = cluster;
+        this.checksTimes = checksTimes;
     }
 
     List<String> newKeys(int count) {
@@ -77,10 +80,10 @@ final class Values {
         long seconds = Long.parseLong(item.group(2));
         long ageMillis = cluster.nowMillis() - Long.parseLong(item.group(4));
         // The node rounds the remaining time to whole seconds.
-        if (seconds >= 0 && (Call.SECONDS - seconds - 1) * MILLIS_PER_SECOND > ageMillis) {
+        if (checksTimes && seconds >= 0 && (Call.SECONDS - seconds - 1) * MILLIS_PER_SECOND > ageMillis) {
             throw cluster.failure(
-                    what + " was to live for " + Call.SECONDS + " s. After " + ageMillis + " ms, node " + node
-                            + " gives it only " + seconds + " s more",
+                    "An item will expire early: " + what + " was to live for " + Call.SECONDS + " s. After " + ageMillis
+                            + " ms, node " + node + " gives it only " + seconds + " s more",
                     null);
         }
     }

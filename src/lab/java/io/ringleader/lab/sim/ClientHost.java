@@ -1,0 +1,49 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.config.NodeConfig;
+import io.ringleader.net.ConnectionHandler;
+import java.net.InetSocketAddress;
+import java.util.function.IntFunction;
+
+/** The machine on which all clients of a {@link SimCluster} run. */
+public final class ClientHost {
+    private final SimCluster cluster;
+    private final Tracing tracing;
+    final VirtualProcess process;
+    private IntFunction<TextClient.Listener> judges = node -> TextClient.Listener.NONE;
+
+    ClientHost(SimCluster cluster, VirtualWorld world, Tracing tracing) {
+        this.cluster = cluster;
+        this.tracing = tracing;
+        process = world.process(SimCluster.CLIENTS);
+        process.onLoopFailure((loop, cause) -> {
+            throw cluster.failure("Seen by a client", cause);
+        });
+    }
+
+    /** Gives each later connection of a client a listener, by the id of its node. */
+    void judgeWith(IntFunction<TextClient.Listener> newJudges) {
+        judges = newJudges;
+    }
+
+    public TextClient.Listener judgeAt(int node) {
+        return judges.apply(node);
+    }
+
+    /** Connects a client whose answers only the caller judges. */
+    public TextClient unjudgedClient(int node) {
+        return client(cluster.configurationInForce(node).node(node).orElseThrow(), 0, TextClient.Listener.NONE);
+    }
+
+    TextClient client(NodeConfig node, long patienceMillis, TextClient.Listener judge) {
+        TextClient client = new TextClient(cluster.world(), patienceMillis, cluster::toString, tracing);
+        client.inform(judge);
+        connect(node.client().toSocketAddress(), client);
+        cluster.options().login().ifPresent(login -> client.send(login, answer -> {}));
+        return client;
+    }
+
+    void connect(InetSocketAddress address, ConnectionHandler handler) {
+        process.network(process.loop("client", 0), Long.MAX_VALUE).connect(address, handler);
+    }
+}

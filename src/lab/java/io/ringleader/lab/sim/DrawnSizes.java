@@ -1,0 +1,44 @@
+package io.ringleader.lab.sim;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.mark.Marks;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** Answers the {@link Marks} of the product in one run: draws its sizes, and counts the rare places that it reaches. */
+final class DrawnSizes implements Marks.Simulator {
+    private final long seed;
+    private final Coverage coverage;
+    /** The probability that a size is smaller than usual. */
+    private final double share;
+
+    private final Map<String, Integer> sizes = new TreeMap<>();
+
+    DrawnSizes(long seed, double share, Coverage coverage) {
+        this.seed = seed;
+        this.share = share;
+        this.coverage = coverage;
+    }
+
+    @Override
+    public void reached(String place) {
+        coverage.saw(Coverage.MARK + place);
+    }
+
+    @Override
+    public int size(String name, int least, int usual) {
+        return sizes.computeIfAbsent(name, first -> {
+            // Each size has its own random numbers, so a new size in the product does not change the other sizes.
+            Random random = Settings.randomOf(seed + ((long) name.hashCode() << Integer.SIZE));
+            int small = Math.max(least, Settings.nearBoundary(random, Math.min(usual, least * pick(random, 2, 8, 64))));
+            return random.nextDouble() < share ? small : usual;
+        });
+    }
+
+    @Override
+    public String toString() {
+        return sizes.toString();
+    }
+}

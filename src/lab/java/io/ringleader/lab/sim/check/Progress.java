@@ -1,0 +1,237 @@
+package io.ringleader.lab.sim.check;
+
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimulationFailure;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Fault;
+import io.ringleader.lab.sim.fault.Hit;
+import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.raft.Raft;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Checks progress under faults that never end. It chooses a <i>core</i>: nodes that have a majority of the voters of
+ * every partition, with intact data. It heals only these nodes and the links between them. All other faults stay as
+ * they are, including cuts in one direction. Then, within a bounded time,
+ *
+ * <ul>
+ *   <li>every node of the core must serve reads and writes of every partition,
+ *   <li>so must every healthy node that reaches a voter in the core, directly or through one other node,
+ *   <li>and terms must stop growing.
+ * </ul>
+ */
+public final class Progress {
+    /** The time for connections, elections and catching up, if disks are fast. */
+    private static final long BOUND_MILLIS = 15_000;
+    /** The bound grows by the time of this many syncs. */
+    private static final int BOUND_SYNCS = 30;
+    /** The cluster has settled when all is well for this long. */
+    private static final long SETTLED_MILLIS = 2_000;
+
+    private static final long PAUSE_MILLIS = 400;
+    /** If the disks of the core are fast and all links work, no client waits this long in a settled cluster. */
+    private static final long WAIT_MAX_MILLIS = 500;
+    /** A settled partition may still have a few elections, because leaderships return to their preferred nodes. */
+    private static final int LATE_TERMS_MAX = 3;
+    /** A replica finds out that there is no memory only when it executes a committed write. */
+    private static final Set<String> AGREED = Set.of("STORED", "SERVER_ERROR out of memory storing object");
+
+    private final Scene scene;
+    private final SimCluster cluster;
+    private final Answers answers;
+    private final long syncMillis;
+    private final boolean keepsUp;
+    private final Set<Integer> core = new TreeSet<>();
+    private final Map<Integer, TextClient> probes = new TreeMap<>();
+    private List<Long> terms = List.of();
+    private int underWay;
+    /** What went wrong in the latest round of commands; empty if all went well. */
+    private String wrong = "";
+
+    /** @param syncMillis how long each healthy disk needs for a sync */
+    public Progress(Scene scene, Answers answers, long syncMillis, boolean keepsUp) {
+        this.scene = scene;
+        this.cluster = scene.cluster();
+        this.answers = answers;
+        this.syncMillis = syncMillis;
+        this.keepsUp = keepsUp;
+    }
+
+    /** Chooses a core, heals it, and waits until the cluster has settled. */
+    public void healCore() {
+        drawCore();
+        scene.heal(trouble -> core.containsAll(trouble.nodes) && !trouble.is(Fault.Trait.HARMLESS));
+        cluster.note("only " + core + " are healed, and these troubles stay: " + scene.harm());
+        long boundMillis = BOUND_MILLIS + cluster.options().slowWorkMillis() + BOUND_SYNCS * syncMillis;
+        long changedMillis = cluster.nowMillis();
+        for (long wellMillis = changedMillis; cluster.nowMillis() - wellMillis < SETTLED_MILLIS; ) {
+            long askedMillis = cluster.nowMillis();
+            List<Long> before = terms;
+            changedMillis = round() ? changedMillis : cluster.nowMillis();
+            if (wrong.isEmpty() && !terms.equals(before)) {
+                wrong = "Terms keep growing: from " + before + " to " + terms;
+            }
+            if (!wrong.isEmpty() && askedMillis > changedMillis + boundMillis) {
+                throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
+            }
+            wellMillis = wrong.isEmpty() ? wellMillis : cluster.nowMillis();
+        }
+        answers.promise(core);
+    }
+
+    /** Lets time pass in the settled cluster, and requires that it keeps serving. */
+    public void keepServing(long millis) {
+        List<Long> before = terms;
+        long endMillis = cluster.nowMillis() + millis;
+        while (cluster.nowMillis() < endMillis) {
+            if (!round()) {
+                healCore(); // a node has ended because of a fault that was waiting for it
+                return;
+            } else if (!wrong.isEmpty()) {
+                throw failure("Service does not last. " + wrong);
+            }
+        }
+        if (IntStream.range(0, terms.size()).anyMatch(each -> terms.get(each) - before.get(each) > LATE_TERMS_MAX)) {
+            throw failure("Terms keep growing: from " + before + " to " + terms + " within " + millis + " ms");
+        }
+    }
+
+    /** Called before anything else changes in the cluster. */
+    public void end() {
+        answers.promise(Set.of());
+        probes.values().forEach(TextClient::close);
+        probes.clear();
+    }
+
+    /** Leaves out as many nodes as possible, or nearly as many. Prefers to leave out nodes with troubles. */
+    private void drawCore() {
+        List<Integer> nodes = new ArrayList<>(cluster.nodes());
+        Collections.shuffle(nodes, scene.random());
+        if (scene.random().nextInt(4) > 0) {
+            nodes.sort(Comparator.comparing(node -> scene.harm().stream().noneMatch(each -> each.hit.node() == node)));
+        }
+        core.clear();
+        core.addAll(nodes);
+        for (int node : nodes) {
+            core.remove(node);
+            if (!scene.atlas().isEnough(core) || scene.random().nextInt(8) == 0) {
+                core.add(node);
+            }
+        }
+    }
+
+    /** Writes and reads each partition at each node that must serve it. Returns whether the same nodes are still up. */
+    private boolean round() {
+        List<Integer> up = up();
+        core.forEach(scene::start);
+        wrong = "";
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            for (int node : cluster.nodes()) {
+                if (mustServe(node, partition)) {
+                    probe(node, partition);
+                }
+            }
+        }
+        cluster.runMillis(PAUSE_MILLIS);
+        cluster.runUntil(() -> underWay == 0, Hit.FOREVER, "all probes have ended");
+        terms = IntStream.range(0, cluster.config().partitions())
+                .mapToObj(this::termOf)
+                .toList();
+        return up.equals(up());
+    }
+
+    private List<Integer> up() {
+        return cluster.nodes().stream().filter(cluster::isUp).toList();
+    }
+
+    private long termOf(int partition) {
+        return voters(partition)
+                .mapToLong(node -> cluster.rafts(node).get(partition).term())
+                .max()
+                .orElse(0);
+    }
+
+    private Stream<Integer> voters(int partition) {
+        return core.stream().filter(node -> {
+            Raft replica = cluster.rafts(node).get(partition);
+            return replica != null && replica.isVoter();
+        });
+    }
+
+    /** A node outside the ring may not know the address of a replaced machine, so it need not serve. */
+    private boolean mustServe(int node, int partition) {
+        return isMember(node)
+                && (core.contains(node)
+                        || voters(partition)
+                                .anyMatch(voter -> cluster.nodes().stream()
+                                        .anyMatch(via -> areLinked(node, via) && areLinked(via, voter))));
+    }
+
+    private boolean isMember(int node) {
+        return cluster.ring().nodes().contains(cluster.member(node));
+    }
+
+    private boolean areLinked(int one, int other) {
+        List<Integer> both = List.of(one, other);
+        return both.stream()
+                        .allMatch(node -> cluster.isUp(node)
+                                && isMember(node)
+                                && cluster.node(node).ring().equals(Optional.of(cluster.ring())))
+                && scene.harm().stream().noneMatch(trouble -> both.containsAll(trouble.nodes));
+    }
+
+    private void probe(int node, int partition) {
+        TextClient client = probes.compute(
+                node * cluster.config().partitions() + partition,
+                (key, old) ->
+                        old == null || old.isClosed() ? cluster.clientHost().unjudgedClient(node) : old);
+        boolean isFast = keepsUp && scene.harm().stream().allMatch(trouble -> trouble.nodes.size() == 1);
+        long askedMillis = cluster.nowMillis();
+        String key = cluster.keyOf(partition, 1);
+        for (String command : List.of(TextClient.set(key, 0, "x"), "get " + key)) {
+            underWay++;
+            client.sendWithin(4 * cluster.options().commandTimeoutMillis, command, answer -> {
+                underWay--;
+                long waitedMillis = cluster.nowMillis() - askedMillis;
+                String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
+                        + waitedMillis + " ms";
+                if (!AGREED.contains(answer) && !answer.endsWith("END")) {
+                    wrong = core.contains(node) ? "A healthy majority does not serve: " + what : wrong;
+                    wrong = wrong.isEmpty() ? "A node that reaches a healthy majority does not serve: " + what : wrong;
+                } else if (wrong.isEmpty() && isFast && core.contains(node) && waitedMillis > WAIT_MAX_MILLIS) {
+                    wrong = "A healthy majority lets clients wait: " + what;
+                }
+            });
+        }
+    }
+
+    private SimulationFailure failure(String what) {
+        StringBuilder replicas = new StringBuilder();
+        for (int node : up()) {
+            cluster.rafts(node)
+                    .forEach((partition, raft) -> replicas.append(String.format(
+                            Locale.ROOT,
+                            "%n  partition %d at node %d: %s in term %d, commit %d of %d, %s",
+                            partition,
+                            node,
+                            raft.role(),
+                            raft.term(),
+                            raft.commitIndex(),
+                            raft.lastIndex(),
+                            raft.configuration())));
+        }
+        return cluster.failure(
+                what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm() + replicas, null);
+    }
+}

@@ -1,0 +1,75 @@
+package io.ringleader.lab.sim.check;
+
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.node.Servers;
+import io.ringleader.raft.Configuration;
+import io.ringleader.ring.Ring;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Checks that a whole zone may fail at any moment, if {@code ringleader check} says so for every ring so far: the voters
+ * in the other zones must always be a majority, even while replicas move.
+ */
+public final class ZoneWatch {
+    private static final long LOOK_MILLIS = 50;
+
+    private final SimCluster cluster;
+    /** The zones that no ring so far needs for a majority. */
+    private final Set<String> dispensable = new TreeSet<>();
+
+    private long version;
+
+    public ZoneWatch(SimCluster cluster) {
+        this.cluster = cluster;
+        cluster.nodes().forEach(node -> cluster.member(node).zone().ifPresent(dispensable::add));
+    }
+
+    public void watch() {
+        RingRecord record = cluster.ring();
+        if (record.version() > version + 1) {
+            return; // a ring was in force too briefly to be seen
+        } else if (record.version() > version) {
+            version = record.version();
+            Ring ring = record.ring();
+            dispensable.removeIf(
+                    zone -> IntStream.range(0, ring.partitions()).anyMatch(each -> needs(ring.replicas(each), zone)));
+        }
+        for (int partition = 0; partition < record.partitions(); partition++) {
+            int leader = cluster.leaderOf(partition);
+            if (leader != 0 && version > 1) {
+                Configuration configuration =
+                        cluster.rafts(leader).get(partition).configuration();
+                require(partition, configuration.voters());
+                require(partition, configuration.nextVoters());
+            }
+        }
+        if (!dispensable.isEmpty()) {
+            cluster.world().after(LOOK_MILLIS, this::watch);
+        }
+    }
+
+    private void require(int partition, List<Long> voters) {
+        List<Integer> nodes = voters.stream().map(Servers::nodeOf).toList();
+        for (String zone : dispensable) {
+            if (!nodes.isEmpty() && needs(nodes, zone)) {
+                throw cluster.failure(
+                        "A partition depends on one zone: partition " + partition + " has the voters " + nodes
+                                + ", and needs " + zone,
+                        null);
+            }
+        }
+    }
+
+    private boolean needs(List<Integer> nodes, String zone) {
+        return 2
+                        * nodes.stream()
+                                .filter(node -> cluster.member(node).zone().equals(Optional.of(zone)))
+                                .count()
+                >= nodes.size();
+    }
+}

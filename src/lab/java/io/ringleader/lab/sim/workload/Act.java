@@ -1,0 +1,55 @@
+package io.ringleader.lab.sim.workload;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.lab.sim.TextClient;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What a client of a {@link Crowd} can send. */
+enum Act {
+    SET(crowd -> crowd.set(crowd.key(), 0)),
+    SET_TO_EXPIRE(crowd -> crowd.set(crowd.key(), crowd.seconds())),
+    /** Values change their size, so they leave holes. */
+    RESIZE(crowd -> "delete " + crowd.key() + " noreply\r\n" + TextClient.set(crowd.key(), 0, crowd.anyValue())),
+    APPEND(crowd -> crowd.oneIn(4) ? "append " + crowd.key() + " 0 0 1\r\n7" : crowd.set(crowd.key(), 0)),
+    DELETE(crowd -> "delete " + crowd.key()),
+    INCREMENT(crowd -> "incr " + crowd.key() + " 1"),
+    GET(crowd -> "get " + crowd.key()),
+    GET_SEVERAL(crowd -> "get " + String.join(" ", crowd.keys())),
+    GET_AND_TOUCH(crowd -> "gat " + (crowd.oneIn(2) ? 0 : crowd.seconds()) + " " + String.join(" ", crowd.keys())),
+    META_GET(crowd -> "mg " + crowd.key() + " v N30 R30 t h l"),
+    MARK_STALE(crowd -> "md " + crowd.key() + " I T30"),
+    /** The node keeps the old versions of the items until the whole pipeline has taken effect. */
+    PIPELINE(crowd -> crowd.keys().stream().map(crowd::silentChange).collect(Collectors.joining()) + "mn"),
+    CHURN(Crowd::churn),
+    TRANSACTION(crowd -> {
+        String sets = crowd.keys().stream()
+                .distinct()
+                .limit(crowd.oneIn(4) ? 1_100 : 2)
+                .map(key -> crowd.shareOfSet(key) + "\r\n")
+                .collect(Collectors.joining());
+        return "append ringleader:transaction 0 0 " + sets.length() + "\r\n" + sets;
+    }),
+    CONVERSATION(crowd -> crowd.conversation() + Crowd.THEN + (crowd.oneIn(5) ? "rollback" : "commit")),
+    STATS(crowd -> "stats "
+            + pick(
+                    crowd.random,
+                    "",
+                    "raft",
+                    "memory",
+                    "settings",
+                    "conns",
+                    "items",
+                    "slabs",
+                    "sizes",
+                    "transactions",
+                    "ring")),
+    INSPECT(crowd -> pick(crowd.random, "version", "me " + crowd.key(), "verbosity 1", "stats reset", "nonsense"));
+
+    final Function<Crowd, String> command;
+
+    Act(Function<Crowd, String> command) {
+        this.command = command;
+    }
+}

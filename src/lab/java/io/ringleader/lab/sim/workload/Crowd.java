@@ -1,0 +1,307 @@
+package io.ringleader.lab.sim.workload;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.config.Limits;
+import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Hit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Clients that put load on the cluster: few or hundreds, with small or large values, on a few hot keys or on enough keys
+ * to fill the memory. They do not check what they read. The checks of errors, times and memory judge the effects.
+ */
+public final class Crowd extends PausingClients<SimCluster> {
+    /** Separates commands that each have an answer. */
+    static final String THEN = "\0";
+
+    private static final int CHURNED_KEYS = 64;
+    private static final int CHURNED_ROUNDS = 5;
+    private static final int ITEM_BYTES = 100;
+    private static final int FILLING_KEYS_MAX = 4_000;
+    private static final long EXPIRED_MILLIS = 15_000;
+
+    /**
+     * How the clients behave.
+     *
+     * @param keys how many keys they use, besides the keys that fill the memory
+     * @param keyBytes with long keys, even a read needs much memory while it waits
+     * @param widthMax the greatest number of keys in one command or pipeline
+     * @param fillPercent how full the memory is at the beginning; with 100, nodes refuse writes
+     * @param isRude whether some clients do not read their answers, or leave a transaction open
+     * @param trafficBytes the clients stop after this many bytes, so that the run stays cheap
+     * @param acts few kinds of commands in most runs, because one command may free what another has left behind
+     */
+    public record Habits(
+            int clients,
+            int keys,
+            int keyBytes,
+            int valueBytes,
+            int widthMax,
+            int fillPercent,
+            boolean isRude,
+            long trafficBytes,
+            List<Act> acts) {
+        /** Draws a few clients that can go on for minutes without needing more memory. */
+        public static Habits steady(Random random) {
+            return new Habits(
+                    6, pick(random, 2, 24, 96), pick(random, 1, 230), 15, 40, 0, false, Long.MAX_VALUE, acts(random));
+        }
+
+        /** Draws clients that take as much as they can get. */
+        public static Habits greedy(Random random, int itemMaxBytes, int fillPercent, long trafficBytes) {
+            int valueBytes = fillPercent > 0 && trafficBytes > 16 << 20
+                    ? Math.min(itemMaxBytes, pick(random, 30_000, 100_000, 300_000, 1_000_000, itemMaxBytes))
+                    : Settings.nearBoundary(random, pick(random, 100, itemMaxBytes, itemMaxBytes));
+            return new Habits(
+                    pick(random, 2, 6, 30, 30, 250),
+                    pick(random, 2, 4, 30, 200),
+                    pick(random, 1, 1, 230),
+                    valueBytes,
+                    pick(random, 4, 4, 70, 1_100),
+                    fillPercent,
+                    random.nextInt(3) == 0,
+                    trafficBytes,
+                    acts(random));
+        }
+
+        private static List<Act> acts(Random random) {
+            List<Act> all = List.of(Act.values());
+            List<Act> acts = new ArrayList<>(Settings.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
+            acts.add(pick(random, Act.GET_SEVERAL, Act.GET_SEVERAL, Act.SET, Act.SET_TO_EXPIRE, acts.get(0)));
+            return acts;
+        }
+    }
+
+    private final Habits habits;
+    private final String prefix;
+    private final List<String> keys = new ArrayList<>();
+    /** If this is not 0, all clients use this node while it is up. */
+    private final int home;
+
+    private long trafficBytes;
+    private int churned;
+    private boolean isEmptied;
+
+    public Crowd(SimCluster cluster, Random random, String name, Habits habits) {
+        super(cluster, random, habits.clients);
+        this.habits = habits;
+        prefix = name + "k".repeat(habits.keyBytes);
+        home = random.nextBoolean() ? cluster.anyNode(random) : 0;
+        trafficBytes = habits.trafficBytes;
+    }
+
+    @Override
+    public void prepare() {
+        Limits limits = cluster.config().limits();
+        long roomBytes =
+                limits.memoryBytes() * cluster.nodes().size() / cluster.config().replicas();
+        long itemBytes = habits.valueBytes + prefix.length() + ITEM_BYTES;
+        long filling = habits.fillPercent == 100 ? FILLING_KEYS_MAX : roomBytes / 100 * habits.fillPercent / itemBytes;
+        long count =
+                Math.max(Math.min(habits.keys, 2 + trafficBytes / 4 / itemBytes), Math.min(filling, FILLING_KEYS_MAX));
+        int[] refusals = new int[1];
+        TextClient client = cluster.client(cluster.anyNode(random));
+        while (keys.size() < count && refusals[0] < cluster.config().partitions()) {
+            for (long bytes = 0; bytes < 32 << 10 && keys.size() < count; bytes += itemBytes) {
+                keys.add(prefix + keys.size());
+                client.send(
+                        set(keys.get(keys.size() - 1), 0), answer -> refusals[0] += answer.equals("STORED") ? 0 : 1);
+            }
+            cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the items of a crowd are stored");
+        }
+        client.close();
+        cluster.note("a crowd has stored " + (keys.size() - refusals[0]) + " of " + keys.size() + " items");
+    }
+
+    @Override
+    void begin(int client) {
+        if (trafficBytes <= 0) {
+            retire();
+            return;
+        }
+        if (clients[client] == null || clients[client].isClosed()) {
+            clients[client] = cluster.client(
+                    cluster.nodes().contains(home) && cluster.isUp(home) ? home : cluster.anyNode(random));
+        }
+        TextClient asking = clients[client];
+        if (isRude(client)) {
+            beRude(asking);
+            retire();
+            return;
+        }
+        List<String> commands = List.of(nextCommand().split(THEN));
+        int[] left = {commands.size()};
+        for (String command : commands) {
+            trafficBytes -= command.length() + ITEM_BYTES;
+            asking.send(command, answer -> {
+                trafficBytes -= answer.length();
+                if (--left[0] == 0) {
+                    rest(client);
+                }
+            });
+        }
+    }
+
+    private boolean isRude(int client) {
+        return habits.isRude && client % 3 == 1;
+    }
+
+    private String nextCommand() {
+        return habits.acts.get(random.nextInt(habits.acts.size())).command.apply(this);
+    }
+
+    /** Leaves a transaction open, or asks for much and reads nothing: many values, a backup, or the list of all keys. */
+    private void beRude(TextClient client) {
+        if (oneIn(3)) {
+            Stream.of(conversation().split(THEN)).forEach(command -> client.send(command, answer -> {}));
+            return;
+        }
+        int holder = 1 + random.nextInt(1_000);
+        String backup = "backup " + random.nextInt(cluster.config().partitions()) + " " + holder + " cas";
+        String command = pick(
+                random,
+                Act.GET_SEVERAL.command.apply(this),
+                Act.GET_AND_TOUCH.command.apply(this),
+                backup,
+                backup,
+                "lru_crawler metadump all",
+                "watch fetchers mutations");
+        client.send(command.equals(backup) ? "backup hold " + holder + " 300" : "version", answer -> {
+            if (!client.isClosed()) {
+                client.setReading(false);
+                client.sendOnly((command + "\r\n").repeat(command.startsWith("g") ? 4 : 1));
+            }
+        });
+    }
+
+    @Override
+    public void stop() {
+        super.stop();
+        for (int client = 0; client < clients.length; client++) {
+            if (clients[client] != null && isRude(client)) {
+                clients[client].close();
+            }
+        }
+    }
+
+    // ---- parts of commands
+
+    boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    /** Half of the commands go to two hot keys. */
+    String key() {
+        return keys.get(random.nextInt(oneIn(2) ? Math.min(2, keys.size()) : keys.size()));
+    }
+
+    /** Returns keys whose values are not much more than the remaining traffic. */
+    List<String> keys() {
+        long affordable = Math.max(4, Math.min(habits.trafficBytes, 1 << 30) / 8 / (habits.valueBytes + ITEM_BYTES));
+        int count = Math.max(2, Settings.nearBoundary(random, (int) Math.min(habits.widthMax, affordable)));
+        int first = random.nextInt(keys.size());
+        trafficBytes -= (long) count * ITEM_BYTES;
+        return IntStream.range(first, first + count)
+                .mapToObj(each -> keys.get(each % keys.size()))
+                .toList();
+    }
+
+    int seconds() {
+        return 1 + random.nextInt(pick(random, 3, 100));
+    }
+
+    String anyValue() {
+        return "7".repeat(Settings.nearBoundary(random, habits.valueBytes));
+    }
+
+    String set(String key, int seconds) {
+        return TextClient.set(key, seconds, "7".repeat(habits.valueBytes));
+    }
+
+    /** Returns a set with less than half of the usual value, or with a tiny value. */
+    String shareOfSet(String key) {
+        return TextClient.set(key, 0, "7".repeat(habits.widthMax > 4 ? 3 : habits.valueBytes * 2 / 5));
+    }
+
+    String silentChange(String key) {
+        trafficBytes -= habits.valueBytes / 4;
+        return (oneIn(8) ? "incr " + key + " 1" : "touch " + key + " 86400") + " noreply\r\n";
+    }
+
+    /** Returns {@code begin} and some commands, which are sometimes too large for one transaction. */
+    String conversation() {
+        StringBuilder commands = new StringBuilder("begin");
+        for (int i = pick(random, 1, 2, 3, 10); i > 0; i--) {
+            commands.append(THEN)
+                    .append(pick(
+                                    random,
+                                    Act.SET,
+                                    Act.SET,
+                                    Act.GET,
+                                    Act.GET_SEVERAL,
+                                    Act.INCREMENT,
+                                    Act.DELETE,
+                                    Act.APPEND,
+                                    Act.META_GET)
+                            .command
+                            .apply(this));
+        }
+        return commands.toString();
+    }
+
+    /**
+     * Stores new keys and deletes nearly all older keys, as a program with sessions does. The node must not keep memory
+     * for deleted keys. Their names are used again, because otherwise the hash table would keep growing.
+     */
+    String churn() {
+        StringBuilder commands = new StringBuilder();
+        for (int i = oneIn(8) ? CHURNED_KEYS : 0; i > 0; i--, churned++) {
+            int all = CHURNED_KEYS * CHURNED_ROUNDS;
+            String key = "churn" + (churned % CHURNED_KEYS == 0 ? all + churned : churned % all);
+            commands.append("set " + key + " 0 " + (86_400 + churned) + " 1 noreply\r\n7\r\n");
+            commands.append("delete churn" + (churned + CHURNED_KEYS) % all + " noreply\r\n");
+        }
+        return commands + "mn";
+    }
+
+    // ---- at the end
+
+    /** Lets the items that have filled the memory expire. They must make room although no client touches them again. */
+    @Override
+    public void verify(int node) {
+        if (habits.fillPercent == 0 || isEmptied) {
+            return;
+        }
+        isEmptied = true;
+        sendForAll(node, "touch %s 1");
+        cluster.runMillis(EXPIRED_MILLIS);
+        long before = storedBytes();
+        sendForAll(node, "delete %s");
+        cluster.runMillis(1_000);
+        if (before - storedBytes() > cluster.config().limits().memoryBytes() / 10) {
+            throw cluster.failure(
+                    "Expired items keep their memory: deleting them frees " + (before - storedBytes()) + " bytes",
+                    null);
+        }
+    }
+
+    private void sendForAll(int node, String command) {
+        TextClient client = cluster.client(node);
+        keys.forEach(key -> client.send(command.formatted(key), answer -> {}));
+        cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the items of a crowd are removed");
+        client.close();
+    }
+
+    private long storedBytes() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> cluster.node(node).storedBytes())
+                .sum();
+    }
+}

@@ -1,0 +1,91 @@
+package io.ringleader.lab.sim.workload;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Scene;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * A client that stores a key, and then asks any node for the list of its keys. A list must name no key twice. Without
+ * recent troubles, it must name each stored key whose partition has a replica on the node.
+ */
+final class KeyLists extends PausingClients<SimCluster> {
+    private static final Pattern KEY = Pattern.compile("^(?:key=|ITEM )(listed\\d+) ", Pattern.MULTILINE);
+    private static final Pattern LAST_LINE = Pattern.compile("(END|BUSY.*|SERVER_ERROR.*|\\(connection lost\\))$");
+    private static final long UNREST_MILLIS = 10_000;
+
+    private final Scene scene;
+    private final Coverage coverage;
+    private final boolean keepsUp;
+    private final List<String> stored = new ArrayList<>();
+
+    /** @param keepsUp whether replicas catch up within the time for which a node waits before it lists its keys */
+    KeyLists(Scene scene, Random random, Coverage coverage, boolean keepsUp) {
+        super(scene.cluster(), random, 2);
+        this.scene = scene;
+        this.coverage = coverage;
+        this.keepsUp = keepsUp;
+    }
+
+    @Override
+    void begin(int client) {
+        int node = cluster.anyNode(random);
+        String key = "listed" + random.nextInt(100);
+        TextClient writer = cluster.client(cluster.anyNode(random));
+        writer.send(TextClient.set(key, 0, "x"), answer -> {
+            writer.close();
+            if (answer.equals("STORED")) {
+                stored.add(key);
+            }
+            if (random.nextInt(4) > 0) {
+                rest(client);
+                return;
+            }
+            clients[client] = cluster.client(node);
+            clients[client].sendOnly(pick(random, "lru_crawler metadump all", "stats cachedump 1 0") + "\r\n");
+            read(client, node, List.copyOf(stored), cluster.nowMillis(), new StringBuilder());
+        });
+    }
+
+    private void read(int client, int node, List<String> expected, long askedMillis, StringBuilder list) {
+        clients[client].expect(lines -> {
+            list.append(lines).append('\n');
+            if (!LAST_LINE.matcher(lines.substring(lines.lastIndexOf('\n') + 1)).matches()) {
+                read(client, node, expected, askedMillis, list);
+                return;
+            }
+            List<String> keys =
+                    KEY.matcher(list).results().map(key -> key.group(1)).toList();
+            boolean isExact = keepsUp
+                    && lines.endsWith("END")
+                    && scene.harmSince(askedMillis - UNREST_MILLIS).isEmpty();
+            List<String> missing = expected.stream()
+                    .filter(key -> isExact
+                            && !keys.contains(key)
+                            && cluster.ring().version() == 1
+                            && cluster.rafts(node).containsKey(cluster.partitionOf(key)))
+                    .toList();
+            if (!missing.isEmpty() || Set.copyOf(keys).size() < keys.size()) {
+                throw cluster.failure(
+                        "A list of keys is wrong: node " + node + " lists " + keys + ", and lacks " + missing, null);
+            }
+            if (isExact) {
+                coverage.saw(Workload.LISTED);
+            }
+            clients[client].close();
+            rest(client);
+        });
+    }
+
+    @Override
+    public void verify(int node) {
+        // Every list was checked when it arrived.
+    }
+}

@@ -1,0 +1,123 @@
+package io.ringleader.lab.sim.workload;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.NodeFaults;
+import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.fault.Trouble;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Clients that each have keys of their own, so they know each answer in advance, see {@link LibraryClient}. Other
+ * connections look at the same keys at any node, see {@link Values}.
+ *
+ * <p>Suppose a process stands still for longer than a command may take, and its client repeats its work at another
+ * node. When the process continues, the old commands must not overwrite the new values.
+ */
+final class OwnKeys extends PausingClients<SimCluster> {
+    private static final int CLIENTS = 2;
+    private static final long UNREST_MILLIS = 2_000;
+
+    /** A client has given up a node, and has then set its keys to this value at another node. */
+    record Overwritten(List<String> keys, String value, int node, long sentMillis, long nowMillis) {}
+
+    final Values values;
+    /** The kinds of commands that the clients use. */
+    final List<Call.Kind> kinds;
+
+    final int pipelineMax;
+    /** The share of the writes that have {@code noreply}. */
+    final double quietShare;
+    /** Whether clients give up if a command takes much longer than the command timeout. */
+    final boolean givesUp;
+
+    final List<Overwritten> overwritten = new ArrayList<>();
+    private final Scene scene;
+    private final Coverage coverage;
+    private final List<LibraryClient> owners = new ArrayList<>();
+
+    /** @param earlyMillis by how much items may expire too early */
+    OwnKeys(Scene scene, Random random, Coverage coverage, long earlyMillis) {
+        super(scene.cluster(), random, CLIENTS);
+        this.scene = scene;
+        this.coverage = coverage;
+        values = new Values(cluster, earlyMillis == 0);
+        List<Call.Kind> all = List.of(Call.Kind.values());
+        kinds = new ArrayList<>(Settings.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
+        kinds.add(cluster.options().clientAccess.refusedSetRemoves() ? Call.Kind.SET_TOO_LARGE : Call.Kind.SET);
+        if (cluster.options().itemMaxBytes > 16 << 10) {
+            kinds.replaceAll(kind -> kind == Call.Kind.SET_TOO_LARGE ? Call.Kind.SET : kind); // too expensive
+        }
+        pipelineMax = pick(random, 1, 3, 6, 8);
+        quietShare = pick(random, 0.0, 0.3, 1.0);
+        givesUp = random.nextInt(4) > 0;
+        for (int i = 0; i < CLIENTS; i++) {
+            owners.add(new LibraryClient(cluster, this));
+        }
+    }
+
+    /** Returns how long a client waits for an answer before it gives up. */
+    long patienceMillis() {
+        return cluster.options().commandTimeoutMillis + 1_500;
+    }
+
+    @Override
+    void begin(int client) {
+        if (random.nextInt(3) == 0) {
+            values.look(cluster.anyNode(random), owners.get(client).keys());
+        } else {
+            owners.get(client).act();
+        }
+        rest(client);
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return owners.stream().allMatch(LibraryClient::isIdle);
+    }
+
+    @Override
+    public void verify(int node) {
+        owners.forEach(owner -> values.look(node, owner.keys()));
+        owners.forEach(LibraryClient::audit);
+        cluster.runUntil(this::isAnswered, 10 * patienceMillis(), "all clients have read their own keys");
+        TextClient client = cluster.client(node);
+        for (Overwritten each :
+                overwritten.stream().filter(this::hadOnlyLongPause).toList()) {
+            coverage.saw(Workload.OVERWRITTEN);
+            for (String key : each.keys) {
+                if (!each.value.equals(client.value(key))) {
+                    throw cluster.failure(
+                            "An old command of a paused node has taken effect: " + each + ", but " + key + " is "
+                                    + client.value(key),
+                            null);
+                }
+            }
+        }
+        client.close();
+    }
+
+    /**
+     * Returns whether the node stood still for long, and nothing else happened before the client overwrote its keys. If
+     * all loops share a thread, the pause may begin while a batch is on its way to the socket, and nothing stops it.
+     */
+    private boolean hadOnlyLongPause(Overwritten write) {
+        List<Trouble> troubles = scene.harmSince(write.sentMillis - UNREST_MILLIS).stream()
+                .filter(each -> each.beganMillis <= write.nowMillis)
+                .toList();
+        long longMillis = 2 * cluster.options().commandTimeoutMillis + 3_000;
+        return cluster.options().loopThreads > 1
+                && troubles.stream().allMatch(each -> each.hit == troubles.get(0).hit)
+                && troubles.stream()
+                        .anyMatch(each -> each.hit.fault() == NodeFaults.PAUSED
+                                && each.hit.node() == write.node
+                                && each.endedMillis() > write.nowMillis
+                                && each.endedMillis() - each.beganMillis >= longMillis);
+    }
+}

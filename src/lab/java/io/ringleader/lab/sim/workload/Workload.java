@@ -1,0 +1,121 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.fault.Scene;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/** The kinds of clients that check the contents of their answers. Each run draws a few kinds. */
+public enum Workload {
+    /** All commands of all protocols, see {@link MixedWorkload}. */
+    HISTORY,
+    WHOLE_TRANSACTIONS,
+    QUIET_READS,
+    LISTS,
+    BANK,
+    LIFETIMES,
+    BACKUPS,
+    KEY_LISTS,
+    LOCKS,
+    ORDERED_WRITES,
+    OWN_KEYS;
+
+    static final String TURN = "pipelines: the holder of a lock found what the one before had written";
+    static final String ROW = "pipelines: a row of changes was read from its end";
+    static final String TRANSACTION = "transactions: one over several keys was done";
+    static final String BESIDE = "transactions: something on one of their keys was done beside them";
+    static final String REFUSED = "transactions: one was refused";
+    static final String UNKNOWN = "transactions: one had an unknown outcome";
+    static final String SENT_AGAIN = "transactions: one was sent again and found done, or was done then";
+    static final String TRANSFER = "bank: a transfer was done";
+    static final String AUDIT = "bank: all accounts were seen at one moment";
+    static final String NO_ROOM = "bank: there was no room for what went with a transfer";
+    static final String SEEN = "transactions: several keys were read at one moment";
+    static final String SEEN_BESIDE = "transactions: several keys were read at one moment while one changed them";
+    static final String ENDED = "times to live: an item ended when it should";
+    static final String BACKUP = "backup: one was made while the cluster served";
+    static final String RESTORE = "backup: one was restored in a new cluster";
+    static final String LISTED = "lists of keys: one was complete";
+    static final String OVERWRITTEN = "own keys: a client gave up a paused node, and overwrote its keys elsewhere";
+
+    /** Returns the situations that must occur at least once in a suite of runs. */
+    public static List<String> expectedCoverage() {
+        List<String> expected = MixedWorkload.expectedCoverage();
+        expected.addAll(List.of(
+                TURN,
+                ROW,
+                TRANSACTION,
+                BESIDE,
+                REFUSED,
+                UNKNOWN,
+                SENT_AGAIN,
+                TRANSFER,
+                AUDIT,
+                SEEN,
+                SEEN_BESIDE,
+                ENDED,
+                BACKUP,
+                RESTORE,
+                LISTED));
+        return expected;
+    }
+
+    /** Returns whether the checks of these clients hold if other clients flush all keys. */
+    public boolean bearsFlushes() {
+        return this == HISTORY || this == WHOLE_TRANSACTIONS || this == QUIET_READS;
+    }
+
+    /** Returns whether the checks of these clients hold if the memory is full, so that writes without answers fail. */
+    public boolean bearsFullMemory() {
+        return this != LOCKS && this != ORDERED_WRITES && this != OWN_KEYS;
+    }
+
+    /**
+     * Creates the clients of these kinds.
+     *
+     * @param history the clients of {@link #HISTORY}
+     * @param letterBytes the size of the large values that transfers write; 0 if they write none
+     */
+    public static List<Clients> create(
+            Set<Workload> kinds,
+            Scene scene,
+            Coverage coverage,
+            MixedWorkload history,
+            int letterBytes,
+            boolean keepsUp) {
+        SimCluster cluster = scene.cluster();
+        Random random = new Random(scene.random().nextLong());
+        Mix mix = history.mix();
+        PartitionAges ages = kinds.contains(LIFETIMES) || kinds.contains(BACKUPS) ? new PartitionAges(cluster) : null;
+        List<Clients> all = new ArrayList<>();
+        for (Workload kind : kinds) {
+            all.add(
+                    switch (kind) {
+                        case HISTORY -> history;
+                        case WHOLE_TRANSACTIONS ->
+                            history.notifyOfFlushes(
+                                    new WholeTransactions(cluster, random, coverage, mix.flushes() > 0));
+                        case QUIET_READS -> new QuietReads(cluster, random);
+                        case LISTS -> new SharedLists(cluster, random, coverage);
+                        case BANK -> new Accounts(cluster, random, coverage, letterBytes);
+                        case LIFETIMES -> new Lifetimes(cluster, random, coverage, ages);
+                        case BACKUPS -> new Backups(scene, random, coverage, ages, witnesses(all));
+                        case KEY_LISTS -> new KeyLists(scene, random, coverage, keepsUp);
+                        case LOCKS -> new LockTurns(cluster, random, coverage);
+                        case ORDERED_WRITES -> new OrderedWrites(cluster, random, coverage);
+                        case OWN_KEYS -> new OwnKeys(scene, random, coverage, mix.earlyMillis());
+                    });
+        }
+        return all;
+    }
+
+    private static List<Backups.Witness> witnesses(List<Clients> all) {
+        return all.stream()
+                .filter(Backups.Witness.class::isInstance)
+                .map(Backups.Witness.class::cast)
+                .toList();
+    }
+}

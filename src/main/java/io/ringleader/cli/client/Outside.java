@@ -1,0 +1,53 @@
+package io.ringleader.cli.client;
+
+import io.ringleader.loop.Clock;
+import java.net.Socket;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+
+/** The sockets, time, threads and randomness that a command uses. The simulator replaces them with simulated ones. */
+public interface Outside extends Clock {
+    Outside REAL = new Outside() {
+        @Override
+        public Socket socket() {
+            return new Socket();
+        }
+
+        @Override
+        public void sleep(long millis) throws InterruptedException {
+            Thread.sleep(millis);
+        }
+
+        @Override
+        public void start(String name, Runnable task) {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return ThreadLocalRandom.current();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long wallMillis() {
+            return System.currentTimeMillis();
+        }
+    };
+
+    /** Returns a socket that is not connected yet. */
+    Socket socket();
+
+    void sleep(long millis) throws InterruptedException;
+
+    /** Runs the task, if possible beside the caller. */
+    void start(String name, Runnable task);
+
+    RandomGenerator random();
+}

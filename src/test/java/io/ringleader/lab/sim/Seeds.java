@@ -1,0 +1,24 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.lab.sim.workload.Workload;
+import java.util.stream.LongStream;
+
+/** Finds seeds by what they draw, because each new draw of the simulator changes the plans of all seeds. */
+final class Seeds {
+    private Seeds() {}
+
+    /** Returns the seeds of short runs whose clients record a history. */
+    static LongStream withHistory() {
+        return LongStream.iterate(1, seed -> seed + 1).filter(seed -> {
+            Plan plan = new Plan(seed);
+            return plan.workloads.contains(Workload.HISTORY)
+                    && plan.workloads.size() <= 2
+                    && plan.tempo == 1
+                    && plan.lasting == Plan.Lasting.NEVER
+                    && plan.greedy == null
+                    && plan.cluster.nodes == 3
+                    && plan.cluster.partitions > 1
+                    && plan.load.keepsUp();
+        });
+    }
+}
