@@ -4,7 +4,8 @@ import io.ringleader.config.ConfigFile.BadValueException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Reads the file of users that may log in, one {@code user:password} in each line. Messages never contain any part of a
@@ -15,25 +16,33 @@ final class AuthFile {
     private static final int LINE_CHARACTERS_MAX = 256;
 
     private static final int USERS_MAX = 1000;
+    private static final Pattern FORMER_USER = Pattern.compile("#[^ :]*:.+");
+    private static final String BELONGS =
+            "This belongs to the name or the password. Delete it if it is there by mistake.";
     static final String REMEDY = "Write one user:password in each line.";
 
     private AuthFile() {}
 
     /**
-     * Returns the password of each user. Blank lines are ignored.
+     * Returns the password of each user. Blank lines and lines that begin with {@code #} are ignored.
      *
      * @param file name of the file in messages
-     * @param warnings receives a sentence about each line with a suspicious character, such as a curly quotation mark
-     *     that a text editor has inserted
+     * @param warnings receives the problem and the remedy for each line that may not mean what its author wanted
      * @throws BadValueException if the file is malformed
      */
-    static Map<String, String> parse(String text, String file, Consumer<String> warnings) throws BadValueException {
+    static Map<String, String> parse(String text, String file, BiConsumer<String, String> warnings)
+            throws BadValueException {
         Map<String, String> passwords = new TreeMap<>();
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             String where = "Line " + (i + 1) + " of " + file;
-            if (line.isBlank()) {
+            if (FORMER_USER.matcher(line).matches()) {
+                warnings.accept(
+                        where + " begins with #, so it is a comment. Up to release 0.3.0, it was a user.",
+                        "If it is meant as a comment, write a space after the #.");
+            }
+            if (line.isBlank() || line.stripLeading().startsWith("#")) {
                 continue;
             }
             int colon = line.indexOf(':');
@@ -49,10 +58,13 @@ final class AuthFile {
                 throw new BadValueException(
                         where + " has a space in the name of the user.", "A client sends the name up to a space.");
             }
-            if (!TextFile.oddity(line).isEmpty()) {
-                warnings.accept(where + ": " + TextFile.SECRET_ODDITY);
+            String password = line.substring(colon + 1);
+            if (password.startsWith(" ")) {
+                warnings.accept(where + " has a space after the colon.", BELONGS);
+            } else if (!TextFile.oddity(line).isEmpty()) {
+                warnings.accept(where + ": " + TextFile.SECRET_ODDITY, BELONGS);
             }
-            if (passwords.put(user, line.substring(colon + 1)) != null) {
+            if (passwords.put(user, password) != null) {
                 throw new BadValueException(where + " names a user for the second time.", "Keep one of the lines.");
             }
         }

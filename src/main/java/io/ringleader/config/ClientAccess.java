@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param idleMillis how long a client may send nothing before the node disconnects it; 0 if it may stay idle forever
  * @param refusedSetRemoves whether a refused set removes the old value, as in memcached
  * @param refuseFlushAll whether {@code flush_all} is refused
+ * @param plainVersion whether {@code version} and {@code stats} show only a release of memcached, and no commit
  */
 public record ClientAccess(
         Optional<Path> authFile,
@@ -22,10 +23,22 @@ public record ClientAccess(
         boolean allowShutdownCommand,
         long idleMillis,
         boolean refusedSetRemoves,
-        boolean refuseFlushAll) {
+        boolean refuseFlushAll,
+        boolean plainVersion) {
     /** Copies the map. */
     public ClientAccess {
         passwords = Collections.unmodifiableMap(new TreeMap<>(passwords));
+    }
+
+    /** The same with the usual answer to {@code version}. */
+    public ClientAccess(
+            Optional<Path> authFile,
+            Map<String, String> passwords,
+            boolean allowShutdownCommand,
+            long idleMillis,
+            boolean refusedSetRemoves,
+            boolean refuseFlushAll) {
+        this(authFile, passwords, allowShutdownCommand, idleMillis, refusedSetRemoves, refuseFlushAll, false);
     }
 
     /** Leaves out the names and the passwords of the users, because this text may be logged. */
@@ -33,6 +46,6 @@ public record ClientAccess(
     public String toString() {
         return "ClientAccess[authFile=" + authFile + ", users=" + passwords.size() + ", allowShutdownCommand="
                 + allowShutdownCommand + ", idleMillis=" + idleMillis + ", refusedSetRemoves="
-                + refusedSetRemoves + ", refuseFlushAll=" + refuseFlushAll + "]";
+                + refusedSetRemoves + ", refuseFlushAll=" + refuseFlushAll + ", plainVersion=" + plainVersion + "]";
     }
 }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
@@ -154,14 +155,16 @@ public final class ConfigFile {
                 cluster.flag("allow_shutdown_command"),
                 timeouts.number(Schema.CLIENT_IDLE),
                 cluster.flag("refused_set_removes"),
-                cluster.flag("refuse_flush_all"));
+                cluster.flag("refuse_flush_all"),
+                cluster.flag("plain_version"));
     }
 
     private Map<String, String> passwords(String name) throws BadValueException {
-        String remedy = "This belongs to the name or the password. Delete it if an editor has added it.";
         try {
             return AuthFile.parse(
-                    TextFile.read(path(name)), name, oddity -> problems.warn("cluster.auth_file", oddity, remedy));
+                    TextFile.read(path(name)),
+                    name,
+                    (problem, remedy) -> problems.warn("cluster.auth_file", problem, remedy));
         } catch (ConfigException e) {
             throw new BadValueException(e.getMessage(), AuthFile.REMEDY);
         }
@@ -170,11 +173,15 @@ public final class ConfigFile {
     /**
      * Reads the users of an {@code auth_file}.
      *
+     * @param warnings receives a message about each suspicious line
      * @throws ConfigException if the file cannot be read or has a mistake
      */
-    public static Map<String, String> loadUsers(Path authFile) throws ConfigException {
+    public static Map<String, String> loadUsers(Path authFile, Consumer<String> warnings) throws ConfigException {
         try {
-            return AuthFile.parse(TextFile.read(authFile), authFile.toString(), oddity -> {});
+            return AuthFile.parse(
+                    TextFile.read(authFile),
+                    authFile.toString(),
+                    (problem, remedy) -> warnings.accept(problem + " " + remedy));
         } catch (BadValueException e) {
             throw TextFile.unreadable(authFile, 0, e.getMessage(), "");
         }

@@ -69,6 +69,7 @@ final class Schema {
                             "reads",
                             "allow_shutdown_command",
                             "refused_set_removes",
+                            "plain_version",
                             "refuse_flush_all"),
             "ring", List.of("version", "virtual_nodes", "load_factor", "placement"),
             "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, CLOCK_DRIFT),

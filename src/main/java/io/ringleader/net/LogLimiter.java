@@ -7,7 +7,7 @@ import java.util.Map;
  * Allows each message to be logged only once per interval. Remembers a limited number of messages, and forgets the
  * oldest first.
  */
-final class LogLimiter {
+public final class LogLimiter {
     private static final int KEYS_MAX = 256;
 
     private final long intervalNanos;
@@ -20,11 +20,11 @@ final class LogLimiter {
         }
     };
 
-    LogLimiter(long intervalNanos) {
+    public LogLimiter(long intervalNanos) {
         this.intervalNanos = intervalNanos;
     }
 
-    boolean mayLog(String key, long nowNanos) {
+    public boolean mayLog(String key, long nowNanos) {
         Long last = lastLoggedNanos.get(key);
         if (last != null && nowNanos - last < intervalNanos) {
             return false;

@@ -53,6 +53,29 @@ class AuthFileTest {
     }
 
     @Test
+    void aLineThatBeginsWithAHashIsAComment() throws Exception {
+        ClusterConfig config = load("# users: one\n  #indented\nann:app#le\n");
+        assertThat(config.clientAccess().passwords()).isEqualTo(Map.of("ann", "app#le"));
+        assertThat(config.warnings()).isEmpty();
+    }
+
+    @Test
+    void aCommentThatUsedToBeAUserIsAWarning() throws Exception {
+        ClusterConfig config = load("ann:apple\n#bob:pear\n");
+        assertThat(config.clientAccess().passwords()).containsOnlyKeys("ann");
+        assertThat(ConfigFileTest.warningOf(config))
+                .contains("Line 2 of users.txt begins with #")
+                .doesNotContain("pear");
+    }
+
+    @Test
+    void aSpaceBeforeAPasswordIsAWarning() throws Exception {
+        ClusterConfig config = load("carl: pear\n");
+        assertThat(config.clientAccess().passwords()).containsEntry("carl", " pear");
+        assertThat(ConfigFileTest.warningOf(config)).contains("Line 1 of users.txt has a space after the colon.");
+    }
+
+    @Test
     void aSpaceBehindAPasswordIsAWarning() throws Exception {
         ClusterConfig config = load("ann:apple\nbob:pear \n");
         assertThat(config.clientAccess().passwords()).containsEntry("bob", "pear ");

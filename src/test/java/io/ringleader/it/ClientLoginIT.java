@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ class ClientLoginIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = ProcessCluster.startedWithUsers(PROCESSES, USER + ":" + PASSWORD + "\nbob:pear\n");
+        cluster = ProcessCluster.startedWithUsers(PROCESSES, USER + ":" + PASSWORD + "\nbob:pear\n\u001b[2Jeve:plum\n");
     }
 
     /** @param mechanisms null to ask the node for its mechanisms */
@@ -107,5 +108,34 @@ class ClientLoginIT {
                 "the log names the user",
                 Duration.ofSeconds(30),
                 () -> cluster.node(1).log().matches("(?s).*flush_all by 127\\.0\\.0\\.1:\\d+, user " + USER + "\n.*"));
+    }
+
+    @Test
+    void strangersAreLoggedButCannotFillTheLog() throws Exception {
+        ProcessNode node = cluster.node(2);
+        List<SocketClient> strangers = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            SocketClient stranger = new SocketClient(node.clientPort);
+            strangers.add(stranger);
+            // a wrong password, or a binary request without a login
+            stranger.send(i % 2 == 0 ? "set login 0 0 9\r\nann wrong\r\nx\r\n" : "\u0080\n" + "\0".repeat(22));
+        }
+        for (SocketClient stranger : strangers) {
+            stranger.rest();
+            stranger.close();
+        }
+        node.awaitLog("Refusing the login of 127.0.0.1:", "has not logged in sent a request");
+        assertThat(node.log().lines().filter(line -> line.matches(".*(login|connection) of 127.*")))
+                .hasSizeLessThan(10)
+                .noneMatch(line -> line.contains(" ann"));
+    }
+
+    @Test
+    void anEscapeSequenceInANameDoesNotReachTheLog() throws Exception {
+        try (SocketClient client = new SocketClient(cluster.node(3).clientPort)) {
+            assertThat(client.set("login", "\u001b[2Jeve plum")).isEqualTo("STORED");
+            assertThat(client.command("flush_all")).isEqualTo("OK");
+        }
+        cluster.node(3).awaitLog(", user ?[2Jeve\n");
     }
 }

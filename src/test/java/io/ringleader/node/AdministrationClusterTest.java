@@ -197,7 +197,7 @@ class AdministrationClusterTest {
         assertThat(client.ask("stats reset")).isEqualTo("RESET");
         assertThat(cluster.stats(1, "stats")).containsEntry("cmd_set", "0").containsEntry("curr_items", "2");
         String[] names = client.ask("stats").split("\r\n");
-        assertThat(names[0]).startsWith("STAT version ");
+        assertThat(names[0]).startsWith("STAT pid ");
     }
 
     /** The exporters for Prometheus, collectd, Telegraf, Datadog and Zabbix read these names. */

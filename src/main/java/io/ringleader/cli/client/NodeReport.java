@@ -70,12 +70,13 @@ public record NodeReport(
 
     /** Returns the release that the node runs; empty if the node is down. */
     public String version() {
-        return general.getOrDefault("version", "").replaceFirst(".*-", "");
+        return settings.getOrDefault(
+                "release", general.getOrDefault("version", "").replaceFirst(".*-", ""));
     }
 
     /** Returns the commit from which the node's program was built; empty if the node does not tell it. */
     public String commit() {
-        return general.getOrDefault("commit", "");
+        return settings.getOrDefault("commit", general.getOrDefault("commit", ""));
     }
 
     /** Returns the problem with the node's disk; empty if the node reports none. */

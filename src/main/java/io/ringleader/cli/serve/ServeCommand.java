@@ -100,7 +100,7 @@ public final class ServeCommand implements Callable<Integer> {
         }
         try {
             Map<String, String> passwords =
-                    ConfigFile.loadUsers(access.authFile().get());
+                    ConfigFile.loadUsers(access.authFile().get(), warning -> log().warn("{}", warning));
             running.setUsers(passwords);
             log().info(
                             "Received SIGHUP. The {} users of {} may log in now.",

@@ -1,8 +1,11 @@
 package io.ringleader.node.session;
 
+import io.ringleader.net.LogLimiter;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +15,8 @@ import org.slf4j.LoggerFactory;
  * key, such as {@code stats} and {@code version}. So an operator can connect even when there are too many clients. When
  * a guest sends its first command with a key, or {@code flush_all}, it becomes a client if there is room by then.
  * Otherwise it is refused.
+ *
+ * <p>If clients must log in, a connection without a login keeps its place only as long as no other connection needs it.
  */
 public final class Admission {
     private static final Logger log = LoggerFactory.getLogger(Admission.class);
@@ -24,9 +29,18 @@ public final class Admission {
 
     static final byte[] REFUSAL = "SERVER_ERROR too many open connections\r\n".getBytes(StandardCharsets.US_ASCII);
 
+    /** If all places are taken, a new connection replaces a client that has not logged in for this long. */
+    static final long LOGIN_NANOS = 2_000_000_000L;
+
+    private static final int LOG_SECONDS = 10;
+
     private final long clientsMax;
+    private final LogLimiter logLimiter = new LogLimiter(LOG_SECONDS * 1_000_000_000L);
+    /** The clients that must still log in, oldest first, with the times at which they connected. */
+    private final Map<ClientSession, Long> anonymous = new LinkedHashMap<>();
+
     private final Set<ClientSession> guests = new LinkedHashSet<>();
-    /** Guests that were refused, but whose connections are still open. */
+    /** Sessions that were refused or have lost their place, but whose connections are still open. */
     private final Set<ClientSession> refused = new HashSet<>();
 
     private long clients;
@@ -41,9 +55,11 @@ public final class Admission {
         this.clientsMax = clientsMax;
     }
 
-    void enter(ClientSession session) {
-        if (clients < clientsMax) {
-            clients++;
+    void enter(ClientSession session, boolean mustLogIn, long nowNanos) {
+        if (takePlace(LOGIN_NANOS, nowNanos)) {
+            if (mustLogIn) {
+                anonymous.put(session, nowNanos);
+            }
             return;
         }
         guests.add(session);
@@ -58,15 +74,56 @@ public final class Admission {
      * Called when a session receives a command with a key, or {@code flush_all}. If the session is a guest, it becomes
      * a client, or is refused if there are too many clients.
      */
-    void wantsData(ClientSession session) {
+    void wantsData(ClientSession session, long nowNanos) {
         if (guests.isEmpty() || !guests.contains(session)) {
             return;
         }
-        if (clients < clientsMax) {
+        if (takePlace(0, nowNanos)) { // this guest has logged in, if that is required
             guests.remove(session);
-            clients++;
         } else {
             refuse(session);
+        }
+    }
+
+    /** Takes a free place, or the place of a client that has not logged in for this long. Returns false if it cannot. */
+    private boolean takePlace(long loginNanos, long nowNanos) {
+        if (clients < clientsMax) {
+            clients++;
+            return true;
+        }
+        ClientSession oldest =
+                anonymous.isEmpty() ? null : anonymous.keySet().iterator().next();
+        if (oldest == null || nowNanos - anonymous.get(oldest) < loginNanos) {
+            return false;
+        }
+        anonymous.remove(oldest);
+        refused.add(oldest);
+        String reason = "It has not logged in, and another client needs its place.";
+        report("Closing the connection of", oldest, reason, nowNanos);
+        oldest.drop(reason);
+        return true;
+    }
+
+    void onLogin(ClientSession session, boolean accepted, long nowNanos) {
+        if (accepted) {
+            anonymous.remove(session);
+        } else {
+            report("Refusing the login of", session, "The name or the password is wrong.", nowNanos);
+        }
+    }
+
+    /**
+     * Logs what happens to a connection, unless the same reason was logged recently, perhaps with other numbers.
+     * Otherwise anybody who reaches the port could fill the log.
+     */
+    void report(String action, ClientSession session, String reason, long nowNanos) {
+        if (logLimiter.mayLog(reason.replaceAll("\\d+", ""), nowNanos)) {
+            log.info(
+                    "{} {}: {} This is logged at most every {} s.",
+                    action,
+                    session.state().remoteAddress(),
+                    reason,
+                    LOG_SECONDS);
         }
     }
 
@@ -86,6 +143,7 @@ public final class Admission {
     }
 
     void leave(ClientSession session) {
+        anonymous.remove(session);
         if (!guests.remove(session) && !refused.remove(session)) {
             clients--;
             loggedFull &= clients > clientsMax - clientsMax / 10;

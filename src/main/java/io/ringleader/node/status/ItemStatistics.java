@@ -20,12 +20,6 @@ import java.util.function.Consumer;
  * classes by size, and tools expect such classes. Ringleader has none, so it reports all items in class 1.
  */
 final class ItemStatistics {
-    /** Counters of memcached that are always 0 here, because Ringleader evicts and moves nothing. */
-    static final List<String> NEVER = List.of(
-            ("evicted_unfetched evicted_active crawler_reclaimed crawler_items_checked moves_to_cold moves_to_warm"
-                            + " moves_within_lru direct_reclaims")
-                    .split(" "));
-
     private static final List<String> COMMANDS = List.of(
             "get_hits", "cmd_set", "delete_hits", "incr_hits", "decr_hits", "cas_hits", "cas_badval", "touch_hits");
     /** memcached allocates the memory of a class in pages of this size. */
@@ -46,17 +40,13 @@ final class ItemStatistics {
     }
 
     byte[] items(StoreCounters counters, StatsWriter writer) {
-        StatsLines lines = new StatsLines(writer);
-        lines.stat("items:1:number", store.items());
-        lines.stat("items:1:mem_requested", store.bytes());
-        lines.stat("items:1:evicted", 0);
-        lines.stat("items:1:evicted_nonzero", 0);
-        lines.stat("items:1:evicted_time", 0);
-        lines.stat("items:1:outofmemory", counters.get(Counter.OUT_OF_MEMORY));
-        lines.stat("items:1:tailrepairs", 0);
-        lines.stat("items:1:reclaimed", counters.get(Counter.ITEMS_EXPIRED));
-        NEVER.forEach(name -> lines.stat("items:1:" + name, 0));
-        return lines.end();
+        Map<String, Long> values = new HashMap<>();
+        values.put("number", store.items());
+        values.put("number_cold", store.items()); // as in a memcached that does not segment its list of items
+        values.put("mem_requested", store.bytes());
+        values.put("outofmemory", counters.get(Counter.OUT_OF_MEMORY));
+        values.put("reclaimed", counters.get(Counter.ITEMS_EXPIRED));
+        return MemcachedNames.ITEMS.reply(values, writer);
     }
 
     /**
@@ -77,7 +67,6 @@ final class ItemStatistics {
         lines.stat("1:used_chunks", items);
         lines.stat("1:free_chunks", pages * chunksPerPage - items);
         lines.stat("1:free_chunks_end", 0);
-        lines.stat("1:mem_requested", bytes);
         Map<String, Long> commands = new HashMap<>();
         clients.report(commands::put);
         COMMANDS.forEach(name -> lines.stat("1:" + name, commands.get(name)));

@@ -5,6 +5,8 @@ import io.ringleader.config.Listening;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.session.Watchers;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,60 +15,57 @@ import java.util.Optional;
  *
  * @param replicas how many replicas each partition has, according to the ring in force
  * @param memoryBytes the current limit for the memory of all items of this node together
+ * @param process the statistics about the process
  */
 record SettingsStatistics(
-        ClusterConfig config, int replicas, long memoryBytes, NodeConfig self, boolean login, boolean shutdownAllowed) {
+        ClusterConfig config,
+        int replicas,
+        long memoryBytes,
+        NodeConfig self,
+        boolean login,
+        boolean shutdownAllowed,
+        Map<String, String> process) {
     byte[] of(StatsWriter writer) {
-        StatsLines lines = new StatsLines(writer);
-        memcached(lines);
-        cluster(lines);
-        return lines.end();
+        Map<String, Object> values = new LinkedHashMap<>();
+        memcached(values);
+        cluster(values);
+        return MemcachedNames.SETTINGS.reply(values, writer);
     }
 
-    private void memcached(StatsLines lines) {
-        lines.stat("maxbytes", memoryBytes);
-        lines.stat("maxconns", config.limits().maxConnections());
-        lines.stat("tcpport", self.listening().client().port());
-        lines.stat("udpport", 0);
-        lines.stat("inter", self.listening().client().host());
-        lines.stat("verbosity", 0);
-        lines.stat("evictions", "off");
+    private void memcached(Map<String, Object> values) {
+        values.put("maxbytes", memoryBytes);
+        values.put("maxconns", config.limits().maxConnections());
+        values.put("tcpport", self.listening().client().port());
+        values.put("num_threads", process.getOrDefault("threads", "1"));
+        values.put("inter", self.listening().client().host());
         Optional<Listening.LocalSocket> socket = self.listening().socket();
-        lines.stat("domain_socket", socket.map(unix -> unix.path().toString()).orElse("NULL"));
-        lines.stat("umask", socket.map(Listening.LocalSocket::modeText).orElse("700"));
-        lines.stat("shutdown_command", yesNo(shutdownAllowed));
-        lines.stat("detail_enabled", "no");
-        lines.stat("cas_enabled", "yes");
-        lines.stat("auth_enabled_sasl", yesNo(login));
-        lines.stat("auth_enabled_ascii", yesNo(login));
-        lines.stat("item_size_max", config.limits().itemMaxBytes());
-        lines.stat("maxconns_fast", "yes");
-        lines.stat("slab_reassign", "no");
-        lines.stat("slab_automove", 0);
-        lines.stat("lru_crawler", "no");
-        lines.stat("flush_enabled", yesNo(!config.clientAccess().refuseFlushAll()));
-        lines.stat("dump_enabled", "yes");
-        lines.stat("lru_maintainer_thread", "no");
+        values.put("domain_socket", socket.map(unix -> unix.path().toString()).orElse("NULL"));
+        values.put("umask", socket.map(Listening.LocalSocket::modeText).orElse("700"));
+        values.put("shutdown_command", yesNo(shutdownAllowed));
+        values.put("auth_enabled_sasl", yesNo(login));
+        values.put("auth_enabled_ascii", yesNo(login));
+        values.put("item_size_max", config.limits().itemMaxBytes());
+        values.put("flush_enabled", yesNo(!config.clientAccess().refuseFlushAll()));
         long idleMillis = config.clientAccess().idleMillis();
-        lines.stat("idle_timeout", (idleMillis + 999) / 1_000);
-        lines.stat("watcher_logbuf_size", Watchers.OUTPUT_MAX_BYTES);
-        lines.stat("track_sizes", "yes");
-        lines.stat("client_flags_size", Integer.BYTES);
+        values.put("idle_timeout", (idleMillis + 999) / 1_000);
+        values.put("watcher_logbuf_size", Watchers.OUTPUT_MAX_BYTES);
     }
 
-    private void cluster(StatsLines lines) {
-        lines.stat("cluster_name", config.name());
-        lines.stat("node_id", self.id());
-        lines.stat("partitions", config.partitions());
-        lines.stat("memory_bytes", config.limits().memoryBytes());
-        lines.stat("replicas", replicas);
-        lines.stat("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
-        lines.stat("reads", config.reads().lease() ? "lease" : "index");
-        lines.stat("heartbeat_millis", config.timeouts().heartbeatMillis());
-        lines.stat("election_timeout_min_millis", config.timeouts().electionTimeoutMinMillis());
-        lines.stat("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());
-        lines.stat("command_timeout_millis", config.timeouts().commandTimeoutMillis());
-        lines.stat("stop_millis", config.timeouts().stopMillis());
+    private void cluster(Map<String, Object> values) {
+        values.put("cluster_name", config.name());
+        values.put("node_id", self.id());
+        values.put("partitions", config.partitions());
+        values.put("memory_bytes", config.limits().memoryBytes());
+        values.put("replicas", replicas);
+        values.put("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
+        values.put("reads", config.reads().lease() ? "lease" : "index");
+        values.put("heartbeat_millis", config.timeouts().heartbeatMillis());
+        values.put("election_timeout_min_millis", config.timeouts().electionTimeoutMinMillis());
+        values.put("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());
+        values.put("command_timeout_millis", config.timeouts().commandTimeoutMillis());
+        values.put("stop_millis", config.timeouts().stopMillis());
+        values.put("release", process.get("version").replaceFirst(".*-", ""));
+        values.put("commit", process.getOrDefault("commit", "unknown"));
     }
 
     private static String yesNo(boolean value) {

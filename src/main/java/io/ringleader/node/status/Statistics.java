@@ -12,7 +12,6 @@ import io.ringleader.store.StoreCounters;
 import io.ringleader.store.StoreCounters.Counter;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -21,20 +20,6 @@ import java.util.function.Function;
 
 /** Answers the commands of {@link NodeQueries} with facts from several loops. */
 public final class Statistics implements NodeQueries {
-    /** The order in which memcached lists its statistics. After these come the statistics that only Ringleader has. */
-    private static final List<String> ORDER = List.of(
-            ("pid uptime time version libevent pointer_size rusage_user rusage_system max_connections curr_connections"
-                            + " total_connections rejected_connections connection_structures cmd_get cmd_set cmd_flush"
-                            + " cmd_touch cmd_meta get_hits get_misses get_expired get_flushed delete_misses delete_hits"
-                            + " incr_misses incr_hits decr_misses decr_hits cas_misses cas_hits cas_badval touch_hits"
-                            + " touch_misses store_too_large store_no_memory auth_cmds auth_errors idle_kicks bytes_read bytes_written"
-                            + " limit_maxbytes accepting_conns listen_disabled_num threads conn_yields slabs_moved"
-                            + " lru_crawler_starts log_watcher_skipped log_watcher_sent log_watchers"
-                            + " bytes curr_items total_items evicted_unfetched evicted_active evictions reclaimed"
-                            + " crawler_reclaimed crawler_items_checked moves_to_cold moves_to_warm"
-                            + " moves_within_lru direct_reclaims")
-                    .split(" "));
-
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final NodeParts parts;
@@ -62,7 +47,8 @@ public final class Statistics implements NodeQueries {
     public String version() {
         // Many clients send this command as a ping, and each call of process() reads a file.
         if (version == null) {
-            version = env.process().get().get("version");
+            String whole = env.process().get().get("version");
+            version = parts.config().clientAccess().plainVersion() ? whole.replaceFirst("-.*", "") : whole;
         }
         return version;
     }
@@ -158,20 +144,11 @@ public final class Statistics implements NodeQueries {
         values.merge("store_too_large", Long.toString(counters.get(Counter.TOO_LARGE)), Statistics::sum);
         stat.accept("store_no_memory", counters.get(Counter.OUT_OF_MEMORY));
         stat.accept("reclaimed", counters.get(Counter.ITEMS_EXPIRED));
-        // These are always 0, but tools expect them.
-        stat.accept("evictions", 0L);
-        stat.accept("lru_crawler_starts", 0L);
-        stat.accept("slabs_moved", 0L);
-        ItemStatistics.NEVER.forEach(name -> stat.accept(name, 0L));
-        StatsLines lines = new StatsLines(writer);
-        for (String name : ORDER) {
-            String value = values.remove(name);
-            if (value != null) {
-                lines.stat(name, value);
-            }
+        values.put("version", version());
+        if (parts.config().clientAccess().plainVersion()) {
+            values.remove("commit");
         }
-        values.forEach((name, value) -> lines.stat(name, value));
-        return lines.end();
+        return MemcachedNames.GENERAL.reply(values, writer);
     }
 
     private SettingsStatistics settings() {
@@ -181,7 +158,8 @@ public final class Statistics implements NodeQueries {
                 parts.raft().shares.limitBytes(),
                 parts.self(),
                 services.credentials().isPresent(),
-                services.shutdown().isPresent());
+                services.shutdown().isPresent(),
+                env.process().get());
     }
 
     private byte[] connections(StatsWriter writer) {

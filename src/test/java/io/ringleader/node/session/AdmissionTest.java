@@ -2,10 +2,14 @@ package io.ringleader.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ClientAccess;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a node refuses connections beyond {@code max_connections}. */
@@ -13,13 +17,21 @@ class AdmissionTest {
     private static final int CLIENTS_MAX = 10;
     private static final String NO_ROOM = "SERVER_ERROR too many open connections";
 
-    private final OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
-        options.nodes = 1;
-        options.partitions = 1;
-        options.maxConnections = CLIENTS_MAX;
-    });
+    private static final String LOGIN = "set login 0 0 9\r\nann apple";
+
+    private OneThreadCluster cluster = running(Map.of());
 
     private final List<TextClient> clients = new ArrayList<>();
+
+    private static OneThreadCluster running(Map<String, String> users) {
+        return OneThreadCluster.running(1, options -> {
+            options.nodes = 1;
+            options.partitions = 1;
+            options.maxConnections = CLIENTS_MAX;
+            Optional<Path> file = users.isEmpty() ? Optional.empty() : Optional.of(Path.of("/users"));
+            options.clientAccess = new ClientAccess(file, users, false, 0, false, false);
+        });
+    }
 
     private void connect(int count) {
         for (int i = 0; i < count; i++) {
@@ -53,5 +65,42 @@ class AdmissionTest {
         cluster.runMillis(10);
         assertThat(guest.ask(TextClient.set("a", 0, "1"))).isEqualTo("STORED");
         assertThat(cluster.client(1).ask("get a")).isEqualTo(NO_ROOM);
+    }
+
+    @Test
+    void aUserGetsThePlaceOfAConnectionWithoutALogin() {
+        cluster = running(Map.of("ann", "apple"));
+        connect(CLIENTS_MAX + Admission.GUESTS_MAX);
+        TextClient user = cluster.client(1);
+        assertThat(user.ask(LOGIN)).isEqualTo("STORED");
+        assertThat(user.ask("get a")).isEqualTo("END");
+    }
+
+    /** There are more users than guests can be, and all of them connect before the first one logs in. */
+    @Test
+    void manyUsersAtOnceReplaceConnectionsThatAreLateWithTheirLogin() {
+        cluster = running(Map.of("ann", "apple"));
+        connect(CLIENTS_MAX);
+        cluster.runMillis(Admission.LOGIN_NANOS / 1_000_000);
+        assertThat(clients).as("while no place is needed").noneMatch(TextClient::isClosed);
+        connect(CLIENTS_MAX);
+
+        assertThat(clients.subList(0, CLIENTS_MAX)).allMatch(TextClient::isClosed);
+        for (TextClient user : clients.subList(CLIENTS_MAX, 2 * CLIENTS_MAX)) {
+            assertThat(user.ask(LOGIN)).isEqualTo("STORED");
+            assertThat(user.ask("get a")).isEqualTo("END");
+        }
+    }
+
+    @Test
+    void aUserKeepsItsPlace() {
+        cluster = running(Map.of("ann", "apple"));
+        connect(CLIENTS_MAX);
+        clients.forEach(user -> user.ask(LOGIN));
+        cluster.runMillis(Admission.LOGIN_NANOS / 1_000_000);
+        TextClient late = cluster.client(1);
+        assertThat(late.ask(LOGIN)).isEqualTo("STORED");
+        assertThat(late.ask("get a")).isEqualTo(NO_ROOM);
+        assertThat(clients).noneMatch(TextClient::isClosed);
     }
 }

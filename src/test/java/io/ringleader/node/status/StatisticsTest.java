@@ -3,6 +3,7 @@ package io.ringleader.node.status;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
@@ -79,7 +80,20 @@ class StatisticsTest {
                 null,
                 null);
         return new Statistics(
-                new NodeParts(null, null, environment, null, null, null, null, null, null, store, null, null, null),
+                new NodeParts(
+                        new ClusterOptions().changed(options -> {}),
+                        null,
+                        environment,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        store,
+                        null,
+                        null,
+                        null),
                 null);
     }
 
