@@ -116,7 +116,14 @@ final class Events {
     }
 
     private static boolean isAt(String origin, HostPort address) {
-        return origin.equals("http://" + address)
-                || address.isLoopback() && origin.equals("http://localhost:" + address.port());
+        try {
+            String place = origin.replaceFirst("^http://", "");
+            HostPort page = HostPort.of(place.matches(".*:\\d+") ? place : place + ":80");
+            // A browser writes an IPv6 address in its shortest form, and the configuration may not.
+            return page.toDial().equals(address.toDial())
+                    || (address.isLoopback() && page.equals(new HostPort("localhost", address.port())));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 }

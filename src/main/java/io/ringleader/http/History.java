@@ -49,12 +49,8 @@ final class History {
 
     /** Adds the present state of the node. Must be called every {@link #STEP_MILLIS}. */
     synchronized void add(NodeFacts now) {
+        commandsUntil(now, now.wallMillis() - STEP_MILLIS / 2).ifPresent(points::add);
         if (before != null) {
-            List<Long> reads = since(before.reads(), now.reads());
-            List<Long> writes = since(before.writes(), now.writes());
-            if (IntStream.range(0, reads.size()).anyMatch(i -> reads.get(i) + writes.get(i) > 0)) {
-                points.add(new Point((now.wallMillis() - STEP_MILLIS / 2) / STEP_MILLIS * STEP_MILLIS, reads, writes));
-            }
             for (NodeFacts.Other other : now.others()) {
                 if (before.others().contains(new NodeFacts.Other(other.node(), !other.reached()))) {
                     String kind = other.reached() ? "up" : "down";
@@ -74,6 +70,14 @@ final class History {
             events.remove();
         }
         before = now;
+    }
+
+    /** Returns the commands since the last {@link #add}, as the point of the interval that contains this time. */
+    private Optional<Point> commandsUntil(NodeFacts now, long wallMillis) {
+        List<Long> reads = before == null ? now.reads().counts() : since(before.reads(), now.reads());
+        List<Long> writes = before == null ? now.writes().counts() : since(before.writes(), now.writes());
+        return Optional.of(new Point(wallMillis / STEP_MILLIS * STEP_MILLIS, reads, writes))
+                .filter(point -> IntStream.range(0, reads.size()).anyMatch(i -> reads.get(i) + writes.get(i) > 0));
     }
 
     private static List<Long> since(Histogram before, Histogram now) {
@@ -110,11 +114,13 @@ final class History {
     /**
      * Returns the history as JSON, for a page that is opened now.
      *
-     * @param now the present state of the node; empty if the node does not answer. Its elections since the last
-     *     {@link #add} are added to the history
+     * @param now the present state of the node; empty if the node does not answer. The history includes the elections
+     *     and commands since the last {@link #add}
      */
     synchronized String message(int node, Optional<NodeFacts> now) {
         now.ifPresent(facts -> addElections(facts.replicas()));
-        return Json.of(new Past(node, List.copyOf(points), List.copyOf(events)));
+        List<Point> all = new ArrayList<>(points);
+        now.flatMap(facts -> commandsUntil(facts, facts.wallMillis())).ifPresent(all::add);
+        return Json.of(new Past(node, all, List.copyOf(events)));
     }
 }

@@ -12,7 +12,6 @@ import io.ringleader.net.ListenAddress;
 import io.ringleader.net.NetStats;
 import io.ringleader.node.status.NodeFacts;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,16 +31,23 @@ import org.slf4j.LoggerFactory;
 public final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
 
-    /** The most connections at a time. This is enough for the pages, probes and monitoring of one cluster. */
-    private static final int CONNECTIONS_MAX = 64;
+    /** The most requests that are answered at a time. This is enough for the pages, probes and monitoring of a cluster. */
+    private static final int REQUESTS_MAX = 64;
+    /**
+     * The most connections at a time. The server of the JDK cannot close a silent connection to make room for another.
+     * So there is room for many of them, and they end after {@link #REQUEST_SECONDS}. They need no thread.
+     */
+    private static final int CONNECTIONS_MAX = 1_024;
 
     private static final int CONNECTIONS_MIN = 4;
-    /**
-     * The number of connections that this port uses only to refuse requests, when all its other connections are in use.
-     * So the clients learn that there are too many requests. At each request, this port also disconnects
-     * clients that do not read their replies.
-     */
-    private static final int SPARE_CONNECTIONS = 2;
+    /** This many of the requests are only refused, so that their clients learn that there are too many requests. */
+    private static final int SPARE_REQUESTS = 2;
+    /** How long a client may take to begin its first request, and to complete any request. */
+    private static final int REQUEST_SECONDS = 3;
+    /** A browser also sends the cookies of other programs on the same host, so headers can be long. */
+    private static final int HEADERS_MAX_BYTES = 32 << 10;
+    /** Beyond this length of the headers, the server of the JDK closes the connection without a reply. */
+    private static final int HEADERS_READ_MAX_BYTES = 128 << 10;
 
     /**
      * What this port needs to know about its node.
@@ -66,7 +72,8 @@ public final class HttpPort implements AutoCloseable {
             Supplier<NetStats> peers) {}
 
     private final Clock clock;
-    private final int connectionsMax;
+    private final int requestsMax;
+    private final ArrivingRequests arriving;
     private final Site site;
     private final Events events;
     private final HttpServer server;
@@ -88,13 +95,15 @@ public final class HttpPort implements AutoCloseable {
             Consumer<Runnable> threads)
             throws IOException {
         this.clock = clock;
-        connectionsMax = (int) Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors));
+        int connectionsMax = (int) Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors));
+        requestsMax = Math.min(REQUESTS_MAX, connectionsMax);
+        arriving = new ArrivingRequests(Math.min(REQUESTS_MAX, connectionsMax - 1), threads);
         SharedFacts node = new SharedFacts(surroundings.inspect(), clock);
         site = new Site(surroundings, node);
         History history = new History();
-        events = new Events(self, surroundings, node, history, connectionsMax * 3 / 4, threads);
+        events = new Events(self, surroundings, node, history, requestsMax * 3 / 4, threads);
         server = server(address, connectionsMax);
-        server.setExecutor(threads::accept);
+        server.setExecutor(arriving::execute);
         server.createContext("/", this::handle);
         server.start();
         threads.accept(() -> remember(node, history));
@@ -103,21 +112,24 @@ public final class HttpPort implements AutoCloseable {
     private static HttpServer server(HostPort address, int connectionsMax) throws IOException {
         // Java reads these properties when the process creates its first HTTP server, so they must be set before that.
         System.setProperty("jdk.httpserver.maxConnections", Integer.toString(connectionsMax));
-        System.setProperty("sun.net.httpserver.maxReqTime", "30"); // seconds for a client to send its request
-        System.setProperty("sun.net.httpserver.maxReqHeaderSize", "8192");
+        System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(connectionsMax / 8));
+        System.setProperty("sun.net.httpserver.maxReqTime", Integer.toString(REQUEST_SECONDS));
+        System.setProperty("sun.net.httpserver.clockTick", "500"); // milliseconds between looks at silent connections
+        System.setProperty("sun.net.httpserver.maxReqHeaderSize", Integer.toString(HEADERS_READ_MAX_BYTES));
         System.setProperty("sun.net.httpserver.nodelay", "true");
         try {
-            return HttpServer.create(ListenAddress.exactly(address.toSocketAddress()), 0);
+            return HttpServer.create(ListenAddress.exactly(address.toSocketAddress()), connectionsMax);
         } catch (IOException | RuntimeException e) {
             throw new IOException("Cannot listen at " + address + ": " + Reason.of(e), e);
         }
     }
 
-    /** Adds the state of the node to the history at regular intervals, until the port is closed. */
+    /** At regular intervals, adds the state of the node to the history, and disconnects clients that do not read. */
     private void remember(SharedFacts node, History history) {
         try {
             while (!closed.await(
                     History.STEP_MILLIS - clock.wallMillis() % History.STEP_MILLIS, TimeUnit.MILLISECONDS)) {
+                writers.forEach(ReplyWriter::closeIfStuck);
                 node.await(History.STEP_MILLIS).ifPresent(history::add);
             }
         } catch (InterruptedException e) {
@@ -136,10 +148,18 @@ public final class HttpPort implements AutoCloseable {
      * the exchange, because the server of the JDK would then count the connection as open until the process ends.
      */
     private void handle(HttpExchange exchange) throws IOException {
-        boolean hasBody = exchange.getRequestBody().transferTo(OutputStream.nullOutputStream()) > 0;
         writers.forEach(ReplyWriter::closeIfStuck);
         ReplyWriter writer = new ReplyWriter(exchange, clock);
-        writers.add(writer);
+        Headers headers = exchange.getRequestHeaders();
+        boolean hasBody = headers.containsKey("Transfer-Encoding")
+                || !headers.getOrDefault("Content-Length", List.of("0")).equals(List.of("0"));
+        if (hasBody) {
+            // The refusal does not wait for the body. But closing the exchange does, so the request is still arriving.
+            writer.setHeader("Connection", "close");
+        } else {
+            arriving.complete();
+            writers.add(writer);
+        }
         try {
             reply(exchange, hasBody, writer);
             exchange.close();
@@ -174,7 +194,7 @@ public final class HttpPort implements AutoCloseable {
      * are too many requests.
      */
     private Optional<HttpReply> refusal(HttpExchange exchange, boolean hasBody) {
-        if (writers.size() > connectionsMax - SPARE_CONNECTIONS) {
+        if (writers.size() > requestsMax - SPARE_REQUESTS) {
             return refusal(503, "There are too many requests at once.");
         }
         if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
@@ -188,7 +208,17 @@ public final class HttpPort implements AutoCloseable {
         if (hosts != 1 && !exchange.getProtocol().equals("HTTP/1.0")) {
             return refusal(400, "A request needs one header Host.");
         }
+        if (bytesOf(exchange.getRequestHeaders()) > HEADERS_MAX_BYTES) {
+            return refusal(431, "The headers have more than " + HEADERS_MAX_BYTES + " bytes. Delete some cookies.");
+        }
         return hasBody ? refusal(413, "A request must not have a body.") : Optional.empty();
+    }
+
+    private static int bytesOf(Headers headers) {
+        return headers.entrySet().stream()
+                .mapToInt(header -> header.getKey().length()
+                        + String.join("", header.getValue()).length())
+                .sum();
     }
 
     private static Optional<HttpReply> refusal(int status, String reason) {

@@ -196,11 +196,6 @@ class Cluster {
     return this.partitions().reduce((sum, partition) => sum + (this.replica(id, partition)?.refused || 0), 0);
   }
 
-  /** The latest term that any node has told. */
-  termOf(partition) {
-    return Math.max(0, ...this.ids().map((id) => this.replica(id, partition)).filter((replica) => replica).map((replica) => replica.term));
-  }
-
   /** The nodes that have a replica. Where one has never spoken, the leader knows; of the leader, its followers do. */
   holders(partition) {
     const leading = this.leaderOf(partition);
@@ -223,6 +218,9 @@ class Cluster {
     const leaderless = all.filter((partition) => !this.leaderOf(partition));
     if (all.length === 0) {
       return ['unknown', 'Connecting…'];
+    }
+    if (down.length === this.nodes.size) {
+      return ['bad', 'This page reaches no node'];
     }
     const dead = down.length === 0 ? '' : (down.length === 1 ? 'Node ' + down[0] + ' is down' : 'Nodes ' + down.join(', ') + ' are down');
     if (leaderless.length > 0) {

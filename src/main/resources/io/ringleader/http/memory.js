@@ -9,6 +9,11 @@ class MemoryTable {
     this.cluster = cluster;
     this.choice = document.getElementById('memory-node');
     this.choice.addEventListener('change', () => this.draw());
+    document.getElementById('explain').addEventListener('click', ({ target }) => {
+      const folded = document.getElementById('memory').classList.toggle('folded');
+      target.setAttribute('aria-expanded', !folded);
+      target.textContent = folded ? 'Explain the rows' : 'Hide the explanations';
+    });
   }
 
   draw() {

@@ -1,5 +1,5 @@
 'use strict';
-/* The ring: a segment for each partition, a circle for each node. The leader of a partition is filled with the colour of its term. */
+/* The ring: a segment for each partition, a circle for each node. The cell of a leader is solid. */
 
 const OUTER = 138;
 const INNER = 62;
@@ -56,7 +56,7 @@ class RingPicture {
     }
     const role = !this.cluster.isUp(id) ? 'down' : id === leader ? 'leader'
       : replica && replica.role.endsWith('candidate') ? 'candidate' : 'follower';
-    return 'cell ' + role + ' ' + termClass(replica ? replica.term : this.cluster.termOf(partition));
+    return 'cell ' + role;
   }
 
   /** Clockwise from the top. */

@@ -71,7 +71,7 @@ function drawNodes(all) {
     const leads = all.filter((partition) => cluster.leaderOf(partition) === id).length;
     const trouble = cluster.troubleOf(id).replace(/^Node \d+ /, '');
     const what = node.up === false ? 'down' : trouble || 'leads ' + leads;
-    const used = node.up && node.state ? node.state.items.bytes / node.state.items.limitBytes : 0;
+    const used = node.up && node.state ? usedPart(node.state.items) : 0;
     const more = node.up === false ? node.reason : !node.state ? (cluster.hasNoPort(id, Date.now()) ? 'has no HTTP port' : '')
       : counted(node.state.items.count, 'item') + ', ' + (100 * used).toFixed(used < 0.1 ? 1 : 0) + ' % of its memory';
     return html('li', { class: node.up === false ? 'down' : trouble ? 'trouble' : 'up', 'data-node': id },

@@ -14,30 +14,23 @@ class Traffic {
     this.before = new Map(); // node to the histograms of the last look
     this.points = []; // { at, reads, writes, p99 }, oldest first
     this.steps = new Map(); // beginning of a step of the last hour to its { reads, writes }, commands by duration
-    this.remembered = new Set(); // the nodes whose past is in there
+    this.past = new Map(); // the same, but only the commands from before the page was opened
+    this.remembered = new Set(); // the nodes whose past is in these maps
     this.seconds = SECONDS;
   }
 
-  add(at, reads, writes) {
+  add(steps, at, reads, writes) {
     const begin = at - at % (STEP_SECONDS * 1000);
-    const step = this.steps.get(begin) || { reads: BOUNDS.concat(0).map(() => 0), writes: BOUNDS.concat(0).map(() => 0) };
+    const step = steps.get(begin) || { reads: BOUNDS.concat(0).map(() => 0), writes: BOUNDS.concat(0).map(() => 0) };
     reads.forEach((count, k) => { step.reads[k] += count; });
     writes.forEach((count, k) => { step.writes[k] += count; });
-    this.steps.set(begin, step);
+    steps.set(begin, step);
   }
 
-  /** The points to draw: of each second, or of each step of the last hour. */
+  /** The points to draw: steps for the last hour. For two minutes: steps until the page was opened, and then each second. */
   shown(now) {
-    if (this.seconds === SECONDS) {
-      return this.points;
-    }
-    const points = [];
-    const end = now - now % (STEP_SECONDS * 1000);
-    for (let at = end - HOUR_SECONDS * 1000; at < end; at += STEP_SECONDS * 1000) {
-      const step = this.steps.get(at);
-      points.push(point(at, step ? step.reads.map((n) => n / STEP_SECONDS) : [0], step ? step.writes.map((n) => n / STEP_SECONDS) : [0]));
-    }
-    return points;
+    const begin = now - this.seconds * 1000;
+    return this.seconds === SECONDS ? [...flatSteps(this.past, begin, this.points[0].at), ...this.points] : flatSteps(this.steps, begin, now);
   }
 
   /** Once a second. */
@@ -48,7 +41,9 @@ class Traffic {
       const state = node.state;
       if (node.past && !this.remembered.has(node.id)) {
         this.remembered.add(node.id);
-        node.past.forEach((step) => this.add(step.at, step.reads, step.writes));
+        for (const steps of [this.steps, this.past]) {
+          node.past.forEach((step) => this.add(steps, step.at, step.reads, step.writes));
+        }
       }
       if (!state || !node.up) {
         this.before.delete(node.id);
@@ -59,7 +54,7 @@ class Traffic {
       if (before && state.wallMillis > before.wallMillis) {
         seconds = (state.wallMillis - before.wallMillis) / 1000;
         const [reads, writes] = ['reads', 'writes'].map((kind) => state[kind].counts.map((count, k) => Math.max(0, count - before[kind].counts[k])));
-        this.add(now, reads, writes);
+        this.add(this.steps, now, reads, writes);
         reads.forEach((count, k) => { sums.reads[k] += count / seconds; });
         writes.forEach((count, k) => { sums.writes[k] += count / seconds; });
       }
@@ -81,7 +76,7 @@ class Traffic {
       html('span', { class: 'latency' }, last.p99 === null ? 'idle' : 'p99 ' + milliseconds(last.p99)));
     const picture = document.getElementById('chart');
     const width = Math.max(280, picture.clientWidth);
-    picture.setAttribute('viewBox', '0 0 ' + width + ' 170');
+    picture.setAttribute('viewBox', '0 0 ' + width + ' 186');
     const x = (at) => width - (now - at) / (this.seconds * 1000) * width;
     const points = this.shown(now);
     const most = Math.max(10, ...points.map((point) => point.reads + point.writes));
@@ -94,12 +89,32 @@ class Traffic {
     const marks = this.cluster.events.filter((event) => ['down', 'leader', 'up'].includes(event.kind) && x(event.at) > 0)
       .map((event) => svg('path', { class: 'mark ' + event.kind, d: 'M' + x(event.at) + ' 15V110m0 19V166' }, // not through the labels
         svg('title', {}, event.text)));
-    picture.replaceChildren(...marks,
+    picture.replaceChildren(...timeAxis(now, this.seconds, x, width), ...marks,
       svg('path', { class: 'area reads', d: area((point) => y(point.reads + point.writes), (point) => y(point.writes)) }),
       svg('path', { class: 'area writes', d: area((point) => y(point.writes), () => 108) }),
       svg('path', { class: 'line latency', d: 'M' + line((point) => lower(point.p99 || 0)) }),
       svg('text', { x: 0, y: 10 }, short(most) + '/s'), svg('text', { x: 0, y: 124 }, 'p99 up to ' + milliseconds(slowest)));
   }
+}
+
+/** Two points for each step between these times, so that a step is drawn as a bar. */
+function flatSteps(steps, begin, end) {
+  const points = [];
+  for (let at = begin - begin % (STEP_SECONDS * 1000); at < end; at += STEP_SECONDS * 1000) {
+    const until = Math.min(end, at + STEP_SECONDS * 1000);
+    const rates = (counts) => counts.map((count) => count / Math.max(1, (until - at) / 1000));
+    const { reads, writes } = steps.get(at) || { reads: [0], writes: [0] };
+    points.push(...[at, until].map((when) => point(when, rates(reads), rates(writes))));
+  }
+  return points;
+}
+
+/** A line with the time of day at every half minute, or at every quarter of an hour. */
+function timeAxis(now, seconds, x, width) {
+  const apart = seconds * 1000 / 4;
+  const ticks = [0, 1, 2, 3].map((k) => now - now % apart - k * apart).filter((at) => x(at) > 28 && x(at) < width - 28);
+  return [svg('path', { class: 'axis', d: 'M0 167H' + width + ticks.map((at) => 'M' + x(at) + ' 167v5').join('') }),
+    ...ticks.map((at) => svg('text', { class: 'time', x: x(at), y: 183 }, new Date(at).toTimeString().slice(0, seconds === SECONDS ? 8 : 5)))];
 }
 
 /** @param reads commands per second, by duration */

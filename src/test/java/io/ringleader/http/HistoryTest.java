@@ -56,4 +56,11 @@ class HistoryTest {
         assertThat(told("past")).hasSizeBetween(359, 360);
         assertThat(told("past").get(358).toString()).contains("reads=[", "1.0");
     }
+
+    @Test
+    void itKnowsTheCommandsOfTheLastSeconds() {
+        assertThat(told("past")).isEmpty();
+        cluster.client(other).ask("get a");
+        assertThat(told("past")).hasSize(1);
+    }
 }

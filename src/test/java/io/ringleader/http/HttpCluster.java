@@ -36,13 +36,17 @@ final class HttpCluster extends OneThreadCluster {
     }
 
     static NodeConfig withPort(NodeConfig node, int port) {
+        return withAddress(node, new HostPort("127.0.0.1", port));
+    }
+
+    static NodeConfig withAddress(NodeConfig node, HostPort http) {
         return new NodeConfig(
                 node.id(),
                 node.client(),
                 node.peer(),
                 node.data(),
                 node.listening(),
-                Optional.of(new HostPort("127.0.0.1", port)),
+                Optional.of(http),
                 Optional.empty());
     }
 

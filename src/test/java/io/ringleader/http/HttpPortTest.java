@@ -2,6 +2,7 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.it.Ports;
 import io.ringleader.lab.common.Await;
@@ -26,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +70,7 @@ class HttpPortTest {
                 listener -> listenToRaft(node.id(), listener),
                 nodes);
         return new HttpPort(
-                node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), 64, threads::execute);
+                node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), 1_024, threads::execute);
     }
 
     private void listenToRaft(int node, BiConsumer<Long, String> listener) {
@@ -144,11 +146,51 @@ class HttpPortTest {
         "POST /livez HTTP/1.1|Host: a|, 405",
         "GET /livez HTTP/1.1|Host: a|Content-Length: 3||abc, 413",
         "GET /livez HTTP/1.1|Host: a|Transfer-Encoding: chunked||3|abc|0||, 413",
+        "GET /livez HTTP/1.1|Host: a|Content-Length: 300||abc, 413",
         "GET /livez HTTP/2.0|Host: a|, 505"
     })
     void aWrongRequestIsAnsweredWithTheReason(String head, int status) throws IOException {
         try (Socket client = say(1, head)) {
             assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 " + status);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30000, 200", "100000, 431"})
+    void longCookiesAreAnswered(int bytes, int status) throws IOException {
+        assertThat(answer(1, "GET /livez HTTP/1.1|Host: a|Cookie: " + "x".repeat(bytes) + "|"))
+                .startsWith("HTTP/1.1 " + status);
+    }
+
+    private Socket begin(String text) throws IOException {
+        Socket socket =
+                new Socket("127.0.0.1", nodes.get(0).http().orElseThrow().port());
+        socket.getOutputStream().write(text.replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII));
+        return socket;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "GET /livez HT", "POST / HTTP/1.1|Host: a|Content-Length: 9||"})
+    void unfinishedRequestsLeaveRoomForProbes(String beginning) throws IOException {
+        List<Socket> silent = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            silent.add(begin(beginning));
+        }
+        assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
+        for (Socket socket : silent) {
+            socket.close();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSilentConnectionIsClosed() throws IOException {
+        try (Socket silent = begin("");
+                Socket slow = begin("GET /")) {
+            for (Socket socket : List.of(silent, slow)) {
+                socket.setSoTimeout((int) SOON.toMillis());
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
         }
     }
 
@@ -282,6 +324,13 @@ class HttpPortTest {
         assertThat(allowed("http://localhost:" + port)).isEqualTo("http://localhost:" + port);
         assertThat(allowed("http://127.0.0.1:1")).isEmpty();
         assertThat(allowed("http://example.org")).isEmpty();
+    }
+
+    @Test
+    void aPageOfTheClusterIsRecognizedInTheSpellingOfABrowser() throws IOException {
+        nodes.add(HttpCluster.withAddress(nodes.get(0), HostPort.of("[FD00:0:0::1]:80")));
+        assertThat(allowed("http://[fd00::1]")).isEqualTo("http://[fd00::1]");
+        assertThat(allowed("http://[fd00::2]")).isEmpty();
     }
 
     private String allowed(String origin) throws IOException {

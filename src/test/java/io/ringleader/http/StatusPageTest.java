@@ -3,6 +3,9 @@ package io.ringleader.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.HostPort;
+import io.ringleader.config.NodeConfig;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.node.status.NodeFacts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +15,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusPageTest {
     private static final Pattern ROW = Pattern.compile(
@@ -44,5 +49,15 @@ class StatusPageTest {
         assertThat(Files.readString(Path.of("docs/configuration.md")))
                 .as("docs/configuration.md must have the same table as status.html")
                 .contains("| --- |\n" + table + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.1:80, 10.0.0.1:80", "db-1.shop:81, db-1.shop:81", "[fd00::1]:82, *:82", "db_1:83, *:83"})
+    void thePolicyAllowsEachNodeInAFormThatBrowsersAccept(String address, String source) {
+        NodeConfig node = new ClusterOptions().changed(options -> {}).nodes().get(0);
+        HttpReply page = new StatusPage().of(List.of(HttpCluster.withAddress(node, HostPort.of(address))));
+
+        assertThat(HttpCluster.text(page))
+                .contains("connect-src 'self' http://" + source + ";", "data-nodes=\" http://" + address + "\"");
     }
 }

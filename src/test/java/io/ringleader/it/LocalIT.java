@@ -109,6 +109,13 @@ class LocalIT {
         Run first = firstRun();
         first.awaitBanner();
         assertThat(first.output()).contains("data in " + data);
+        for (int node = 1; node <= NODES; node++) {
+            try (SocketClient client = new SocketClient(clientPort(node))) {
+                assertThat(client.command("version"))
+                        .as("the node serves already")
+                        .startsWith("VERSION");
+            }
+        }
         assertThat(set(1, "hello", "world")).isEqualTo("STORED");
         assertThat(get(3, "hello")).isEqualTo("world");
 

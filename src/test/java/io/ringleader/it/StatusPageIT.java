@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.browser.Chromium;
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class StatusPageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
+
+    private static final String COLOURS_OF_LEADERS =
+            "new Set([...document.querySelectorAll('.cell.leader')].map((cell) => getComputedStyle(cell).fill)).size";
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -40,6 +44,8 @@ class StatusPageIT {
                 assertThat(count(browser, "#logs .entry.committed")).isPositive();
                 assertThat(count(browser, "#memory .now progress")).isEqualTo(count(browser, "#memory [data-row]"));
             });
+            assertThat(evaluate(browser, COLOURS_OF_LEADERS)).isEqualTo(1.0);
+            assertThat(text(browser, "#nodes")).doesNotContain("NaN");
             Files.write(Path.of("target", "status.png"), browser.screenshot());
 
             cluster.node(2).kill();
@@ -55,7 +61,16 @@ class StatusPageIT {
                     SOON,
                     () -> text(browser, "#health").equals("Node 1 is down. The others serve everything"));
 
+            try (SocketClient client = cluster.node(2).connect()) {
+                client.set("a", "1");
+            }
             browser.open(URI.create("http://127.0.0.1:" + cluster.node(2).httpPort + "/"));
+            String earlierWrites = "traffic.points.length > 0 && traffic.shown(Date.now()).some((at) => at.writes > 0)";
+            Await.until(
+                    "the chart shows the earlier write",
+                    SOON,
+                    () -> evaluate(browser, earlierWrites).equals(true));
+            assertThat(count(browser, "#chart .time")).isPositive();
             Await.until("a page that is opened later shows the elections", SOON, () -> {
                 evaluate(browser, "document.getElementById('span').click()");
                 return count(browser, "#events .leader") > 0;
@@ -82,6 +97,13 @@ class StatusPageIT {
     void aSilentLeaderIsKnownFromItsFollowers() throws Exception {
         assertThat(afterOnlyNode1HasSpoken("cluster.leaderOf(0) + ' of ' + cluster.holders(0).join()"))
                 .isEqualTo("2 of 1,2");
+    }
+
+    @Test
+    void aPageWithoutAnyNodeDoesNotClaimThatAllNodesAreDown() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken(
+                        "cluster.look(9000); cluster.lose(cluster.node(2), '', 9000); cluster.health()[1]"))
+                .isEqualTo("This page reaches no node");
     }
 
     /** Node 1 does not name node 3 any more, because node 3 is not in the ring. */

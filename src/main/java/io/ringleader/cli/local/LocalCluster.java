@@ -13,7 +13,7 @@ import io.ringleader.storage.FileDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -363,7 +363,8 @@ final class LocalCluster {
     }
 
     private void requireFree(HostPort address, String what) {
-        try (ServerSocket socket = new ServerSocket()) {
+        // Bind without listening. Otherwise a script that waits for the port could connect to this socket.
+        try (Socket socket = new Socket()) {
             // like the nodes, ignore old connections that are still closing
             socket.setReuseAddress(true);
             InetSocketAddress target = address.isWildcard()

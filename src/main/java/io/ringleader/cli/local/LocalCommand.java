@@ -1,12 +1,16 @@
 package io.ringleader.cli.local;
 
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -21,6 +25,8 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class LocalCommand implements Callable<Integer> {
+    private static final int TIMEOUT_MILLIS = 2_000;
+
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes (3).")
     private Integer nodes;
 
@@ -74,7 +80,7 @@ public final class LocalCommand implements Callable<Integer> {
                 log,
                 restart,
                 Supervisor.Timing.usual(cluster.config().timeouts().stopMillis()),
-                started -> banner(started, data));
+                started -> serves(cluster, started) ? Optional.of(banner(started, data)) : Optional.empty());
         if (cluster.isChanging()) {
             Thread change = new Thread(new LocalChange(cluster, supervisor, log)::run, "change");
             change.setDaemon(true);
@@ -99,6 +105,33 @@ public final class LocalCommand implements Callable<Integer> {
         // Exit with code 0, because a stop is the normal end of this command. Otherwise the exit code would contain the
         // number of the signal, which looks like a failure.
         Runtime.getRuntime().halt(ExitCode.OK);
+    }
+
+    /**
+     * Whether each node with replicas serves clients, and each partition has a leader. If a node has died, some
+     * partitions may never get a leader, so then this method does not wait for them.
+     */
+    private static boolean serves(LocalCluster cluster, List<SupervisedNode> nodes) {
+        List<NodeTarget> running = nodes.stream()
+                .filter(SupervisedNode::isRunning)
+                .map(node -> new NodeTarget(node.config.id(), node.toString(), node.address()))
+                .toList();
+        List<NodeReport> reports;
+        try {
+            reports = NodeTarget.ask(running, NodeTarget.login(cluster.config()), TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        int partitions = cluster.config().partitions();
+        long led = IntStream.range(0, partitions)
+                .filter(partition -> reports.stream().anyMatch(report -> report.leads(partition)))
+                .count();
+        return led >= (running.size() < nodes.size() ? 1 : partitions)
+                && reports.stream()
+                        .allMatch(report -> report.isUp()
+                                && (!report.sendsClientsAway()
+                                        || IntStream.range(0, partitions).noneMatch(report::hasReplica)));
     }
 
     private static String banner(List<SupervisedNode> nodes, Path data) {

@@ -1,6 +1,9 @@
 package io.ringleader.cli.local;
 
+import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 
 /** One node of a {@link Supervisor}. The lock of the supervisor guards the fields. */
 final class SupervisedNode {
@@ -29,6 +32,14 @@ final class SupervisedNode {
 
     SupervisedNode(NodeConfig config) {
         this.config = config;
+    }
+
+    /** The address at which this machine reaches the client port. */
+    InetSocketAddress address() {
+        HostPort client = config.client();
+        return client.isWildcard()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), client.port())
+                : client.toSocketAddress();
     }
 
     boolean isRunning() {

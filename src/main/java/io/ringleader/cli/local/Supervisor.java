@@ -2,14 +2,13 @@ package io.ringleader.cli.local;
 
 import io.ringleader.cli.local.SupervisedNode.State;
 import io.ringleader.cli.serve.NodeProcess;
-import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +62,7 @@ final class Supervisor {
     private final MergedLog log;
     private final boolean restart;
     private final Timing timing;
-    private final Function<List<SupervisedNode>, String> banner;
+    private final Function<List<SupervisedNode>, Optional<String>> banner;
     private final CountDownLatch stopAsked = new CountDownLatch(1);
     private final CountDownLatch ready = new CountDownLatch(1);
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -73,7 +72,7 @@ final class Supervisor {
      *     output. It must exit when its standard input ends, because this is how it notices that the supervisor was
      *     killed
      * @param byHand returns the command with which the user can start a dead node again
-     * @param banner returns the text to print when all nodes are ready
+     * @param banner returns the text to print when the cluster is ready; empty if it is not ready yet
      */
     Supervisor(
             List<NodeConfig> nodes,
@@ -82,7 +81,7 @@ final class Supervisor {
             MergedLog log,
             boolean restart,
             Timing timing,
-            Function<List<SupervisedNode>, String> banner) {
+            Function<List<SupervisedNode>, Optional<String>> banner) {
         this.nodes = nodes.stream().map(SupervisedNode::new).toList();
         this.commands = commands;
         this.byHand = byHand;
@@ -102,7 +101,7 @@ final class Supervisor {
         finished.await(2 * timing.stopMillis, TimeUnit.MILLISECONDS);
     }
 
-    /** Waits until all running nodes accept clients. */
+    /** Waits until the banner is printed. */
     void awaitReady() throws InterruptedException {
         ready.await();
     }
@@ -219,13 +218,13 @@ final class Supervisor {
     }
 
     /**
-     * Tests which nodes accept clients. When all running nodes accept clients for the first time, prints the banner.
+     * Tests which nodes accept clients. When all running nodes do, prints the banner as soon as there is one.
      */
     private void probe() {
         boolean all = true;
         for (SupervisedNode node : nodes) {
             if (node.isRunning() && !node.accepts) {
-                node.accepts = accepts(node.config.client());
+                node.accepts = accepts(node.address());
                 if (node.accepts && isReady()) {
                     log.say(node + " is back and accepts clients at " + node.config.client() + ".");
                 }
@@ -233,8 +232,10 @@ final class Supervisor {
             all &= node.accepts || node.state == State.GONE;
         }
         if (all && !isReady() && nodes.stream().anyMatch(SupervisedNode::isRunning)) {
-            log.sayPlain(banner.apply(nodes));
-            ready.countDown();
+            banner.apply(nodes).ifPresent(text -> {
+                log.sayPlain(text);
+                ready.countDown();
+            });
         }
     }
 
@@ -242,11 +243,8 @@ final class Supervisor {
         return ready.getCount() == 0;
     }
 
-    private static boolean accepts(HostPort client) {
+    private static boolean accepts(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
-            InetSocketAddress address = client.isWildcard()
-                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), client.port())
-                    : client.toSocketAddress();
             socket.connect(address, CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException e) {

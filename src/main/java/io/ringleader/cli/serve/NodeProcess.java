@@ -152,7 +152,7 @@ public final class NodeProcess implements AutoCloseable {
                             clientNetwork::stats,
                             peerNetwork::stats),
                     SystemClock.INSTANCE,
-                    descriptors.passing() / 4,
+                    descriptors.forHttp(limits.maxConnections()),
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
         }
         node.start(); // last, because clients wait from now on until the loops run

@@ -14,8 +14,11 @@ import io.ringleader.storage.FileDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -209,6 +212,19 @@ class LocalClusterTest {
                     .hasMessageContaining("cannot listen on 127.0.0.1:" + taken + ", the peer port of node 2: ")
                     .hasMessageContaining("Stop what uses port " + socket.getLocalPort());
         }
+    }
+
+    /** A script that waits for a port must not take the check for the node. */
+    @Test
+    void nobodyCanConnectWhileThePortsAreChecked() {
+        int base = Ports.freeRow(1, LocalCluster.PEER_PORT_OFFSET);
+        LocalCluster cluster = LocalCluster.of(directory, new Flags(1, base, null, null, null));
+        CompletableFuture<Void> checks =
+                CompletableFuture.runAsync(() -> IntStream.range(0, 1_000).forEach(i -> cluster.requireFreePorts()));
+        while (!checks.isDone()) {
+            assertThatThrownBy(() -> new Socket("127.0.0.1", base).close()).hasMessage("Connection refused");
+        }
+        checks.join();
     }
 
     @Test

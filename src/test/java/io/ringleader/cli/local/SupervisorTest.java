@@ -7,6 +7,7 @@ import io.ringleader.config.NodeConfig;
 import io.ringleader.it.Ports;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -163,14 +164,14 @@ class SupervisorTest {
         thread.start();
     }
 
-    private static String banner(List<SupervisedNode> nodes) {
+    private static Optional<String> banner(List<SupervisedNode> nodes) {
         List<SupervisedNode> alive =
                 nodes.stream().filter(SupervisedNode::isRunning).toList();
         StringBuilder text = new StringBuilder("ready:");
         alive.forEach(node -> text.append(' ').append(node.config.id()));
         text.append("\npids:");
         alive.forEach(node -> text.append(' ').append(node.process.pid()));
-        return text.toString();
+        return Optional.of(text.toString());
     }
 
     private static NodeConfig node(int id) {

@@ -33,4 +33,12 @@ class DescriptorsTest {
                         List.of("Max open files            unlimited            unlimited            files")))
                 .isEqualTo(Long.MAX_VALUE);
     }
+
+    @Test
+    void theHttpPortGetsWhatClientsLeaveOver() {
+        Descriptors descriptors = Descriptors.of(1_024, 2);
+        long clients = descriptors.clientsMax(10_000);
+        assertThat(descriptors.forHttp(clients)).isEqualTo(64);
+        assertThat(descriptors.forHttp(clients - 100)).isEqualTo(164);
+    }
 }
