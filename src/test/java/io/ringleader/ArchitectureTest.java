@@ -85,7 +85,7 @@ class ArchitectureTest {
         arrows.put("node.session", belowSession);
         arrows.put("node.status", and(belowSession, "node.session"));
         arrows.put("node", belowNode);
-        arrows.put("backup", List.of("loop", "raft", "store", "storage", "config", "node.persist"));
+        arrows.put("backup", List.of("loop", "raft", "store", "storage", "net", "config", "node.persist"));
         arrows.put("page", List.of());
         arrows.put("http", List.of("loop", "net", "config", "node", "page"));
         arrows.put("bench", List.of("ring"));

@@ -1,14 +1,17 @@
 package io.ringleader.backup;
 
+import io.ringleader.net.LogMark;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.CheckedText;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.EntryReader;
 import io.ringleader.storage.FirstFormats;
+import io.ringleader.storage.LogPositions;
 import io.ringleader.storage.NodeRecovery;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CaptureItems;
@@ -23,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -58,6 +62,9 @@ public final class StoppedNode implements Closeable {
     private final boolean isFirst;
 
     private final NodeRecovery.Seen seen;
+    /** By node: how far this node has seen the log of that node reach. */
+    private final Map<Integer, LogMark> marks;
+
     private final SnapshotKeeper snapshots;
     /** See {@link EntryReader#read}. */
     private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
@@ -68,6 +75,10 @@ public final class StoppedNode implements Closeable {
         try {
             isFirst = FirstFormats.areIn(directory.disk());
             seen = isFirst ? FirstFormats.look(directory.disk()) : NodeRecovery.look(directory.disk());
+            marks = LogMark.allIn(
+                    directory.disk().exists("nodes")
+                            ? CheckedText.read(directory.disk(), "nodes").orElse("")
+                            : "");
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;
@@ -144,13 +155,14 @@ public final class StoppedNode implements Closeable {
      * Returns whether these nodes have a majority of the partition's voters, as far as this node knows the voters. Then
      * they have all writes that were acknowledged. This node must have a replica of the partition.
      *
-     * <p>A replica does not count if its snapshot is damaged or the end of its log is lost. It does not count either if
-     * it has no vote. Suppose node 3 was replaced by node 4: then the replica on the old disk of node 3 has no vote any
-     * more.
+     * <p>A replica does not count if its snapshot is damaged, if the end of its log is lost, or if it is
+     * {@linkplain #isReverted reverted}. It does not count either if it has no vote. Suppose node 3 was replaced by node
+     * 4: then the replica on the old disk of node 3 has no vote any more.
      */
     public boolean isMajority(int partition, List<StoppedNode> nodes) {
         Set<Long> servers = nodes.stream()
                 .filter(node -> node.lostEnd().isEmpty() && node.hasReplica(partition))
+                .filter(node -> !node.isReverted(partition, nodes))
                 .map(node -> node.serverOf(partition))
                 .collect(Collectors.toSet());
         Configuration voters = voters(partition);
@@ -159,6 +171,30 @@ public final class StoppedNode implements Closeable {
             return 2 * servers.size() > voters.voters().size();
         }
         return !voters.voters().isEmpty() && voters.isMajority(servers::contains);
+    }
+
+    /** Returns whether this node or one of the other nodes knows that the replica was put back to an earlier state. */
+    public boolean isReverted(int partition, List<StoppedNode> nodes) {
+        return hasReplica(partition)
+                && (seen.cluster().reverted().getOrDefault(partition, 0L) == serverOf(partition)
+                        || nodes.stream()
+                                .map(other -> other.marks.get(directory.node()))
+                                .filter(mark -> mark != null
+                                        && mark.log() == seen.cluster().foundingServer())
+                                .map(mark -> new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))
+                                .anyMatch(position -> seen.log().positions().lacks(position)));
+    }
+
+    /**
+     * Returns whether this node's log of the partition certainly lacks the entry. The log must be at least as up to date
+     * as the entry.
+     */
+    public boolean lacks(int partition, End entry) {
+        PersistentState group = seen.groups().get(partition);
+        SnapshotPoint snapshot = group.snapshot();
+        return entry.index() <= snapshot.index()
+                ? entry.term() > snapshot.term()
+                : group.entries().stream().noneMatch(own -> own.index() == entry.index() && own.term() == entry.term());
     }
 
     /** A directory of the old format mentions all partitions, even those of which it has no replica. */

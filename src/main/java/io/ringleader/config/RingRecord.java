@@ -286,4 +286,20 @@ public record RingRecord(
     private static String quoted(String text) {
         return "\"" + Toml.tomlEscape(text) + "\"";
     }
+
+    /**
+     * Returns whether this ring of a configuration file describes other machines than the ring in the data directory of
+     * node {@code self}: it names none of the other nodes at their stored addresses. Then all nodes have moved, or the
+     * directory is a copy. An older file that still has the right address of {@code self} is only out of date.
+     */
+    public boolean isElsewhereThan(RingRecord stored, int self) {
+        List<Integer> same = stored.nodes.stream()
+                .filter(member -> nodes.stream()
+                        .anyMatch(own -> own.id() == member.id()
+                                && own.peer().toDial().equals(member.peer().toDial())))
+                .map(Member::id)
+                .toList();
+        boolean hasOthers = stored.nodes.stream().anyMatch(member -> member.id() != self);
+        return hasOthers && (same.isEmpty() || (same.equals(List.of(self)) && version >= stored.version));
+    }
 }

@@ -40,6 +40,9 @@ public final class AddressBook {
      */
     private final Map<Integer, List<InetSocketAddress>> ofRings = new HashMap<>();
 
+    /** By node: the last mark that the node has sent. */
+    private final SortedMap<Integer, LogMark> marks = new TreeMap<>();
+
     /**
      * Returns a new incarnation for this process: a random number above {@code known}. Called if an earlier process of
      * this node has the incarnation {@code known}, and this process has no higher one.
@@ -60,6 +63,18 @@ public final class AddressBook {
     /** Returns a view of all entries by node id, in ascending order. */
     public SortedMap<Integer, Entry> entries() {
         return Collections.unmodifiableSortedMap(entries);
+    }
+
+    /** Returns a view of the marks by node id, in ascending order. */
+    public SortedMap<Integer, LogMark> marks() {
+        return Collections.unmodifiableSortedMap(marks);
+    }
+
+    /** Remembers how far the log of a node in the book has reached. */
+    public void remember(int node, LogMark mark) {
+        if (entries.containsKey(node)) {
+            marks.put(node, mark);
+        }
     }
 
     /** Returns the highest known incarnation of the node; 0 if none is known. */

@@ -69,9 +69,10 @@ final class Admission {
             return new Newest(isActive() ? book.incarnation(node) : 0, false);
         }
         PeerConnection incumbent = owner.incumbent(node);
+        LogMark mark = book.marks().getOrDefault(node, LogMark.NONE);
         return incumbent == null
-                ? new Newest(book.incarnation(node), false)
-                : new Newest(incumbent.incarnation(), true, incumbent.place());
+                ? new Newest(book.incarnation(node), false, "", mark)
+                : new Newest(incumbent.incarnation(), true, incumbent.place(), mark);
     }
 
     /** Returns the refusal; empty if both processes may use the connection. */
@@ -87,6 +88,7 @@ final class Admission {
         if (done.newestHere().incarnation() > book.incarnation(self.nodeId())) {
             return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING); // another node objects
         }
+        owner.remembered(done.peer(), done.newestHere().mark());
         boolean wasTooLow =
                 done.newestHere().incarnation() > told || (told == 0 && book.incarnation(self.nodeId()) > 0);
         if (connection.isDialled() && wasTooLow) {

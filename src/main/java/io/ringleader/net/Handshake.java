@@ -48,6 +48,8 @@ final class Handshake {
     /** From this version on, a node refuses all other processes of a node while one process is connected. */
     static final int INCUMBENTS_SINCE_VERSION = 8;
 
+    private static final int MARKS_SINCE_VERSION = 9;
+
     static final int HEADER_BYTES = 8;
 
     /**
@@ -129,10 +131,11 @@ final class Handshake {
      * @param incarnation the incarnation of that process; 0 if node A knows no process of node B
      * @param isConnected whether that process is connected to node A
      * @param place where that process is, for messages; empty if it is not connected, and before version 8
+     * @param mark the last mark that node A has received from any process of node B; none before version 9
      */
-    record Newest(long incarnation, boolean isConnected, String place) {
+    record Newest(long incarnation, boolean isConnected, String place, LogMark mark) {
         Newest(long incarnation, boolean isConnected) {
-            this(incarnation, isConnected, "");
+            this(incarnation, isConnected, "", LogMark.NONE);
         }
     }
 
@@ -407,6 +410,13 @@ final class Handshake {
             int length = Math.min(place.length, PLACE_MAX_BYTES);
             padded.putLong(self.clusterId().getAsLong()).put((byte) length).put(place, 0, length);
         }
+        if (version >= MARKS_SINCE_VERSION) {
+            LogMark mark = ofPeer.mark();
+            padded.putLong(mark.log())
+                    .putLong(mark.segment())
+                    .putLong(mark.salt())
+                    .putLong(mark.offset());
+        }
         return ByteBuffer.allocate(
                         INCARNATIONS_BYTES + PADDING_BYTES + Short.BYTES + 1 + host.length + agreement.length)
                 .putLong(toldIncarnation)
@@ -429,7 +439,7 @@ final class Handshake {
         boolean isConnected = statement.get() == 1;
         ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros in version 7
         long clusterId = padded.getLong();
-        Newest newestHere = new Newest(known, isConnected, readable(shortText(padded)));
+        Newest newestHere = new Newest(known, isConnected, readable(shortText(padded)), LogMark.read(padded));
         int port = Short.toUnsignedInt(statement.getShort());
         String host = shortText(statement);
         SortedMap<String, String> agreement = decodeAgreement(statement);

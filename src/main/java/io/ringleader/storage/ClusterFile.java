@@ -2,8 +2,12 @@ package io.ringleader.storage;
 
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +23,7 @@ import java.util.regex.Pattern;
  * founded yes, OR no
  * ring BASE64
  * version NUMBER (only in format 2)
+ * reverted PARTITION SIXTEEN HEX DIGITS (only in format 2, for each such replica)
  * crc32c EIGHT HEX DIGITS OF ALL LINES BEFORE
  * </pre>
  *
@@ -29,24 +34,34 @@ import java.util.regex.Pattern;
  * @param clusterId random, the same on all nodes; 0 before the cluster is founded
  * @param partitions number of partitions, at least 1; never changes
  * @param foundingServer the server id of the replicas that this node creates when its cluster is founded. The lowest 16
- *     bits are the id of the node, the other bits are random
+ *     bits are the id of the node, the other bits are random. It is also the id of the log, so the
+ *     node draws a new number when it gives up this log
  * @param founded whether the node has finished joining its cluster. After that, it never creates these replicas again,
  *     even if one of them is missing
  * @param ring the nodes of the cluster and the placement of the partitions, as bytes that this class only stores. Do
  *     not modify the array
  * @param version the version of the protocol that all nodes speak; 0 as long as a node may still go back to a release
  *     that knows only format 1. Such a release refuses to start when it finds format 2
+ * @param reverted by partition: the id of a replica that was put back to an earlier state, and must never vote again
  */
 public record ClusterFile(
-        long clusterId, int partitions, long foundingServer, boolean founded, byte[] ring, int version) {
+        long clusterId,
+        int partitions,
+        long foundingServer,
+        boolean founded,
+        byte[] ring,
+        int version,
+        Map<Integer, Long> reverted) {
     static final String FILE = "cluster";
     private static final Pattern LINES = Pattern.compile("ringleader cluster, format [12]\\n"
             + "cluster ([0-9a-f]{16})\\npartitions (\\d{1,9})\\nserver ([0-9a-f]{16})\\nfounded (yes|no)\\n"
-            + "ring ([A-Za-z0-9+/=]*)\\n(?:version (\\d{1,3})\\n)?");
+            + "ring ([A-Za-z0-9+/=]*)\\n(?:version (\\d{1,3})\\n)?"
+            + "((?:reverted \\d{1,9} [0-9a-f]{16}\\n)*+)");
     private static final int HEX = 16;
     private static final long NODE_MASK = 0xffff;
 
     public ClusterFile {
+        reverted = Collections.unmodifiableSortedMap(new TreeMap<>(reverted));
         if (partitions < 1 || (founded && clusterId == 0)) {
             throw new IllegalArgumentException("A cluster has a partition or more, not " + partitions
                     + ", and an id other than 0 once it is founded.");
@@ -55,7 +70,7 @@ public record ClusterFile(
 
     /** Creates a file of format 1. */
     public ClusterFile(long clusterId, int partitions, long foundingServer, boolean founded, byte[] ring) {
-        this(clusterId, partitions, foundingServer, founded, ring, 0);
+        this(clusterId, partitions, foundingServer, founded, ring, 0, Map.of());
     }
 
     /**
@@ -81,13 +96,19 @@ public record ClusterFile(
                         0,
                         "The file " + name
                                 + " is damaged, so nothing says to which cluster the data beside it belongs."));
+        Map<Integer, Long> reverted = new TreeMap<>();
+        lines.group(7)
+                .lines()
+                .map(line -> line.split(" "))
+                .forEach(words -> reverted.put(Integer.valueOf(words[1]), Long.parseUnsignedLong(words[2], HEX)));
         return Optional.of(new ClusterFile(
                 Long.parseUnsignedLong(lines.group(1), HEX),
                 Integer.parseInt(lines.group(2)),
                 Long.parseUnsignedLong(lines.group(3), HEX),
                 lines.group(4).equals("yes"),
                 Base64.getDecoder().decode(lines.group(5)),
-                lines.group(6) == null ? 0 : Integer.parseInt(lines.group(6))));
+                lines.group(6) == null ? 0 : Integer.parseInt(lines.group(6)),
+                reverted));
     }
 
     private static void requireNoData(Disk disk, String name, String directory) throws IOException {
@@ -104,12 +125,21 @@ public record ClusterFile(
         return (foundingServer & NODE_MASK) == node;
     }
 
+    /** Returns the file for a node that begins a new log. */
+    ClusterFile withNewLog(RandomGenerator random) {
+        long server = foundingServer ^ (random.nextLong() >>> 1 & ~NODE_MASK);
+        return new ClusterFile(clusterId, partitions, server, founded, ring, version, reverted);
+    }
+
     /**
      * Replaces the file, durably. After a failure or a crash, the file has either its old or its new content.
      *
      * @throws DiskFullException if there is no space; then the file is unchanged
      */
     public void write(Disk disk) throws IOException {
+        StringBuilder ofFormat2 = new StringBuilder(version == 0 ? "" : "version " + version + "\n");
+        reverted.forEach((partition, server) ->
+                ofFormat2.append(String.format(Locale.ROOT, "reverted %d %016x\n", partition, server)));
         CheckedText.replace(
                 disk,
                 FILE,
@@ -117,12 +147,12 @@ public record ClusterFile(
                 String.format(
                         Locale.ROOT,
                         "ringleader cluster, format %d\ncluster %016x\npartitions %d\nserver %016x\nfounded %s\nring %s\n%s",
-                        version == 0 ? 1 : 2,
+                        ofFormat2.isEmpty() ? 1 : 2,
                         clusterId,
                         partitions,
                         foundingServer,
                         founded ? "yes" : "no",
                         Base64.getEncoder().encodeToString(ring),
-                        version == 0 ? "" : "version " + version + "\n"));
+                        ofFormat2));
     }
 }

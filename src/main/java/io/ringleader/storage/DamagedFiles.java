@@ -145,6 +145,7 @@ public final class DamagedFiles {
     public void finish(RandomGenerator saltSource) throws IOException {
         for (String directory : directories()) {
             if (disk.exists(directory + UNFINISHED)) {
+                renameLog(saltSource);
                 moveAll(data(), directory, UNFINISHED);
             } else if (disk.exists(directory + UNFINISHED_REPLICAS)) {
                 Set<Integer> groups = new TreeSet<>();
@@ -157,6 +158,16 @@ public final class DamagedFiles {
                     addFiles(snapshotsOf(group), paths);
                 }
                 moveAll(paths, directory, UNFINISHED_REPLICAS);
+            }
+        }
+    }
+
+    /** Gives the next log another name. Otherwise the other nodes would report that it lacks its earlier records. */
+    private void renameLog(RandomGenerator random) throws IOException {
+        if (disk.exists(ClusterFile.FILE) && !isClusterDamaged()) {
+            ClusterFile file = ClusterFile.read(disk).orElseThrow();
+            if (file.founded()) {
+                file.withNewLog(random).write(disk);
             }
         }
     }

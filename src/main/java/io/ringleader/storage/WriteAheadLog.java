@@ -101,6 +101,7 @@ public final class WriteAheadLog implements Closeable {
      */
     private final List<Segment> segments;
 
+    private final LogPositions history = new LogPositions();
     private final RecordBuffer buffer = new RecordBuffer();
     /** The groups that have records in the buffer. */
     private final List<GroupLog> changedGroups = new ArrayList<>();
@@ -138,6 +139,7 @@ public final class WriteAheadLog implements Closeable {
         this.factory = new SegmentFactory(disk, directory, options.segmentBytes());
         this.segments = new ArrayList<>(found.segments());
         this.groups = found.logs();
+        segments.forEach(history::reach);
     }
 
     /**
@@ -416,6 +418,11 @@ public final class WriteAheadLog implements Closeable {
         return halfUnused || factory.hasSpace();
     }
 
+    /** Any thread may use the result. */
+    public LogPositions positions() {
+        return history;
+    }
+
     /** Size of a segment file, unless a batch needs more or the disk is full. */
     public long segmentBytes() {
         return options.segmentBytes();
@@ -479,6 +486,7 @@ public final class WriteAheadLog implements Closeable {
             throw latched("A batch could not be written to " + disk.describe(segment.path()), broken);
         }
         replaceActive(segment.withEnd(segment.end() + buffer.size()));
+        history.reach(active());
         buffer.clear();
     }
 

@@ -130,6 +130,7 @@ class ClusterRingTest {
                 .matches("ringleader nodes, format 1\n"
                         + "(node [1-4] incarnation \\d{13} at 127.0.0.[1-4]:3100[1-4]\n){4}"
                         + "(node [2-4] has memory for \\d+ bytes of items\n){3}"
+                        + "(node [2-4] has written log \\w{16} to segment \\d+ salt \\w{16} offset \\d+\n){3}"
                         + "crc32c [0-9a-f]{8}\n");
     }
 
@@ -147,7 +148,7 @@ class ClusterRingTest {
         cluster.start(3);
         cluster.start(4);
         cluster.awaitLeaders();
-        cluster.runMillis(3_000);
+        cluster.runMillis(25_000); // until the logs stand still, and their marks are in the file
         List<String> written = new ArrayList<>();
         cluster.disk(1).faults().failWrites(access -> {
             written.add(access.path());

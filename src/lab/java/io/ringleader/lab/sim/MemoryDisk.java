@@ -275,7 +275,9 @@ public final class MemoryDisk implements Disk {
 
     /** Returns a copy of the disk. In the copy, all files are durable, and no faults are planned. */
     public MemoryDisk copy(long seed) {
-        return new MemoryDisk(seed, tree.copy());
+        MemoryDisk copy = new MemoryDisk(seed, tree.copy());
+        copy.incarnation = incarnation;
+        return copy;
     }
 
     // ---- Disk

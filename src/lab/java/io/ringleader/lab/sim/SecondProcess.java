@@ -1,11 +1,12 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
 import java.io.IOException;
 
-/** A process that an operator has started by mistake: on another machine, with an empty disk and the id of a node. */
+/** A process that an operator has started by mistake: on another machine, with the id of a node. */
 public final class SecondProcess {
     private static final String HOST = "second";
     /** The process has the addresses that the machine of the node would have after so many replacements. */
@@ -14,19 +15,42 @@ public final class SecondProcess {
     private final SimCluster cluster;
     private final Machine machine;
 
-    /** Starts the process. */
+    /** Starts the process with an empty disk, and with the addresses of the other nodes. */
     public SecondProcess(SimCluster cluster, int id) {
+        this(
+                cluster,
+                id,
+                new MemoryDisk(cluster.world().random().nextLong()),
+                ClusterOptions.on(cluster.options().member(id, REPLACED), cluster.config()));
+    }
+
+    /** Starts the process with a copy of the node's disk, and with a file that names only machines for tests. */
+    public static SecondProcess forTests(SimCluster cluster, int id, MemoryDisk copy) {
+        RingRecord ring = cluster.ring();
+        RingRecord elsewhere = ring.withNodes(
+                ring.replicas(),
+                ring.nodeIds().stream()
+                        .map(node -> cluster.options().member(node, REPLACED))
+                        .toList());
+        return new SecondProcess(cluster, id, copy, cluster.file(elsewhere));
+    }
+
+    private SecondProcess(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file) {
         this.cluster = cluster;
         cluster.note("a second process starts as node " + id);
         VirtualWorld world = cluster.world();
-        ClusterConfig file = ClusterOptions.on(cluster.options().member(id, REPLACED), cluster.config());
-        MemoryDisk disk = new MemoryDisk(world.random().nextLong());
         machine = new Machine(id, disk, new MachineClock(world), cluster.options(), file);
         try {
             new Node(file, id, machine.boot(world, HOST, () -> {}, Environment.UNOBSERVED)).start();
         } catch (IOException e) {
             throw cluster.failure("The second process cannot start", e);
         }
+    }
+
+    public TextClient client() {
+        return cluster.client(
+                machine.config.node(machine.id).orElseThrow(),
+                3 * machine.config.timeouts().commandTimeoutMillis());
     }
 
     public void kill() {

@@ -9,10 +9,12 @@ import io.ringleader.ring.Ring;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +33,8 @@ public final class ClusterReport {
     private final long ring;
     /** Partitions whose replicas are not yet on the nodes that the ring names. */
     private final List<Integer> moving;
+    /** See {@link #adviceForLostData}. */
+    private final String adviceForLostData;
     /** See {@link RingRecord#adviceFor}; empty if there is no configuration file. */
     private final String adviceForFile;
 
@@ -52,6 +56,8 @@ public final class ClusterReport {
                 .orElse(file.map(RingRecord::partitions).orElse(0));
         partitions = IntStream.range(0, count).mapToObj(this::partition).toList();
         moving = inForce.map(record -> moving(record.ring())).orElse(List.of());
+        adviceForLostData =
+                inForce.map(record -> adviceForLostData(record.ring())).orElse("");
         adviceForFile = inForce.flatMap(record -> file.map(record::adviceFor)).orElse("");
     }
 
@@ -272,7 +278,39 @@ public final class ClusterReport {
         if (!adviceForFile.isEmpty()) {
             out.println(adviceForFile);
         }
+        if (!adviceForLostData.isEmpty()) {
+            out.println(adviceForLostData);
+        }
         damage(out);
+    }
+
+    /**
+     * Names the partitions that cannot elect a leader because too many of their nodes have no data that may vote, and
+     * says what to do. Returns an empty text if there are no such partitions.
+     */
+    private String adviceForLostData(Ring inForce) {
+        Set<Integer> withoutData = new TreeSet<>();
+        List<Partition> lost = new ArrayList<>();
+        for (Partition partition : partitions) {
+            List<Integer> assigned = inForce.replicas(partition.partition());
+            List<Integer> learners = nodes.stream()
+                    .filter(node -> node.text(partition.partition(), "standing").equals("learner"))
+                    .map(NodeReport::id)
+                    .filter(assigned::contains)
+                    .toList();
+            if (partition.leader() == 0 && 2 * learners.size() >= assigned.size()) {
+                lost.add(partition);
+                withoutData.addAll(learners);
+            }
+        }
+        return lost.isEmpty()
+                ? ""
+                : lost.size() + " of " + partitions.size() + " partitions have NO MAJORITY WITH DATA: " + numbers(lost)
+                        + ". Nodes " + withoutData
+                        + " came back empty or with outdated data, or are new, so they must not vote."
+                        + " Start the missing nodes, or start these nodes with their newest data directories."
+                        + " If these directories are lost, keep all other directories, and build a new cluster from them:"
+                        + " see \"Backups\" in docs/operations.md";
     }
 
     /**
@@ -339,6 +377,9 @@ public final class ClusterReport {
         }
         if (node.isReplaced()) {
             return "up, but another process is node " + node.id() + " now: stop this process";
+        }
+        if (node.raft().keySet().stream().anyMatch(name -> name.endsWith(":reverted"))) {
+            return "up, but its data has gone back in time: it does not vote until it is filled again";
         }
         if (node.sendsClientsAway()) {
             return "up, but serves no clients: it reaches no partition, or it is stopping";

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Makes a backup from the data directories of stopped nodes, for example when too few nodes are left to start the
@@ -67,6 +68,7 @@ final class StoppedCluster {
                 node.lostEnd().ifPresent(damage -> terminal.println(damage + " The backup uses the rest of the log."));
             }
             requireOneCluster(nodes);
+            nodes.forEach(node -> warnOfOtherHistory(node, nodes, terminal));
             return backUp(nodes, new BackupWriter(out), terminal);
         } finally {
             for (StoppedNode node : nodes) {
@@ -168,6 +170,25 @@ final class StoppedCluster {
                             + " Make a backup of each cluster");
                 }
             }
+        }
+    }
+
+    /** Warns if the node has gone back in time, or has entries that the most up-to-date logs have replaced. */
+    private void warnOfOtherHistory(StoppedNode node, List<StoppedNode> nodes, PrintWriter terminal) {
+        Path directory = directories.get(nodes.indexOf(node));
+        if (IntStream.range(0, node.partitions()).anyMatch(partition -> node.isReverted(partition, nodes))) {
+            terminal.println("WARNING: " + directory + " has gone back in time, so it does not count for a majority.");
+        }
+        List<Integer> replaced = IntStream.range(0, node.partitions())
+                .filter(partition -> node.end(partition).index() > 0
+                        && newest(nodes, partition).lacks(partition, node.end(partition)))
+                .boxed()
+                .toList();
+        if (!replaced.isEmpty()) {
+            terminal.println("WARNING: " + directory + " has entries of partitions " + replaced
+                    + " that a later leader has replaced, so the backup lacks them. Usually no client has got an answer for them."
+                    + " But if a machine was put back to a snapshot, they may be acknowledged writes: then make a second backup"
+                    + " from this directory alone.");
         }
     }
 

@@ -65,11 +65,24 @@ public record NodeTarget(int id, String name, InetSocketAddress address, Outside
             throws InterruptedException {
         List<NodeReport> reports = new ArrayList<>(ask(targets, login, timeoutMillis));
         List<NodeTarget> others = NodeReport.ringOf(reports).stream()
+                .filter(ring -> !isElsewhere(targets, ring))
                 .flatMap(ring -> of(ring, Outside.REAL).stream())
                 .filter(member -> reports.stream().noneMatch(report -> report.id() == member.id()))
                 .toList();
         reports.addAll(ask(others, login, timeoutMillis));
         return reports;
+    }
+
+    /**
+     * Returns whether the targets come from a configuration file, and the ring has none of their addresses. Suppose the
+     * file describes copies of machines for a test: their ring still names the real cluster.
+     */
+    private static boolean isElsewhere(List<NodeTarget> targets, RingRecord ring) {
+        List<NodeTarget> members = of(ring, Outside.REAL);
+        return targets.stream().allMatch(target -> target.id != 0)
+                && targets.stream()
+                        .noneMatch(
+                                target -> members.stream().anyMatch(member -> member.address.equals(target.address)));
     }
 
     /** Asks all these nodes at once for their statistics. A node that does not answer in time counts as down. */

@@ -69,6 +69,13 @@ public final class ClusterEntry {
      */
     private Map<Integer, PersistentState> created;
 
+    /** See {@link ClusterFile#foundingServer}. The log loop reads it when the node joins its cluster. */
+    private volatile long server;
+    /** The value of {@link #server} on disk. */
+    private long keptServer;
+    /** See {@link ClusterFile#reverted}. */
+    private volatile Map<Integer, Long> reverted;
+
     private Loop loop;
     private LoopRef<WriteAheadLog> wal;
     private Others others;
@@ -113,6 +120,9 @@ public final class ClusterEntry {
                     disk.describe("cluster"), "all nodes have run " + ClusterVersion.release(found.version()) + ".");
         }
         version.raise(found.version());
+        server = found.foundingServer();
+        keptServer = server;
+        reverted = found.reverted();
         bootstrap = new ClusterBootstrap(
                 config.ringRecord(), found.foundingServer(), !new DamagedFiles(disk).haveCluster());
         cluster = found.founded() ? Cluster.decode(found.ring()) : null;
@@ -209,8 +219,8 @@ public final class ClusterEntry {
 
     private Map<Integer, PersistentState> createFounded(Cluster cluster, Set<Integer> existing, WriteAheadLog wal) {
         Map<Integer, PersistentState> replicas = new TreeMap<>();
-        boolean isFounder =
-                Long.valueOf(found.foundingServer()).equals(cluster.founders().get(self));
+        long founder = server;
+        boolean isFounder = Long.valueOf(founder).equals(cluster.founders().get(self));
         // Only the first ring says which voters the groups began with. Suppose the groups began with three replicas,
         // and this founder was down until a later ring with five replicas was in force. If it created its replicas by
         // the later ring, they would begin with other voters than the replicas of the other nodes.
@@ -218,8 +228,7 @@ public final class ClusterEntry {
             Ring ring = cluster.ring().ring();
             for (int partition : ring.partitionsOf(self)) {
                 if (!existing.contains(partition)) {
-                    Created created =
-                            new Created(found.foundingServer(), cluster.firstVoters(ring.replicas(partition)));
+                    Created created = new Created(founder, cluster.firstVoters(ring.replicas(partition)));
                     wal.append(partition, created);
                     replicas.put(partition, PersistentState.of(created));
                 }
@@ -232,10 +241,11 @@ public final class ClusterEntry {
         return new ClusterFile(
                 cluster.id(),
                 config.partitions(),
-                found.foundingServer(),
+                server,
                 hasReplicas,
                 cluster.encode(),
-                version.allSpeak(VERSION_IN_FILE_SINCE) ? version.get() : 0);
+                version.allSpeak(VERSION_IN_FILE_SINCE) ? version.get() : 0,
+                reverted);
     }
 
     /** Begins to look for the cluster, if the node does not belong to one. */
@@ -324,6 +334,31 @@ public final class ClusterEntry {
         return rises;
     }
 
+    /** Returns the id of this node's log, which other nodes must not learn before it is {@link #isLogIdKept kept}. */
+    public long logId() {
+        return server;
+    }
+
+    public boolean isLogIdKept() {
+        return cluster != null && server == keptServer;
+    }
+
+    /** Returns the replicas that must never vote again: their ids by partition. */
+    public Map<Integer, Long> reverted() {
+        return reverted;
+    }
+
+    /**
+     * Records that these replicas were put back to an earlier state, and gives the log a new id. Otherwise a node that
+     * is down now would later report the same loss again, and the next replicas would be distrusted, too.
+     */
+    public void onReverted(Map<Integer, Long> replicas) {
+        reverted = Map.copyOf(replicas);
+        server = Servers.draw(self, random);
+        isChanged = true;
+        writeChanges();
+    }
+
     private void writeChanges() {
         if (cluster == null
                 || isWriting
@@ -336,11 +371,12 @@ public final class ClusterEntry {
         ClusterFile file = file(changed, true);
         wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "A change of the cluster cannot be kept", () -> {
             file.write(disk);
-            loop.execute(() -> onWritten(changed));
+            loop.execute(() -> onWritten(changed, file));
         }));
     }
 
-    private void onWritten(Cluster written) {
+    private void onWritten(Cluster written, ClusterFile file) {
+        keptServer = file.foundingServer();
         isWriting = false;
         if (written.ring().version() != cluster.ring().version()) {
             cluster = written;

@@ -4,7 +4,9 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
+import io.ringleader.mark.Marks;
 import io.ringleader.net.AddressBook;
+import io.ringleader.net.LogMark;
 import io.ringleader.net.Peers;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
@@ -21,16 +23,19 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Knows to which nodes this node must connect, and the address of the newest process of each node. This class writes
  * the addresses to the file {@code nodes}, and sends them to the other nodes. The file also says how much memory each
- * node has.
+ * node has, and how far its log has reached ({@link RevertGuard}).
  *
  * <p>A node must connect to the members of the ring, and to every node that has a server in one of its groups. It must
  * also connect to the members in its configuration file, unless the file is older than the ring. Suppose the ring has
@@ -39,6 +44,7 @@ import java.util.regex.Pattern;
  * this class, except where a method says otherwise.
  */
 public final class PeerDirectory {
+    private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
     private static final long LOOK_NANOS = 1_000_000_000L;
     private static final String FILE = "nodes";
     private static final Pattern LINE =
@@ -46,6 +52,8 @@ public final class PeerDirectory {
 
     private static final Pattern MEMORY_LINE =
             Pattern.compile("^node (\\d{1,5}) has memory for (\\d{1,18}) bytes of items$", Pattern.MULTILINE);
+    /** The marks change with each write, so they alone cause a new file only this often. */
+    private final int looksPerSave = Marks.size("seconds between files with marks", 1, 10);
     /** If the memory of a node changes by more than 1 / MEMORY_SHARE, this node writes it to the file again. */
     private static final int MEMORY_SHARE = 8;
 
@@ -71,6 +79,10 @@ public final class PeerDirectory {
     private boolean isNews = true;
     /** The newest text for the file; null until this process first writes the file. */
     private volatile String text;
+    /** Whether the log loop is going to write {@link #text}. */
+    private final AtomicBoolean isSaving = new AtomicBoolean();
+
+    private long looks;
 
     /**
      * Reads the addresses that the node knew before it stopped. If the file is missing or damaged, the other nodes send
@@ -87,12 +99,7 @@ public final class PeerDirectory {
                 .matcher(file)
                 .results()
                 .forEach(line -> memory.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
-        Matcher lines = LINE.matcher(file);
-        while (lines.find()) {
-            InetSocketAddress address = HostPort.of(lines.group(3)).toDial();
-            book.learn(
-                    Integer.parseInt(lines.group(1)), new AddressBook.Entry(Long.parseLong(lines.group(2)), address));
-        }
+        readAddresses(file);
         // Each process of a node needs a higher incarnation than all earlier processes of the node. Usually the data
         // directory provides one. But if the disk was replaced once, this number may be too low. Then the node has
         // learned a higher incarnation from the other nodes, and has written it only into the file "nodes". So take an
@@ -100,6 +107,31 @@ public final class PeerDirectory {
         long known = book.incarnation(self);
         long next = env.incarnation() > known ? env.incarnation() : AddressBook.above(known, env.random());
         book.learn(self, new AddressBook.Entry(next, node().peer().toDial()));
+    }
+
+    private void readAddresses(String file) {
+        boolean isElsewhere = isElsewhere();
+        if (isElsewhere) {
+            log.warn(
+                    "The configuration file names none of the addresses of the other nodes that the data directory has. This"
+                            + " node connects only to the addresses in the file. If all nodes have moved, use \"ringleader apply\".");
+        }
+        LINE.matcher(file).results().forEach(line -> {
+            int node = Integer.parseInt(line.group(1));
+            Optional<HostPort> address =
+                    isElsewhere ? config.node(node).map(NodeConfig::peer) : Optional.of(HostPort.of(line.group(3)));
+            address.ifPresent(
+                    at -> book.learn(node, new AddressBook.Entry(Long.parseLong(line.group(2)), at.toDial())));
+        });
+        LogMark.allIn(file).forEach(book::remember);
+    }
+
+    /**
+     * Returns whether this node must forget the addresses in its data directory. Suppose an operator starts a copy of a
+     * machine for a test, with a file that names only test machines: the copy must not connect to the real cluster.
+     */
+    private boolean isElsewhere() {
+        return config.ringRecord().isElsewhereThan(entry.ring(), self);
     }
 
     private NodeConfig node() {
@@ -210,10 +242,10 @@ public final class PeerDirectory {
         look();
         lookAtMemory();
         lookAtAddresses();
-        if (isNews) {
-            isNews = false;
+        if (++looks % looksPerSave == 0 || isNews) {
             save();
         }
+        List.copyOf(peers.nodes()).forEach(outbox::sendMark);
         outbox.broadcast(this::describeMachine);
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = LOOK_NANOS - Math.floorMod(env.clock().monotonicNanos(), LOOK_NANOS);
@@ -230,9 +262,11 @@ public final class PeerDirectory {
         }
         Set<Integer> now = new TreeSet<>();
         RingRecord newest = entry.ring();
-        for (RingRecord record : new RingRecord[] {config.ringRecord(), newest}) {
+        RingRecord file = config.ringRecord();
+        for (RingRecord record : List.of(file, newest)) {
+            boolean mayDial = record.equals(file) || !isElsewhere();
             for (RingRecord.Member member : record.nodes()) {
-                isNews |= book.write(member.id(), member.peer().toDial());
+                isNews |= mayDial && book.write(member.id(), member.peer().toDial());
                 // A configuration file that is older than the ring may name a dead node that the operator has removed
                 // since. This node would try to connect to the dead node until the next restart, and an upgrade
                 // would wait for it.
@@ -253,7 +287,9 @@ public final class PeerDirectory {
         lookAtVersions();
     }
 
-    private void save() {
+    /** Writes the file, if its text has changed. */
+    public void save() {
+        isNews = false;
         StringBuilder lines = new StringBuilder("ringleader nodes, format 1\n");
         book.entries()
                 .forEach((node, newest) -> lines.append(String.format(
@@ -265,6 +301,7 @@ public final class PeerDirectory {
                         text(newest.address()))));
         memory.forEach((node, bytes) ->
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
+        book.marks().forEach((node, mark) -> lines.append(mark.line(node)));
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.
@@ -272,11 +309,38 @@ public final class PeerDirectory {
             return;
         }
         text = next;
-        env.logLoop()
-                .execute(() -> DiskWork.onceThereIsSpace(
-                        env.logLoop(),
-                        "New addresses of nodes cannot be kept",
-                        () -> CheckedText.replace(env.disk(), FILE, text)));
+        if (!isSaving.getAndSet(true)) {
+            env.logLoop().execute(this::write);
+        }
+    }
+
+    /** Runs on the log loop. */
+    private void write() {
+        DiskWork.onceThereIsSpace(env.logLoop(), "News about other nodes cannot be kept", () -> {
+            String written = text;
+            CheckedText.replace(env.disk(), FILE, written);
+            isSaving.set(false);
+            if (!written.equals(text) && !isSaving.getAndSet(true)) {
+                env.logLoop().execute(this::write);
+            }
+        });
+    }
+
+    /** A mark from a third node may be old, so it counts only if this node has none, for example with a new disk. */
+    void onLogMark(int from, int about, LogMark mark) {
+        LogMark before = book.marks().getOrDefault(about, LogMark.NONE);
+        if (from == about || (about != self && before.equals(LogMark.NONE))) {
+            isNews |= mark.log() != before.log() || mark.segment() != before.segment();
+            book.remember(about, mark);
+        }
+    }
+
+    /**
+     * Takes a higher incarnation, because the data directory has gone back in time. So an earlier process may have had
+     * the incarnation of this process, and partitions would take new batches for repetitions of old batches.
+     */
+    void renumber() {
+        peers.goOnFrom(incarnation() + 1);
     }
 
     /** Called when another node has sent the address and the incarnation of its own process, or of a third node. */
@@ -304,8 +368,10 @@ public final class PeerDirectory {
      */
     void onPeerUp(int node) {
         versions.report(node);
+        outbox.sendMark(node);
         lookAtVersions();
         book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
+        book.marks().forEach((about, mark) -> outbox.send(node, about, mark));
         outbox.sendSmall(node, this::describeMachine);
         replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
     }

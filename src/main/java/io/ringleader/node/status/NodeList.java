@@ -34,7 +34,11 @@ final class NodeList {
     static String of(RingRecord ring, RingRecord file, int self, Map<Integer, HostPort> peers) {
         StringJoiner list = new StringJoiner(" ", "\n", "\n");
         int moved = 0;
+        boolean isElsewhere = file.isElsewhereThan(ring, self);
         for (Member member : ring.nodes()) {
+            if (isElsewhere && !peers.containsKey(member.id())) {
+                continue; // this node may be a copy, whose clients must not find the real cluster
+            }
             HostPort peer = peers.getOrDefault(member.id(), member.peer());
             HostPort client = file.nodes().stream()
                     .filter(written -> written.id() == member.id())

@@ -33,6 +33,9 @@ public final class RaftStatistics {
         String prefix = group.partition + ":";
         lines.stat(prefix + "role", raft.role().name().toLowerCase(Locale.ROOT));
         lines.stat(prefix + "standing", group.standing());
+        if (group.isReverted) {
+            lines.stat(prefix + "reverted", "true");
+        }
         lines.stat(prefix + "caught_up", Boolean.toString(raft.isCaughtUp()));
         lines.stat(prefix + "leader", group.leader());
         lines.stat(prefix + "term", raft.term());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.ClusterOptions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -104,6 +105,25 @@ class ClusterReportTest {
 
         second.raft().put("0:caught_up", "false");
         assertThat(print(leaderOfThree(), second, third)).contains("0 of 1 partitions have all replicas in step;");
+    }
+
+    @Test
+    void theCauseAndTheRemedyAreNamedIfAMajorityHasLostItsData() {
+        RingRecord ring =
+                new ClusterOptions().changed(options -> options.partitions = 1).ringRecord();
+        NodeReport whole = node(1, "follower", 0, 7);
+        NodeReport withRing = new NodeReport(
+                1, "node-1", whole.problem(), whole.settings(), whole.raft(), Map.of(), Optional.of(ring));
+        NodeReport empty = node(2, "follower", 0, 0);
+        NodeReport reverted = node(3, "follower", 0, 5);
+        empty.raft().put("0:standing", "learner");
+        assertThat(print(withRing, empty, reverted)).doesNotContain("NO MAJORITY");
+
+        reverted.raft().putAll(Map.of("0:standing", "learner", "0:reverted", "true"));
+        assertThat(print(withRing, empty, reverted))
+                .contains("1 of 1 partitions have NO MAJORITY WITH DATA: 0. Nodes [2, 3] came back empty")
+                .contains("build a new cluster from them")
+                .containsPattern("node-3 +up, but its data has gone back in time");
     }
 
     @Test

@@ -119,6 +119,36 @@ class StoppedClusterTest {
         assertThat(warnings(first, copy(cluster, 3))).doesNotContain("WARNING");
     }
 
+    @Test
+    void aDirectoryThatHasGoneBackInTimeDoesNotCountAsAVoter() throws IOException {
+        SimCluster cluster = filled(1);
+        MemoryDisk snapshot = cluster.disk(3).copy(1);
+        send(cluster, TextClient.set("later", 0, "1"));
+        cluster.runMillis(12_000);
+
+        assertThat(warnings(copy(cluster, 1), copy(cluster, snapshot, 3, "old")))
+                .contains("old has gone back in time", "the last writes may be missing in partitions [0, 1]");
+    }
+
+    /** Node 2 is down from before the snapshot, so it cannot notice that node 3 has forgotten the write. */
+    @Test
+    void writesThatALaterLeaderHasReplacedAreReported() throws IOException {
+        SimCluster cluster = filled(1);
+        cluster.kill(2);
+        cluster.runMillis(3_000);
+        MemoryDisk snapshot = cluster.disk(3).copy(1);
+        send(cluster, TextClient.set(cluster.keyOf(1, 0), 0, "1"));
+        cluster.kill(1);
+        cluster.kill(3);
+        cluster.replaceDisk(3, snapshot);
+        cluster.start(2);
+        cluster.start(3);
+        cluster.awaitLeaders().runMillis(1_000);
+
+        assertThat(warnings(copy(cluster, 1), copy(cluster, 2), copy(cluster, 3)))
+                .containsPattern("1 has entries of partitions \\[(0, )?1] that a later leader has replaced");
+    }
+
     /** Returns the items in a backup of the disks of these nodes, by key. */
     private Map<String, ItemRecord> beforeFlush(SimCluster cluster, int number, int... nodes) throws IOException {
         List<Path> copies = new ArrayList<>();

@@ -166,6 +166,7 @@ class HealingTest {
         cluster.kill(node);
         flipABit(cluster.disk(node), path);
         MemoryDisk damaged = cluster.disk(node);
+        cluster.isolate(node); // otherwise the other nodes would notice that each copy of the disk goes back in time
         boolean crashed = true;
         int change = 1;
         for (; crashed; change++) {
@@ -182,6 +183,7 @@ class HealingTest {
             cluster.kill(node);
         }
         assertThat(change).isGreaterThan(20);
+        cluster.heal();
         cluster.start(node);
         requireWhole(cluster, node);
     }

@@ -1,6 +1,7 @@
 package io.ringleader.node.peer;
 
 import io.ringleader.net.AddressBook;
+import io.ringleader.net.LogMark;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
@@ -95,6 +96,11 @@ public class PeerCodecBenchmark {
         @Override
         public void onClocks(int node, long wallMillis) {
             throw new IllegalStateException("There are no clocks in the frame.");
+        }
+
+        @Override
+        public void onLogMark(int node, int about, LogMark mark) {
+            throw new IllegalStateException("There is no mark in the frame.");
         }
 
         @Override

@@ -1,0 +1,49 @@
+package io.ringleader.storage;
+
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Knows which positions the write-ahead log has reached. A durable position stays part of the log's history for ever,
+ * so a log that lacks such a position has been put back to an earlier state. The log loop adds positions, and any
+ * thread may ask.
+ */
+public final class LogPositions {
+    private static final int SEGMENTS_MAX = 1_000;
+
+    /**
+     * The end of a durable record.
+     *
+     * @param segment the number of its segment; 0 if the log is empty
+     * @param salt the salt of that segment
+     */
+    public record Position(long segment, long salt, long offset) {}
+
+    /** For each segment before the newest: the end of its last record. */
+    private final ConcurrentSkipListMap<Long, Position> ends = new ConcurrentSkipListMap<>();
+
+    private volatile Position newest = new Position(0, 0, 0);
+
+    void reach(Segment durable) {
+        if (durable.sequence() != newest.segment()) {
+            ends.put(newest.segment(), newest);
+            ends.headMap(durable.sequence() - SEGMENTS_MAX).clear();
+        }
+        newest = new Position(durable.sequence(), durable.salt(), durable.end());
+    }
+
+    public Position newest() {
+        return newest;
+    }
+
+    /**
+     * Returns whether the log has certainly never reached the position. Suppose a copy of the log ends in segment 7,
+     * and both the original and the copy go on with a segment 8: then the salts of these two segments differ. Returns
+     * false if the segment was deleted before this start.
+     */
+    public boolean lacks(Position position) {
+        Position last = newest;
+        Position end = position.segment() == last.segment() ? last : ends.get(position.segment());
+        return position.segment() > last.segment()
+                || (end != null && (end.salt() != position.salt() || end.offset() < position.offset()));
+    }
+}

@@ -1,0 +1,63 @@
+package io.ringleader.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.SecondProcess;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes start with a configuration file that names none of the addresses in their data directories. */
+class CopiedMachineTest {
+    private final OneThreadCluster cluster = OneThreadCluster.running(1);
+
+    @BeforeEach
+    void write() {
+        cluster.set(1, "order", "paid");
+        cluster.runMillis(2_000);
+    }
+
+    /** The first start writes the file {@code nodes} again, so the second start finds other addresses there. */
+    @Test
+    void aCopyForTestsNeverReachesTheRealClusterWhileTheRealNodeIsDown() {
+        MemoryDisk disk = cluster.disk(3).copy(1);
+        cluster.kill(3);
+        for (int start = 0; start < 2; start++) {
+            SecondProcess copy = SecondProcess.forTests(cluster, 3, disk);
+            cluster.runMillis(10_000);
+            assertThat(copy.client().ask("flush_all")).startsWith("SERVER_ERROR");
+            assertThat(copy.client().ask("config get cluster"))
+                    .doesNotContain("|" + cluster.member(1).client().port());
+            copy.kill();
+            disk.killProcess();
+        }
+        cluster.start(3);
+        assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+
+    @Test
+    void copiesOfAMajorityFormAClusterOfTheirOwn() {
+        cluster.kill(1);
+        SecondProcess.forTests(cluster, 1, cluster.disk(1).copy(1));
+        cluster.kill(2);
+        SecondProcess copy = SecondProcess.forTests(cluster, 2, cluster.disk(2).copy(2));
+        cluster.runMillis(5_000);
+        assertThat(copy.client().ask("delete order")).isEqualTo("DELETED");
+        cluster.start();
+        assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+
+    @Test
+    void allNodesCanMoveToNewAddresses() {
+        cluster.nodes().forEach(cluster::kill);
+        cluster.nodes().forEach(cluster::moveMachine);
+        List<RingRecord.Member> moved =
+                cluster.nodes().stream().map(cluster::member).toList();
+        RingRecord next = cluster.ring().withVersion(2).withNodes(3, moved);
+        cluster.apply(next);
+        cluster.awaitPlacement();
+        assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+}

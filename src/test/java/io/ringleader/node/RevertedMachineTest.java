@@ -1,0 +1,160 @@
+package io.ringleader.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.raft.Raft;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The disk of node 3 is put back to a snapshot that was taken while the node ran. */
+class RevertedMachineTest {
+    private OneThreadCluster cluster;
+    private MemoryDisk snapshot;
+
+    private void takeSnapshot(OneThreadCluster running) {
+        cluster = running;
+        cluster.set(1, "key", "old");
+        cluster.runMillis(500);
+        snapshot = cluster.disk(3).copy(1);
+    }
+
+    private void revert() {
+        cluster.kill(3);
+        cluster.replaceDisk(3, snapshot);
+    }
+
+    private void restart(int node) {
+        cluster.kill(node);
+        cluster.start(node);
+        cluster.runMillis(3_000);
+    }
+
+    /** Node 2 sees the log of node 3 grow after the snapshot. Then only nodes 1 and 3 store a write, and both stop. */
+    private void writeWithoutNode2() {
+        cluster.set(1, "key", "later");
+        cluster.runMillis(1_500);
+        cluster.stop(2);
+        cluster.runMillis(3_000);
+        cluster.set(1, "key", "new");
+        cluster.kill(1);
+        revert();
+    }
+
+    private boolean isReverted(int node) {
+        return cluster.stats(node, "stats raft").containsKey("0:reverted");
+    }
+
+    private void requireAllIsWell() {
+        cluster.runMillis(5_000);
+        cluster.awaitPlacement();
+        cluster.awaitEqualReplicas();
+        assertThat(isReverted(3)).isFalse();
+        assertThat(cluster.client(3).ask("get key")).contains("new");
+    }
+
+    @Test
+    void theOtherNodesFillItAgain() {
+        takeSnapshot(OneThreadCluster.onePartition(1));
+        long server = cluster.raft(3).id();
+        cluster.set(3, "key", "new");
+        cluster.runMillis(100);
+        revert();
+        cluster.start(3);
+        requireAllIsWell();
+        assertThat(cluster.raft(3).id()).isNotEqualTo(server);
+    }
+
+    /** Its own starts must not hide the loss, although each start begins a new segment of the log. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void itElectsNoLeaderThatLacksAcknowledgedWrites(int startsAlone) {
+        takeSnapshot(OneThreadCluster.onePartition(2));
+        writeWithoutNode2();
+        cluster.start(3);
+        for (int i = 0; i < startsAlone; i++) {
+            restart(3);
+        }
+        cluster.start(2);
+        cluster.runMillis(10_000);
+        assertThat(cluster.leaderOf(0)).isZero();
+        cluster.start(1);
+        requireAllIsWell();
+    }
+
+    @Test
+    void itKeepsItsDataAndStaysWithoutAVoteAfterARestart() {
+        takeSnapshot(OneThreadCluster.onePartition(3));
+        long lastIndex = cluster.raft(3).lastIndex();
+        writeWithoutNode2();
+        cluster.start(2);
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        restart(3);
+        cluster.runMillis(10_000);
+        assertThat(cluster.leaderOf(0)).isZero();
+        assertThat(isReverted(3)).isTrue();
+        assertThat(cluster.raft(3).lastIndex()).isEqualTo(lastIndex);
+    }
+
+    /** The next start of the snapshot has the incarnation of the last start, whose batches the partition remembers. */
+    @Test
+    void itsWritesAreNotTakenForRepetitions() {
+        takeSnapshot(OneThreadCluster.onePartition(4));
+        restart(3);
+        cluster.set(3, "key", "later");
+        revert();
+        cluster.start(3);
+        cluster.set(3, "key", "new");
+        requireAllIsWell();
+    }
+
+    @Test
+    void aNodeThatWasDownDoesNotReportTheLossAgain() {
+        takeSnapshot(OneThreadCluster.running(5, options -> {
+            options.nodes = 5;
+            options.replicas = 5;
+            options.partitions = 1;
+        }));
+        cluster.set(1, "key", "new");
+        cluster.runMillis(1_500);
+        cluster.stop(5);
+        cluster.runMillis(3_000);
+        revert();
+        cluster.start(3);
+        cluster.runMillis(30_000);
+        Raft filled = cluster.raft(3);
+        assertThat(filled.isVoter()).isTrue();
+        cluster.start(5);
+        requireAllIsWell();
+        assertThat(cluster.raft(3)).isSameAs(filled);
+    }
+
+    @Test
+    void theOnlyReplicaOfAPartitionGoesOn() {
+        takeSnapshot(OneThreadCluster.running(6, options -> options.replicas = 1));
+        String key = cluster.keyOf(cluster.ledBy(3).get(0), 0);
+        cluster.set(1, key, "lost");
+        cluster.runMillis(1_500);
+        revert();
+        cluster.start(3);
+        cluster.set(1, key, "new");
+    }
+
+    @Test
+    void crashesAreNotTakenForAReturnToASnapshot() {
+        takeSnapshot(OneThreadCluster.onePartition(7));
+        long server = cluster.raft(3).id();
+        for (int change : List.of(1, 2, 3, 5)) {
+            cluster.crashAtChange(3, change);
+            for (int i = 0; cluster.isUp(3); i++) {
+                cluster.set(1, "key" + i, "x");
+            }
+            cluster.start(3);
+            cluster.runMillis(2_000);
+        }
+        assertThat(cluster.raft(3).id()).isEqualTo(server);
+    }
+}
