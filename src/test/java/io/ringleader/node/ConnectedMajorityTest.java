@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ConnectedMajorityTest {
     /** These scenarios must fail. When you repair one, remove it from the list. */
-    private static final Set<String> KNOWN_FAILURES =
-            Set.of("star", "expiring items", "even syncs", "slow disk", "bridge", "zones");
+    private static final Set<String> KNOWN_FAILURES = Set.of(
+            "star", "expiring items", "even syncs", "slow disk", "bridge", "zones", "only on disk", "slow voters");
 
     private static final long ELECTION_MILLIS = 500;
     private static final long FOR_EVER_MILLIS = 3_600_000;
@@ -132,6 +132,61 @@ class ConnectedMajorityTest {
             cluster.syncDelay(node, syncMillis + syncMillis * deviation / 100);
         }
         cluster.world().after(300, () -> varySyncs(cluster, syncMillis, percent));
+    }
+
+    /** After its restart, the leader must read its last entry from the disk before it can send this entry. */
+    @Test
+    void aLeaderIsReplacedIfItsFollowersNeedAnEntryFromItsHangingDisk() {
+        scenario("only on disk", () -> {
+            OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+            int leader = cluster.leaderOf(0);
+            cluster.isolate(leader);
+            cluster.client(leader).sendOnly("set key 0 0 1 noreply\r\nv\r\n");
+            cluster.runMillis(50);
+            cluster.nodes().forEach(cluster::kill);
+            cluster.heal();
+            cluster.start(leader);
+            cluster.start(cluster.otherThan(leader));
+            cluster.runUntil(() -> cluster.leaderOf(0) == leader, 10_000, "the node with the longest log leads");
+            cluster.stallDisk(leader, FOR_EVER_MILLIS);
+            cluster.start();
+            List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 100);
+            cluster.runMillis(15_000);
+            assertServed(writers, 10 * ELECTION_MILLIS);
+        });
+    }
+
+    /** The two slow disks are nearly always busy with other partitions when a request for a vote arrives. */
+    @Test
+    void twoVotersWithBusySlowDisksElectALeader() {
+        scenario("slow voters", () -> {
+            for (long seed = 1; seed <= 3; seed++) {
+                OneThreadCluster cluster = settled(seed, options -> {
+                    options.partitions = 5;
+                    options.electionTimeoutMillis = 300;
+                    options.commandTimeoutMillis = 14_000;
+                });
+                List.of(2, 3).forEach(node -> cluster.syncDelay(node, 700));
+                List<SteadyWriter> writers = writers(cluster, List.of(2, 3), 20);
+                cluster.runMillis(10_000);
+                cluster.kill(1);
+                cluster.runMillis(40_000);
+                assertServed(writers, 10 * (300 + 700));
+            }
+        });
+    }
+
+    /** An idle node writes nothing, so it cannot notice that its disk hangs. It may lead until the next write. */
+    @Test
+    void anIdleLeaderWhoseDiskHangsServesTheNextWriteAndIsReplaced() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int hanging = cluster.leaderOf(0);
+        cluster.stallDisk(hanging, FOR_EVER_MILLIS);
+        cluster.runMillis(20_000);
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 100);
+        cluster.runMillis(4 * ELECTION_MILLIS);
+        assertServed(writers, ELECTION_MILLIS);
+        assertThat(cluster.leaderOf(0)).isNotIn(0, hanging);
     }
 
     @Test
