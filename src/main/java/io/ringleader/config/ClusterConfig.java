@@ -4,8 +4,10 @@ import io.ringleader.ring.Ring;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The content of a configuration file. {@link ConfigFile} reads and checks it. Immutable; any thread may use it.
@@ -50,6 +52,11 @@ public record ClusterConfig(
     /** The node with this id. */
     public Optional<NodeConfig> node(int id) {
         return nodes.stream().filter(node -> node.id() == id).findFirst();
+    }
+
+    /** Returns the ids of the nodes with {@code leads = false}. */
+    public Set<Integer> reluctantNodes() {
+        return nodes.stream().filter(node -> !node.leads()).map(NodeConfig::id).collect(Collectors.toSet());
     }
 
     /** Returns the nodes and the settings for the placement of the partitions, as the file describes them. */

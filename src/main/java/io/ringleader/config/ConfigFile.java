@@ -304,7 +304,8 @@ public final class ConfigFile {
                         data,
                         listening,
                         table.text("http", HostPort::parse),
-                        table.text("zone", ConfigFile::name)));
+                        table.text("zone", ConfigFile::name),
+                        !table.has("leads") || table.flag("leads")));
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param listening the addresses at which the node's process listens
  * @param http address for browsers and monitoring; empty if there is none
  * @param zone the part of the installation that may fail as a whole, such as a rack; empty if the node fails alone
+ * @param leads false if the node should lead a partition only if no other voter can
  */
 public record NodeConfig(
         int id,
@@ -21,10 +22,19 @@ public record NodeConfig(
         Path data,
         Listening listening,
         Optional<HostPort> http,
-        Optional<String> zone) {
+        Optional<String> zone,
+        boolean leads) {
     /** A node that listens at the addresses that others connect to, and has no HTTP port and no zone. */
     public NodeConfig(int id, HostPort client, HostPort peer, Path data) {
-        this(id, client, peer, data, new Listening(client, peer, Optional.empty()), Optional.empty(), Optional.empty());
+        this(
+                id,
+                client,
+                peer,
+                data,
+                new Listening(client, peer, Optional.empty()),
+                Optional.empty(),
+                Optional.empty(),
+                true);
     }
 
     /**

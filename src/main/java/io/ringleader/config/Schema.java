@@ -95,7 +95,8 @@ final class Schema {
                             "client_socket",
                             "client_socket_mode",
                             "http",
-                            "zone"));
+                            "zone",
+                            "leads"));
 
     /**
      * Settings of commit 6e06ac9 that this release ignores. The text behind each setting says what replaces it, see

@@ -3,9 +3,11 @@ package io.ringleader.ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds the partition of a key and the nodes of a partition. Immutable; any thread may use it.
@@ -39,6 +41,7 @@ public final class Ring {
     private static final double EVEN = 1.0;
 
     private final List<Integer> nodes;
+    private final Map<Integer, String> zones;
     private final int partitions;
     private final boolean together;
     private final int replicaBound;
@@ -49,12 +52,14 @@ public final class Ring {
 
     private Ring(
             List<Integer> nodes,
+            Map<Integer, String> zones,
             boolean together,
             int replicaBound,
             int leadershipBound,
             List<List<Integer>> replicas) {
         this.together = together;
         this.nodes = nodes;
+        this.zones = Map.copyOf(zones);
         this.partitions = replicas.size();
         this.replicaBound = replicaBound;
         this.leadershipBound = leadershipBound;
@@ -78,9 +83,10 @@ public final class Ring {
     }
 
     /** @param loadFactor no node of {@code placed} has more than this multiple of its fair share */
-    private static Ring of(int[] ids, Zones zones, int[][] placed, double loadFactor) {
+    private static Ring of(int[] ids, Map<Integer, String> names, Zones zones, int[][] placed, double loadFactor) {
         return new Ring(
                 Arrays.stream(ids).boxed().toList(),
+                names,
                 false,
                 highest(Placement.bounds(zones, placed.length, loadFactor, 1)),
                 highest(Placement.bounds(zones, placed.length, loadFactor, placed[0].length)),
@@ -103,6 +109,7 @@ public final class Ring {
     public Ring ledTogether() {
         return new Ring(
                 nodes,
+                zones,
                 true,
                 replicaBound,
                 partitions,
@@ -157,12 +164,12 @@ public final class Ring {
         int[][] spread = new Placement(ids, shares, partitions, replicas, virtualNodes, loadFactor).placed;
         if (layout == Layout.SPREAD) {
             PreferredLeaders.putFirst(spread, shares, loadFactor);
-            return of(ids, shares, spread, loadFactor);
+            return of(ids, zones, shares, spread, loadFactor);
         }
         int[][] grouped = Copysets.place(shares, spread);
         PreferredLeaders.putFirst(grouped, shares, EVEN);
         Copysets.alternateSuccessors(grouped, ids.length);
-        return of(ids, shares, grouped, EVEN);
+        return of(ids, zones, shares, grouped, EVEN);
     }
 
     private static void requireRange(String what, int value, int min, int max) {
@@ -194,6 +201,15 @@ public final class Ring {
         return nodes;
     }
 
+    /** Returns the zone of each node; an empty map if no node has a zone. A node without a zone gets one of its own. */
+    public Map<Integer, String> zones() {
+        Map<Integer, String> all = new HashMap<>(zones);
+        if (!zones.isEmpty()) {
+            nodes.forEach(node -> all.putIfAbsent(node, "node " + node));
+        }
+        return all;
+    }
+
     /** Returns the nodes that hold the partition. The preferred leader comes first. */
     public List<Integer> replicas(int partition) {
         return replicas.get(partition);
@@ -202,6 +218,17 @@ public final class Ring {
     /** Returns the node that should lead the partition whenever it can. */
     public int preferredLeader(int partition) {
         return replicas.get(partition).get(0);
+    }
+
+    /**
+     * Returns the nodes with replicas of the partition, in the order in which they should lead it.
+     *
+     * @param reluctant the nodes with {@code leads = false}, which come last
+     */
+    public List<Integer> candidates(int partition, Set<Integer> reluctant) {
+        return replicas(partition).stream()
+                .sorted(Comparator.comparing(reluctant::contains))
+                .toList();
     }
 
     /** Returns the partitions that the node holds, in ascending order; none if the node is not on the ring. */

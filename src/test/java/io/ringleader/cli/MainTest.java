@@ -84,6 +84,16 @@ class MainTest extends CommandHarness {
     }
 
     @Test
+    void checkGivesNoLeadershipsToANodeWithLeadsFalse() throws IOException {
+        Path file = fiveNodes(11211);
+        Files.writeString(file, Files.readString(file) + "leads = false\n");
+        assertThat(run("check", file.toString())).isZero();
+        assertThat(out.toString())
+                .contains("127.0.0.5:12215           3      0\n")
+                .endsWith("These nodes lead only if no other voter can: [5].\n");
+    }
+
+    @Test
     void checkFailsForAWrongFile() throws IOException {
         Path file = Files.writeString(directory.resolve("demo.toml"), FIVE_NODES);
         assertThat(run("check", file.toString())).isEqualTo(1);

@@ -47,7 +47,8 @@ final class HttpCluster extends OneThreadCluster {
                 node.data(),
                 node.listening(),
                 Optional.of(http),
-                Optional.empty());
+                Optional.empty(),
+                true);
     }
 
     /** Returns the body of the answer, which must have this status. */

@@ -1,14 +1,12 @@
 package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -17,21 +15,8 @@ import org.junit.jupiter.api.Test;
 /** A partition serves as long as a majority of its voters is healthy and connected, even if the faults never end. */
 @Tag("long")
 class ConnectedMajorityTest {
-    /** These scenarios must fail. When you repair one, remove it from the list. */
-    private static final Set<String> KNOWN_FAILURES = Set.of(
-            "star", "expiring items", "even syncs", "slow disk", "bridge", "zones", "only on disk", "slow voters");
-
     private static final long ELECTION_MILLIS = 500;
     private static final long FOR_EVER_MILLIS = 3_600_000;
-
-    private static void scenario(String name, Runnable steps) {
-        if (KNOWN_FAILURES.contains(name)) {
-            assertThatThrownBy(steps::run, "The scenario \"%s\" passes: remove it from the known failures", name)
-                    .isInstanceOf(AssertionError.class);
-        } else {
-            steps.run();
-        }
-    }
 
     /** Returns a cluster with the default timeouts, after the preferred nodes have had time to become leaders. */
     private static OneThreadCluster settled(long seed, Consumer<ClusterOptions> choices) {
@@ -71,46 +56,40 @@ class ConnectedMajorityTest {
     /** Only the links of node 1 work. The other four nodes ask it for pre-votes again and again, but cannot win. */
     @Test
     void theRestartedCentreOfAStarIsElected() {
-        scenario("star", () -> {
-            OneThreadCluster cluster = settled(1, options -> options.nodes = options.replicas = 5);
-            IntStream.range(0, 4).forEach(partition -> cluster.set(1, cluster.keyOf(partition, 0), "v"));
-            IntStream.rangeClosed(2, 5)
-                    .forEach(one -> IntStream.rangeClosed(one + 1, 5).forEach(other -> cut(cluster, one, other)));
-            cluster.runMillis(10_000);
-            cluster.kill(1);
-            cluster.runMillis(1_000);
-            cluster.start(1);
-            List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 100);
-            cluster.runMillis(15_000);
-            assertServed(writers, 10 * ELECTION_MILLIS);
-        });
+        OneThreadCluster cluster = settled(1, options -> options.nodes = options.replicas = 5);
+        IntStream.range(0, 4).forEach(partition -> cluster.set(1, cluster.keyOf(partition, 0), "v"));
+        IntStream.rangeClosed(2, 5)
+                .forEach(one -> IntStream.rangeClosed(one + 1, 5).forEach(other -> cut(cluster, one, other)));
+        cluster.runMillis(10_000);
+        cluster.kill(1);
+        cluster.runMillis(1_000);
+        cluster.start(1);
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 100);
+        cluster.runMillis(15_000);
+        assertServed(writers, 10 * ELECTION_MILLIS);
     }
 
     /** Each item that expires makes the leader append an entry, even while it holds back the writes of clients. */
     @Test
     void aLeaderWhoseDiskHangsIsReplacedWhileItemsExpire() {
-        scenario("expiring items", () -> {
-            for (long seed = 1; seed <= 3; seed++) {
-                OneThreadCluster cluster = settled(seed, options -> options.partitions = 2);
-                for (int partition = 0; partition < 2; partition++) {
-                    TextClient client = cluster.client(1);
-                    for (int i = 0; i < 100; i++) {
-                        client.ask(TextClient.set(cluster.keyOf(partition, 1_000 + i), 1 + i, "session"));
-                    }
+        for (long seed = 1; seed <= 3; seed++) {
+            OneThreadCluster cluster = settled(seed, options -> options.partitions = 2);
+            for (int partition = 0; partition < 2; partition++) {
+                TextClient client = cluster.client(1);
+                for (int i = 0; i < 100; i++) {
+                    client.ask(TextClient.set(cluster.keyOf(partition, 1_000 + i), 1 + i, "session"));
                 }
-                assertThatAHangingLeaderIsReplaced(cluster, 800, 20);
             }
-        });
+            assertThatAHangingLeaderIsReplaced(cluster, 800, 20);
+        }
     }
 
     /** All votes take equally long, and longer than the longest election timeout. */
     @Test
     void aLeaderWhoseDiskHangsIsReplacedIfAllSyncsAreEquallySlow() {
-        scenario("even syncs", () -> {
-            for (long seed = 1; seed <= 2; seed++) {
-                assertThatAHangingLeaderIsReplaced(settled(seed, options -> options.partitions = 2), 1_200, 0);
-            }
-        });
+        for (long seed = 1; seed <= 2; seed++) {
+            assertThatAHangingLeaderIsReplaced(settled(seed, options -> options.partitions = 2), 1_200, 0);
+        }
     }
 
     private static void assertThatAHangingLeaderIsReplaced(OneThreadCluster cluster, long syncMillis, int percent) {
@@ -137,43 +116,39 @@ class ConnectedMajorityTest {
     /** After its restart, the leader must read its last entry from the disk before it can send this entry. */
     @Test
     void aLeaderIsReplacedIfItsFollowersNeedAnEntryFromItsHangingDisk() {
-        scenario("only on disk", () -> {
-            OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
-            int leader = cluster.leaderOf(0);
-            cluster.isolate(leader);
-            cluster.client(leader).sendOnly("set key 0 0 1 noreply\r\nv\r\n");
-            cluster.runMillis(50);
-            cluster.nodes().forEach(cluster::kill);
-            cluster.heal();
-            cluster.start(leader);
-            cluster.start(cluster.otherThan(leader));
-            cluster.runUntil(() -> cluster.leaderOf(0) == leader, 10_000, "the node with the longest log leads");
-            cluster.stallDisk(leader, FOR_EVER_MILLIS);
-            cluster.start();
-            List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 100);
-            cluster.runMillis(15_000);
-            assertServed(writers, 10 * ELECTION_MILLIS);
-        });
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int leader = cluster.leaderOf(0);
+        cluster.isolate(leader);
+        cluster.client(leader).sendOnly("set key 0 0 1 noreply\r\nv\r\n");
+        cluster.runMillis(50);
+        cluster.nodes().forEach(cluster::kill);
+        cluster.heal();
+        cluster.start(leader);
+        cluster.start(cluster.otherThan(leader));
+        cluster.runUntil(() -> cluster.leaderOf(0) == leader, 10_000, "the node with the longest log leads");
+        cluster.stallDisk(leader, FOR_EVER_MILLIS);
+        cluster.start();
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 100);
+        cluster.runMillis(15_000);
+        assertServed(writers, 10 * ELECTION_MILLIS);
     }
 
     /** The two slow disks are nearly always busy with other partitions when a request for a vote arrives. */
     @Test
     void twoVotersWithBusySlowDisksElectALeader() {
-        scenario("slow voters", () -> {
-            for (long seed = 1; seed <= 3; seed++) {
-                OneThreadCluster cluster = settled(seed, options -> {
-                    options.partitions = 5;
-                    options.electionTimeoutMillis = 300;
-                    options.commandTimeoutMillis = 14_000;
-                });
-                List.of(2, 3).forEach(node -> cluster.syncDelay(node, 700));
-                List<SteadyWriter> writers = writers(cluster, List.of(2, 3), 20);
-                cluster.runMillis(10_000);
-                cluster.kill(1);
-                cluster.runMillis(40_000);
-                assertServed(writers, 10 * (300 + 700));
-            }
-        });
+        for (long seed = 1; seed <= 3; seed++) {
+            OneThreadCluster cluster = settled(seed, options -> {
+                options.partitions = 5;
+                options.electionTimeoutMillis = 300;
+                options.commandTimeoutMillis = 14_000;
+            });
+            List.of(2, 3).forEach(node -> cluster.syncDelay(node, 700));
+            List<SteadyWriter> writers = writers(cluster, List.of(2, 3), 20);
+            cluster.runMillis(10_000);
+            cluster.kill(1);
+            cluster.runMillis(40_000);
+            assertServed(writers, 10 * (300 + 700));
+        }
     }
 
     /** An idle node writes nothing, so it cannot notice that its disk hangs. It may lead until the next write. */
@@ -189,58 +164,151 @@ class ConnectedMajorityTest {
         assertThat(cluster.leaderOf(0)).isNotIn(0, hanging);
     }
 
+    /** Only the voter with the fast disk can win, because its log is longer. The other vote takes four timeouts. */
+    @Test
+    void aCandidateWithAFastDiskWaitsForAVoterWithASlowDisk() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int leader = cluster.leaderOf(0);
+        int fast = cluster.otherThan(leader);
+        int slow = cluster.otherThan(leader, fast);
+        cut(cluster, leader, slow);
+        cluster.set(leader, "key", "v");
+        cluster.syncDelay(slow, 4 * ELECTION_MILLIS);
+        cluster.kill(leader);
+        cluster.runUntil(() -> cluster.leaderOf(0) == fast, 20 * ELECTION_MILLIS, "the fast node leads");
+    }
+
+    /** The leader is healthy, and a majority answers its heartbeats. But one of these three voters stores nothing. */
+    @Test
+    void aLeaderThatNeedsAHangingDiskForItsMajorityStepsDown() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.nodes = options.replicas = 5;
+            options.partitions = 1;
+        });
+        int leader = cluster.leaderOf(0);
+        List<Integer> others =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        cluster.stallDisk(others.get(0), FOR_EVER_MILLIS);
+        others.subList(2, 4).forEach(node -> cut(cluster, leader, node));
+        List<SteadyWriter> writers = writers(cluster, others.subList(1, 4), 100);
+        cluster.runMillis(30_000);
+        assertServed(writers, 10 * ELECTION_MILLIS);
+    }
+
+    @Test
+    void aLeaderStaysAndAnswersReadsWhileAllDisksHang() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int leader = cluster.leaderOf(0);
+        long term = cluster.raft(leader).term();
+        cluster.set(leader, "key", "v");
+        cluster.nodes().forEach(node -> cluster.stallDisk(node, 30_000));
+        cluster.client(leader).sendOnly("set other 0 0 1 noreply\r\nv\r\n");
+        cluster.runMillis(25_000);
+        assertThat(cluster.client(leader).value("key")).isEqualTo("v");
+        cluster.runMillis(10_000);
+        cluster.set(leader, "key", "w");
+        assertThat(cluster.raft(leader).term()).isEqualTo(term);
+    }
+
+    /** The preferred leaders reach only node 1, so they could not win the election after a transfer. */
+    @Test
+    void theCentreOfAStarKeepsItsLeaderships() {
+        OneThreadCluster cluster = settled(1, options -> options.nodes = options.replicas = 5);
+        IntStream.rangeClosed(2, 5)
+                .forEach(one -> IntStream.rangeClosed(one + 1, 5).forEach(other -> cut(cluster, one, other)));
+        cluster.runMillis(10 * ELECTION_MILLIS);
+        List<SteadyWriter> writers = writers(cluster, List.of(1), 100);
+        cluster.runMillis(30_000);
+        assertServed(writers, ELECTION_MILLIS / 2);
+    }
+
+    @Test
+    void aNodeWithLeadsFalseLeadsOnlyWhileNoOtherVoterCan() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 8;
+            options.reluctant = List.of(1);
+        });
+        for (int partition = 0; partition < 8; partition++) {
+            List<Integer> replicas = cluster.config().ring().replicas(partition);
+            assertThat(cluster.leaderOf(partition)).isEqualTo(replicas.get(replicas.get(0) == 1 ? 1 : 0));
+        }
+        cut(cluster, 2, 3);
+        int led = cluster.ledBy(2).get(0);
+        cluster.set(2, cluster.keyOf(led, 0), "only on nodes 1 and 2");
+        cluster.kill(2);
+        cluster.runUntil(() -> cluster.leaderOf(led) == 1, 10 * ELECTION_MILLIS, "node 1 leads");
+        cluster.runUntil(() -> cluster.ledBy(3).size() == 8, 10 * ELECTION_MILLIS, "node 3 leads all partitions");
+    }
+
     @Test
     void clientsDoNotWaitForTransfersToAPreferredNodeWithASlowDisk() {
-        scenario("slow disk", () -> {
-            OneThreadCluster cluster = settled(1, options -> {
-                options.partitions = 6;
-                options.logMemoryBytes = 1 << 20;
-                options.maxInflightMessages = 1_024;
-            });
-            cluster.kill(1);
-            cluster.runMillis(2_000);
-            cluster.start(1);
-            cluster.runMillis(2_000);
-            cluster.syncDelay(1, 800);
-            List<SteadyWriter> writers = writers(cluster, List.of(2), 50);
-            cluster.runMillis(60_000);
-            assertServed(writers, ELECTION_MILLIS / 2);
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 6;
+            options.logMemoryBytes = 1 << 20;
+            options.maxInflightMessages = 1_024;
         });
+        cluster.kill(1);
+        cluster.runMillis(2_000);
+        cluster.start(1);
+        cluster.runMillis(2_000);
+        cluster.syncDelay(1, 800);
+        List<SteadyWriter> writers = writers(cluster, List.of(2), 50);
+        cluster.runMillis(60_000);
+        assertServed(writers, ELECTION_MILLIS / 2);
     }
 
     /** Nodes 2 and 4 cannot reach nodes 1 and 3. Node 5 reaches all nodes, but has no replica of some partitions. */
     @Test
     void aNodeWithoutAReplicaRelaysCommandsToTheLeader() {
-        scenario("bridge", () -> {
-            OneThreadCluster cluster = settled(1, options -> {
-                options.nodes = 5;
-                options.partitions = 16;
-            });
-            List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 200);
-            cluster.runMillis(1_000);
-            List.of(2, 4).forEach(one -> List.of(1, 3).forEach(other -> cut(cluster, one, other)));
-            cluster.runMillis(12_000);
-            assertServed(writers, 10 * ELECTION_MILLIS);
+        OneThreadCluster cluster = settled(1, options -> {
+            options.nodes = 5;
+            options.partitions = 16;
         });
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 200);
+        cluster.runMillis(1_000);
+        List.of(2, 4).forEach(one -> List.of(1, 3).forEach(other -> cut(cluster, one, other)));
+        cluster.runMillis(12_000);
+        assertServed(writers, 10 * ELECTION_MILLIS);
+    }
+
+    /** The links form a chain: two nodes without a replica, the two followers, and the leader. */
+    @Test
+    void aCommandPassesThreeRelaysOnItsWayToTheLeader() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.nodes = 5;
+            options.partitions = 1;
+        });
+        List<Integer> chain = new ArrayList<>(cluster.config().ring().replicas(0));
+        cluster.nodes().stream().filter(node -> !chain.contains(node)).forEach(chain::add);
+        assertThat(cluster.leaderOf(0)).isEqualTo(chain.get(0));
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 1);
+        for (int i = 0; i < 5; i++) {
+            for (int j = i + 2; j < 5; j++) {
+                cut(cluster, chain.get(i), chain.get(j));
+            }
+        }
+        cluster.runMillis(10 * ELECTION_MILLIS);
+        assertServed(writers, 6 * ELECTION_MILLIS);
+        writers.forEach(SteadyWriter::reset);
+        cluster.runMillis(2_000);
+        assertServed(writers, 50);
     }
 
     @Test
     void noZoneHasTheMajorityOfAPartitionWhileTheClusterGrows() {
-        scenario("zones", () -> {
-            OneThreadCluster cluster = settled(1, options -> {
-                options.spares = 3;
-                options.zones = 3;
-                options.partitions = 16;
-                options.loadFactor = 1.1;
-                options.virtualNodes = 128;
-            });
-            cluster.apply(3, 1, 2, 3, 4, 5, 6);
-            for (int i = 0; i < 1_000; i++) {
-                cluster.runMillis(10);
-                IntStream.range(0, 16).forEach(partition -> assertThatNoZoneHasTheMajority(cluster, partition));
-            }
-            cluster.awaitPlacement();
+        OneThreadCluster cluster = settled(1, options -> {
+            options.spares = 3;
+            options.zones = 3;
+            options.partitions = 16;
+            options.loadFactor = 1.1;
+            options.virtualNodes = 128;
         });
+        cluster.apply(3, 1, 2, 3, 4, 5, 6);
+        for (int i = 0; i < 1_000; i++) {
+            cluster.runMillis(10);
+            IntStream.range(0, 16).forEach(partition -> assertThatNoZoneHasTheMajority(cluster, partition));
+        }
+        cluster.awaitPlacement();
     }
 
     private static void assertThatNoZoneHasTheMajority(OneThreadCluster cluster, int partition) {

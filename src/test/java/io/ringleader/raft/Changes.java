@@ -44,6 +44,13 @@ final class Changes {
 
     /** Makes a random change, or does nothing and returns false. */
     boolean step() {
+        for (RaftNode leader : cluster.leaders()) {
+            Raft raft = leader.raft();
+            boolean isUncommitted = !raft.configuration().equals(raft.configurationAt(raft.commitIndex()));
+            if (isUncommitted && random.nextInt(50) == 0) {
+                cluster.isolate(leader.id); // so that the next leader may take the change back
+            }
+        }
         if (random.nextDouble() >= rate) {
             return false;
         }

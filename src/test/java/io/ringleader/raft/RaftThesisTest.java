@@ -363,6 +363,17 @@ class RaftThesisTest {
         assertThat(node.raft().term()).isEqualTo(4);
     }
 
+    @Test
+    void preVotesCannotDelayAnElectionAgainAndAgain() {
+        OneNode node = OneNode.of(3).log("[1@1]").inTerm(4);
+        for (int i = 0; i < 100; i++) {
+            node.receive("2>1 PreVote t5 log 2@1");
+            node.advance(50 * Settings.MILLI);
+        }
+
+        assertThat(node.raft().untilElectionNanos(node.now())).isNegative();
+    }
+
     /**
      * Suppose two nodes send each other a PreVote. For 100 ms, the node with the lower id refuses, so that it can win
      * itself. It grants the pre-vote at once if the other node has a better log or a higher term.

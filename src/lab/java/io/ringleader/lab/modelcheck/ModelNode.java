@@ -44,7 +44,7 @@ final class ModelNode {
      * Matches the time of the next election in the text of a state. {@link #describe} removes this time, because the
      * checker decides when a timer expires.
      */
-    private static final Pattern TIMER = Pattern.compile(", timeout in \\d+");
+    private static final Pattern TIMER = Pattern.compile(", timeout in \\d+( \\(delayed\\))?");
 
     /** The result of an input. */
     record Output(List<Message> sent, List<Effects.Read> reads) {}

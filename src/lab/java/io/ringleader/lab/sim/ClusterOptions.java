@@ -46,6 +46,8 @@ public final class ClusterOptions implements Cloneable {
     public Layout layout = Layout.SPREAD;
     /** The nodes are spread over this many zones; 0 if the configuration names no zones. */
     public int zones;
+    /** The nodes with {@code leads = false}. */
+    public List<Integer> reluctant = List.of();
 
     public Optional<String> peerSecret = Optional.empty();
     /** With 2, the raft loop also does the work of the store loop. With 1, it also serves the clients. */
@@ -200,15 +202,16 @@ public final class ClusterOptions implements Cloneable {
                 file.reads(),
                 file.limits(),
                 file.nodes().stream()
-                        .map(node -> node.id() == machine.id() ? nodeConfig(machine) : node)
+                        .map(node -> node.id() == machine.id() ? nodeConfig(machine, node.leads()) : node)
                         .toList(),
                 file.warnings());
     }
 
-    private static NodeConfig nodeConfig(RingRecord.Member node) {
+    private static NodeConfig nodeConfig(RingRecord.Member node, boolean leads) {
         Listening listening = new Listening(node.client(), node.peer(), Optional.empty());
         Path data = Path.of("/node" + node.id());
-        return new NodeConfig(node.id(), node.client(), node.peer(), data, listening, Optional.empty(), node.zone());
+        return new NodeConfig(
+                node.id(), node.client(), node.peer(), data, listening, Optional.empty(), node.zone(), leads);
     }
 
     private List<RingRecord.Member> members() {
@@ -218,8 +221,9 @@ public final class ClusterOptions implements Cloneable {
     }
 
     ClusterConfig config() {
-        List<NodeConfig> all =
-                members().stream().map(ClusterOptions::nodeConfig).toList();
+        List<NodeConfig> all = members().stream()
+                .map(node -> nodeConfig(node, !reluctant.contains(node.id())))
+                .toList();
         return new ClusterConfig(
                 "orchard",
                 partitions,

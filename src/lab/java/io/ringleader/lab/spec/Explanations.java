@@ -49,6 +49,8 @@ final class Explanations {
                     ? List.of(NOTHING, List.of(Elections.stepDown()))
                     : List.of(
                             NOTHING, List.of(Elections.timeout()), List.of(Elections.timeout(), Elections.campaign()));
+        } else if (step instanceof Step.Resigned && server.isLeader()) {
+            return one(Elections.stepDown());
         } else if (step instanceof Step.Received received) {
             return ofReceived(received.message(), server, now);
         } else if (step instanceof Step.Proposed proposed) {

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
@@ -57,6 +59,11 @@ public final class CheckCommand extends Subcommand {
                         "%nThe fullest node holds %.2f times the mean of partitions; no node may hold more than %d.%n",
                         ring.replicaImbalance(),
                         ring.replicaBound());
+        if (!config.reluctantNodes().isEmpty()) {
+            out().println("These nodes lead only if no other voter can: " + new TreeSet<>(config.reluctantNodes())
+                    + ".");
+            return;
+        }
         if (ring.isLedTogether()) {
             out().println("All nodes are on one machine, so one node leads all partitions of which it has a replica.");
             return;
@@ -69,6 +76,7 @@ public final class CheckCommand extends Subcommand {
     }
 
     private void printNodes(ClusterConfig config, Ring ring) {
+        Set<Integer> reluctant = config.reluctantNodes();
         boolean zones = config.nodes().stream().anyMatch(node -> node.zone().isPresent());
         List<String> columns = new ArrayList<>(List.of("node", "client", "peer", "partitions", "leads"));
         if (zones) {
@@ -81,7 +89,10 @@ public final class CheckCommand extends Subcommand {
                     node.client().toString(),
                     node.peer().toString(),
                     Integer.toString(ring.replicaCount(node.id())),
-                    Integer.toString(ring.preferredLeaderships(node.id()))));
+                    Long.toString(IntStream.range(0, ring.partitions())
+                            .filter(partition ->
+                                    ring.candidates(partition, reluctant).get(0) == node.id())
+                            .count())));
             if (zones) {
                 row.add(3, node.zone().orElse("-"));
             }

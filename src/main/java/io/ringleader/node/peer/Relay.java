@@ -7,13 +7,15 @@ import io.ringleader.node.Servers;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.routing.Router;
+import io.ringleader.ring.Ring;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Sends the requests of this node's router to the replicas of this node or to other nodes. Also passes on the requests
  * of other nodes. Suppose node 1 cannot reach node 2. Then node 1 sends its requests for node 2 to this node, which
- * passes them on to node 2 and returns the results.
+ * passes them on to node 2 and returns the results. If this node cannot reach node 2 either, it tries another relay.
  *
  * <p>This class remembers which requests it has passed on, so that it can return the results. For each partition, a
  * router has three queues, and each queue waits for the result of its newest request only. So when a newer request
@@ -22,14 +24,20 @@ import java.util.Map;
  */
 public final class Relay implements Router.Sender {
     /**
-     * When this class passes on a request of another node, it gives the request a new id. This bit marks the new ids.
-     * It is the sign bit, so the new ids are negative. The ids from this node's router are positive.
+     * When this class passes on a request of another node, it gives the request a new id. The ids from routers are
+     * positive, and the new ids are negative. After the sign bit, 2 bits count the relays so far, 16 bits name the node
+     * of the router, and the other bits are a number.
      */
     private static final long OWN_IDS = Long.MIN_VALUE;
 
-    private record Source(int from, int partition, boolean write, boolean ofTransactions) {}
+    private static final int RELAYS_SHIFT = 61;
+    private static final int ORIGIN_SHIFT = 45;
+    /** Enough for a node that reaches one voter only through another node, even if this voter misses the leader. */
+    private static final int RELAYS_MAX = 3;
 
-    private record Passed(Source source, long requestId) {}
+    private record Source(int origin, int partition, boolean write, boolean ofTransactions) {}
+
+    private record Passed(Source source, int from, long requestId, int target, int next) {}
 
     private final int self;
     private final Peers peers;
@@ -38,11 +46,13 @@ public final class Relay implements Router.Sender {
     private final ResultSender resultSender;
     private final Map<Long, Passed> passed = new HashMap<>();
     private final Map<Source, Long> newest = new HashMap<>();
+    /** By target: how many further relays have failed to reach the target. */
+    private final Map<Integer, Integer> failedRelays = new HashMap<>();
+
     private long nextId;
 
     /**
-     * @param firstId the first new id for a request of another node, still without the sign bit; see
-     *     {@link BatchRequest#firstId}
+     * @param firstId the first number for the ids of the requests of other nodes, see {@link BatchRequest#firstId}
      */
     public Relay(int self, long firstId, Peers peers, Outbox outbox, RaftHost replicas, ResultSender resultSender) {
         this.self = self;
@@ -50,7 +60,7 @@ public final class Relay implements Router.Sender {
         this.outbox = outbox;
         this.replicas = replicas;
         this.resultSender = resultSender;
-        nextId = OWN_IDS | firstId;
+        nextId = firstId;
     }
 
     @Override
@@ -66,23 +76,50 @@ public final class Relay implements Router.Sender {
         }
     }
 
-    /** Sends a request of another node to the target. */
+    /** Sends a request of another node to the target, or to another relay. */
     void pass(int target, BatchRequest request) {
-        if (!peers.isReached(target)) {
+        boolean isFirst = request.id() >= 0;
+        int origin = isFirst ? request.from() : (int) (request.id() >>> ORIGIN_SHIFT) & Ring.MAX_NODE_ID;
+        long relays = 1 + (isFirst ? 0 : (request.id() >>> RELAYS_SHIFT) & RELAYS_MAX);
+        Source source = new Source(origin, request.partition(), request.write(), request.isOfTransactions());
+        Passed older = passed.remove(newest.remove(source));
+        if (older != null) {
+            onFailure(older);
+        }
+        int next = peers.isReached(target) ? target : nextRelay(source, request.from(), target);
+        if (next == Servers.NO_NODE || (next != target && relays >= RELAYS_MAX)) {
             outbox.send(request.from(), BatchResult.failed(request.id(), BatchResult.Status.UNREACHABLE));
             return;
         }
-        Source source = new Source(request.from(), request.partition(), request.write(), request.isOfTransactions());
-        long id = nextId++;
-        Long older = newest.put(source, id);
-        if (older != null) {
-            passed.remove(older);
+        long id = OWN_IDS
+                | (relays << RELAYS_SHIFT)
+                | ((long) origin << ORIGIN_SHIFT)
+                | (nextId++ & ((1L << ORIGIN_SHIFT) - 1));
+        newest.put(source, id);
+        passed.put(id, new Passed(source, request.from(), request.id(), target, next));
+        BatchRequest own = new BatchRequest(
+                self, id, request.partition(), request.write(), request.commandCount(), request.bytes());
+        if (next == target) {
+            outbox.send(target, own);
+        } else {
+            outbox.sendRelayed(next, target, own);
         }
-        passed.put(id, new Passed(source, request.id()));
-        outbox.send(
-                target,
-                new BatchRequest(
-                        self, id, request.partition(), request.write(), request.commandCount(), request.bytes()));
+    }
+
+    /** Returns the same node again and again, until it fails; {@link Servers#NO_NODE} if no further node is reached. */
+    private int nextRelay(Source source, int from, int target) {
+        List<Integer> relays = peers.nodes().stream()
+                .filter(node -> node != from && node != source.origin && peers.isReached(node))
+                .sorted()
+                .toList();
+        int turn = failedRelays.getOrDefault(target, 0);
+        return relays.isEmpty() ? Servers.NO_NODE : relays.get(Math.floorMod(turn, relays.size()));
+    }
+
+    private void onFailure(Passed request) {
+        if (nextRelay(request.source, request.from, request.target) == request.next) {
+            failedRelays.merge(request.target, 1, Integer::sum);
+        }
     }
 
     /**
@@ -97,7 +134,10 @@ public final class Relay implements Router.Sender {
         Passed request = passed.remove(result.requestId());
         if (request != null) {
             newest.remove(request.source);
-            outbox.send(request.source.from, result.to(request.requestId));
+            if (result.status() == BatchResult.Status.UNREACHABLE) {
+                onFailure(request);
+            }
+            outbox.send(request.from, result.to(request.requestId));
         }
     }
 }

@@ -1,7 +1,13 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.node.Servers.nodeOf;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.node.replica.LeaderRule.Fitness;
+import io.ringleader.node.replica.LeaderRule.Voter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +27,18 @@ final class HealthReports {
     private record Report(Health health, long atNanos) {}
 
     private final int self;
+    /** Whether this node has {@code leads = false}. */
+    private final boolean reluctant;
+
     private final OtherNodes others;
     private final long heartbeatNanos;
     private final Map<Integer, Report> reports = new HashMap<>();
     private Health own = Health.SOUND;
     private long sentNanos;
 
-    HealthReports(int self, OtherNodes others, long heartbeatNanos) {
+    HealthReports(int self, boolean reluctant, OtherNodes others, long heartbeatNanos) {
         this.self = self;
+        this.reluctant = reluctant;
         this.others = others;
         this.heartbeatNanos = heartbeatNanos;
     }
@@ -42,7 +52,13 @@ final class HealthReports {
     }
 
     /** Sets the health of this node. Called at least once per heartbeat interval. */
-    void set(boolean diskFull, boolean behind, Health.Syncs syncs, long nowNanos) {
+    void look(Collection<PartitionGroup> groups, boolean diskFull, Health.Syncs syncs, long nowNanos) {
+        boolean behind = reluctant;
+        for (PartitionGroup group : groups) {
+            // Suppose this node reaches only the leader of five voters: a transfer would depose that leader in vain.
+            behind |= group.raft.isVoter()
+                    && (group.isBehind() || !group.raft.configuration().isMajority(v -> isConnected(nodeOf(v))));
+        }
         set(new Health(own.stopping(), diskFull, behind, syncs), nowNanos);
     }
 
@@ -54,11 +70,9 @@ final class HealthReports {
             others.announceHealth(now);
         }
         if (!now.stopping() && (now.diskFull() != before.diskFull() || now.syncs() != before.syncs())) {
+            String trouble = now.diskFull() ? "is full" : now.hasDisk() ? "is slow" : "hangs";
             log.info(
-                    "{}",
-                    now.hasFastDisk()
-                            ? "This node may lead again"
-                            : "Transfers its leaderships, because this node " + now.troubles());
+                    now.hasFastDisk() ? "This node may lead again" : "Transfers its leaderships: its disk {}", trouble);
         }
     }
 
@@ -70,7 +84,7 @@ final class HealthReports {
         onReport(node, of(node, nowNanos), nowNanos);
     }
 
-    private Health of(int node, long nowNanos) {
+    Health of(int node, long nowNanos) {
         if (node == self) {
             return own;
         }
@@ -78,8 +92,28 @@ final class HealthReports {
         return last == null || nowNanos - last.atNanos() >= VALID_NANOS ? Health.SOUND : last.health();
     }
 
-    Fitness fitness(int node, long nowNanos) {
-        return node == self || others.isConnected(node) ? of(node, nowNanos).fitness() : Fitness.GONE;
+    private boolean isConnected(int node) {
+        return node == self || others.isConnected(node);
+    }
+
+    /** Returns this node as a voter of the group. Its other partitions may be behind, but that does not matter here. */
+    Voter own(PartitionGroup group) {
+        return new Voter(self, own.fitness(group.isBehind() || reluctant), false);
+    }
+
+    /** Returns the voters in the order of the ring. A voter is proven if it has the entry at this index on disk. */
+    List<Voter> voters(PartitionGroup group, long proofIndex, long nowNanos) {
+        List<Voter> voters = new ArrayList<>();
+        for (int node : group.voters()) {
+            long matchIndex = group.raft.matchIndex(group.voterOn(node));
+            boolean lags = group.raft.isLeader() && group.raft.lastIndex() - matchIndex > StoreFeed.BEHIND_ENTRIES;
+            Health health = of(node, nowNanos);
+            Fitness fitness = isConnected(node) ? health.fitness(health.behind() || lags) : Fitness.GONE;
+            voters.add(
+                    node == self ? own(group) : new Voter(node, fitness, proofIndex > 0 && matchIndex >= proofIndex));
+        }
+        voters.sort(Comparator.comparingInt(voter -> group.placeInRing(voter.node())));
+        return voters;
     }
 
     /** Returns whether another node is connected, and reports no trouble with its disk. */
@@ -87,10 +121,9 @@ final class HealthReports {
         return others.isConnected(node) && of(node, nowNanos).hasFastDisk();
     }
 
-    /** Returns for how long another node has been connected without reporting any trouble. */
-    long soundNanos(int node, long nowNanos) {
-        Report last = reports.get(node);
-        return last == null || fitness(node, nowNanos) != Fitness.SOUND ? 0 : nowNanos - last.atNanos();
+    /** Returns when another node has connected, or has last reported its health. */
+    long lastNewsNanos(int node) {
+        return reports.containsKey(node) ? reports.get(node).atNanos() : Long.MIN_VALUE;
     }
 
     /** Returns those of the nodes whose disks are full, in ascending order. */

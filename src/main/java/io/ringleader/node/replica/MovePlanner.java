@@ -4,6 +4,9 @@ import io.ringleader.node.Servers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Chooses the next voters of a group, on its way to the nodes that the ring assigns to it. A pure function: the leader
@@ -18,6 +21,9 @@ import java.util.List;
  *       single step, because four voters survive no more failures than three.
  *   <li><b>A copy that has begun continues.</b> A short failure of a voter or another new replica does not change which
  *       learners are filled.
+ *   <li><b>No zone gets a majority on the way.</b> The voter that leaves is in the zone of the voter that enters. If
+ *       that is not enough, the group takes all remaining steps at once, or waits until it can. Only the replacement
+ *       of a dead voter never waits.
  * </ul>
  *
  * The plan only says whom the leader fills. Raft decides when it is safe to let the learners vote (thesis §4.2.1).
@@ -55,8 +61,9 @@ final class MovePlanner {
     /**
      * @param announced at most one learner for each node
      * @param wanted the nodes that the ring assigns to the group
+     * @param zones the zone of each node of the ring; empty if the ring has no zones
      */
-    static Step next(List<Voter> voters, List<Learner> announced, List<Integer> wanted) {
+    static Step next(List<Voter> voters, List<Learner> announced, List<Integer> wanted, Map<Integer, String> zones) {
         List<Learner> learners = announced.stream()
                 .filter(learner -> wanted.contains(Servers.nodeOf(learner.server())))
                 .toList();
@@ -72,13 +79,24 @@ final class MovePlanner {
         } else if (trusted.size() < voters.size() && isMajority(alive, trusted)) {
             next = servers(trusted); // the nodes of the other voters then create new learners
         } else {
-            next = replace(voters, alive, learners, wanted);
+            next = replace(voters, alive, learners, wanted, zones);
+            if (exposesZone(next.stream().map(Servers::nodeOf).toList(), wanted, zones)) {
+                List<Long> last = Stream.concat(
+                                servers(alive).stream(), learners.stream().map(Learner::server))
+                        .filter(server -> wanted.contains(Servers.nodeOf(server)))
+                        .toList();
+                next = last.size() == wanted.size() ? last : repairs ? next : servers(voters);
+            }
         }
         return new Step(next.stream().sorted().toList(), repairs);
     }
 
     private static List<Long> replace(
-            List<Voter> voters, List<Voter> alive, List<Learner> learners, List<Integer> wanted) {
+            List<Voter> voters,
+            List<Voter> alive,
+            List<Learner> learners,
+            List<Integer> wanted,
+            Map<Integer, String> zones) {
         int usable = alive.size() + learners.size();
         int oddUsable = usable % 2 == 0 ? usable - 1 : usable;
         int size =
@@ -95,15 +113,35 @@ final class MovePlanner {
                 .limit(Math.min(addedMax, size - next.size()))
                 .forEach(learner -> next.add(learner.server()));
 
-        // The fittest of the other voters keep the remaining places.
+        // The fittest of the other voters keep the remaining places, if possible in zones that have no place yet.
+        List<String> taken =
+                next.stream().map(server -> zones.get(Servers.nodeOf(server))).toList();
+        Predicate<String> isTaken = zone -> zone != null && taken.contains(zone);
         List<Voter> others = voters.stream()
                 .filter(voter -> !hasNode(next, voter.server()))
-                .sorted(Comparator.comparing((Voter voter) -> alive.contains(voter) ? voter.health() : Health.DEAD)
+                .sorted(Comparator.comparing((Voter voter) -> !alive.contains(voter))
+                        .thenComparing(voter -> isTaken.test(zones.get(Servers.nodeOf(voter.server()))))
+                        .thenComparing(voter -> alive.contains(voter) ? voter.health() : Health.DEAD)
                         .thenComparing(voter -> !wanted.contains(Servers.nodeOf(voter.server()))))
                 .limit(size - next.size())
                 .toList();
         next.addAll(servers(others));
         return next;
+    }
+
+    /** Returns whether a zone may have the majority of the next nodes, although it lacks that of the wanted nodes. */
+    private static boolean exposesZone(List<Integer> next, List<Integer> wanted, Map<Integer, String> zones) {
+        return zones.values().stream()
+                .anyMatch(zone -> mayHaveMajority(zone, next, zones) && !mayHaveMajority(zone, wanted, zones));
+    }
+
+    /** The ring does not say in which zone a node is that has left the ring, so this node counts for every zone. */
+    private static boolean mayHaveMajority(String zone, List<Integer> nodes, Map<Integer, String> zones) {
+        return 2
+                        * nodes.stream()
+                                .filter(node -> zones.getOrDefault(node, zone).equals(zone))
+                                .count()
+                > nodes.size();
     }
 
     private static boolean isMajority(List<Voter> alive, List<Voter> of) {

@@ -207,7 +207,7 @@ public final class Replicas {
         List<Voter> voters = servers.stream()
                 .map(server -> new Voter(server, health(raft, server, here, nowNanos), !trusted.contains(server)))
                 .toList();
-        return MovePlanner.next(voters, learners, ring.replicas(group.partition));
+        return MovePlanner.next(voters, learners, ring.replicas(group.partition), ring.zones());
     }
 
     private static Health health(Raft raft, long voter, Seen here, long nowNanos) {

@@ -4,7 +4,6 @@ import io.ringleader.loop.Clock;
 import io.ringleader.node.Servers;
 import io.ringleader.ring.Ring;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +15,8 @@ import java.util.TreeSet;
  */
 public final class Routes {
     private static final int ELSEWHERE_EACH = 5;
+    /** After this many attempts, a batch also goes to replicas that this node cannot reach, through any other node. */
+    private static final int SEARCH_AFTER = 4;
 
     private record Detour(int via, long untilNanos) {}
 
@@ -25,9 +26,11 @@ public final class Routes {
     private final long avoidNanos;
     private final long validNanos;
     /** This node, and all nodes that it can reach directly: they are connected and not silent. */
-    private final Set<Integer> connected = new HashSet<>();
+    private final Set<Integer> connected = new TreeSet<>();
 
     private final Map<Integer, Detour> detours = new HashMap<>();
+    /** By node: how many relays have failed to reach the node, see {@link #relayFor}. */
+    private final Map<Integer, Integer> failedRelays = new HashMap<>();
 
     /**
      * @param avoidNanos how long a batch avoids a node that did not answer it
@@ -74,7 +77,7 @@ public final class Routes {
         int turn = elsewhere ? batch.attempts / ELSEWHERE_EACH : batch.attempts;
         for (int i = 0; i < replicas.size(); i++) {
             int next = replicas.get((turn + i) % replicas.size());
-            if (isReached(batch, next)) {
+            if (isReached(batch, next) || (batch.attempts >= SEARCH_AFTER && !reaches(next))) {
                 return next;
             }
         }
@@ -110,8 +113,19 @@ public final class Routes {
     }
 
     /**
-     * Returns the node that passes requests on to the given node; {@code Servers.NO_NODE} if they are sent directly.
+     * Returns the node that should pass a request on to the given node; {@code Servers.NO_NODE} to send it directly. If
+     * no detour to an unreachable node is known, tries all connected nodes in turn, even those without a replica.
      */
+    int relayFor(int node) {
+        int known = via(node);
+        if (known != Servers.NO_NODE || reaches(node) || connected.size() == 1) {
+            return known;
+        }
+        List<Integer> relays = connected.stream().filter(other -> other != self).toList();
+        return relays.get(Math.floorMod(failedRelays.getOrDefault(node, 0), relays.size()));
+    }
+
+    /** Returns the relay of the known detour to the given node; {@code Servers.NO_NODE} if there is none. */
     int via(int node) {
         Detour detour = detours.get(node);
         if (detour != null && reaches(node) && clock.monotonicNanos() >= detour.untilNanos) {
@@ -138,6 +152,8 @@ public final class Routes {
             batch.avoidTarget(clock.monotonicNanos() + avoidNanos);
         } else if (via(batch.target) == batch.via) {
             detours.remove(batch.target);
+        } else if (relayFor(batch.target) == batch.via) {
+            failedRelays.merge(batch.target, 1, Integer::sum);
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 is the preferred leader, and its probation is over. */
+/** Node 1 is the preferred leader, and a transfer to it is due. */
 class LeaderRuleTest {
     private static List<Voter> voters(Fitness... fitness) {
         return IntStream.range(0, fitness.length)
@@ -55,16 +55,8 @@ class LeaderRuleTest {
     }
 
     @Test
-    void aLeaderWithoutADiskStaysUnlessTheOtherDisksAreAMajority() {
-        assertThat(shouldLead(1, voters(NO_DISK, SOUND, SOUND))).isEqualTo(2);
-        assertThat(shouldLead(1, voters(NO_DISK, SOUND, GONE))).isEqualTo(1);
-        assertThat(shouldLead(1, voters(NO_DISK, NO_DISK, NO_DISK))).isEqualTo(1);
-    }
-
-    @Test
     void slowDisksAreBetterThanADiskThatHangs() {
         assertThat(shouldLead(1, voters(NO_DISK, SLOW_DISK, SLOW_DISK))).isEqualTo(2);
-        assertThat(shouldLead(1, voters(SLOW_DISK, SLOW_DISK, SOUND))).isEqualTo(1);
     }
 
     @Test

@@ -8,10 +8,14 @@ import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Voter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the rules of the planner in all states of small groups, and shows some examples. */
@@ -38,9 +42,13 @@ class MovePlannerTest {
             new Part(Health.DEAD, true, false),
             new Part(Health.DEAD, true, true));
 
-    private record State(List<Voter> voters, List<Learner> learners, List<Integer> wanted) {
+    private record State(List<Voter> voters, List<Learner> learners, List<Integer> wanted, Map<Integer, String> zones) {
+        State(List<Voter> voters, List<Learner> learners, List<Integer> wanted) {
+            this(voters, learners, wanted, Map.of());
+        }
+
         List<Long> next() {
-            return MovePlanner.next(voters, learners, wanted).voters();
+            return MovePlanner.next(voters, learners, wanted, zones).voters();
         }
 
         List<Long> present() {
@@ -82,7 +90,8 @@ class MovePlannerTest {
                     learners.stream()
                             .filter(each -> !next.contains(each.server()))
                             .toList(),
-                    wanted);
+                    wanted,
+                    zones);
         }
     }
 
@@ -228,6 +237,64 @@ class MovePlannerTest {
 
     // ---- examples
 
+    /** Node n is in zone n % 3. The nodes up to {@code left} have left the ring, which does not know their zones. */
+    private static State inZones(List<Integer> from, List<Integer> to, int left) {
+        Map<Integer, String> zones = new HashMap<>();
+        for (int node = left + 1; node <= 12; node++) {
+            zones.put(node, "zone" + node % 3);
+        }
+        return new State(
+                from.stream().map(node -> voter(node, Health.STORES)).toList(),
+                to.stream()
+                        .filter(node -> !from.contains(node))
+                        .map(node -> new Learner(node + NEW, false))
+                        .toList(),
+                to,
+                zones);
+    }
+
+    @Test
+    void noZoneGetsTheMajorityOnTheWayBetweenTwoRings() {
+        Random random = new Random(1);
+        for (int i = 0; i < 1_000; i++) {
+            int left = random.nextInt(4);
+            List<Integer> to = spreadOverZones(random, left);
+            State state = inZones(spreadOverZones(random, 0), to, left);
+            for (int step = 0; step < 5; step++) {
+                state = state.afterStep();
+                assertThat(hasZoneWithMajority(
+                                state.present().stream().map(Servers::nodeOf).toList()))
+                        .as("%s", state)
+                        .isFalse();
+            }
+            assertThat(state.present().stream().map(Servers::nodeOf)).containsExactlyInAnyOrderElementsOf(to);
+        }
+    }
+
+    /** Returns three or five nodes with ids above {@code left}, of which no zone has the majority. */
+    private static List<Integer> spreadOverZones(Random random, int left) {
+        int count = random.nextBoolean() ? 3 : 5;
+        return Stream.generate(() -> random.ints(left + 1, 13)
+                        .distinct()
+                        .limit(count)
+                        .boxed()
+                        .toList())
+                .filter(nodes -> !hasZoneWithMajority(nodes))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean hasZoneWithMajority(List<Integer> nodes) {
+        return nodes.stream()
+                .anyMatch(one ->
+                        2 * nodes.stream().filter(other -> other % 3 == one % 3).count() > nodes.size());
+    }
+
+    @Test
+    void theVoterThatLeavesIsInTheZoneOfTheVoterThatEnters() {
+        assertThat(inZones(List.of(1, 2, 3), List.of(5, 6, 4), 0).next()).containsExactly(1L, 3L, 5 + NEW);
+    }
+
     private static Voter voter(long server, Health health) {
         return new Voter(server, health, false);
     }
@@ -248,7 +315,7 @@ class MovePlannerTest {
     @Test
     void aDeadVoterIsReplacedEvenIfTheRingNamesItsNode() {
         State state = new State(voters(Health.DEAD, Health.LEADS, Health.STORES), learners(4, 5), List.of(1, 4, 5));
-        assertThat(MovePlanner.next(state.voters(), state.learners(), state.wanted()))
+        assertThat(MovePlanner.next(state.voters(), state.learners(), state.wanted(), Map.of()))
                 .isEqualTo(new MovePlanner.Step(List.of(2L, 3L, 4 + NEW), true));
         assertThat(state.afterStep().next()).containsExactly(2L, 4 + NEW, 5 + NEW);
     }

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -173,6 +174,7 @@ public final class RaftLoopSchedule {
                     world,
                     new RaftLimits(1 << 20, 0, 1_000, 1 << 20, 1_000, 1 << 20),
                     RaftTimes.of(40 * MILLI, CONFIG.electionTimeoutMinNanos()),
+                    Set.of(),
                     new RaftFactory(
                             CONFIG, new Random(random.nextLong()), world, partition -> new DurableTerm(this), () -> {
                                 throw new AssertionError("All replicas are there.");

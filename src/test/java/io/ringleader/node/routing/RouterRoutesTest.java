@@ -113,13 +113,14 @@ class RouterRoutesTest extends RouterHarness {
     }
 
     @Test
-    void aLostNodeIsNotAskedBeforeItReturns() {
+    void aLostNodeIsAskedOnlyThroughAnotherNodeUntilItReturns() {
         Asked first = sendSet();
         side.loop.execute(() -> side.router.onPeerDown(first.node()));
         long end = side.world.wallMillis() + 3 * ClientSide.ATTEMPT_MILLIS;
         while (side.world.wallMillis() < end) {
             Asked other = awaitNext();
-            assertThat(other.node()).isNotEqualTo(first.node());
+            assertThat(other.via() == Servers.NO_NODE ? other.node() : other.via())
+                    .isNotEqualTo(first.node());
             side.respond(BatchResult.notLeader(other.request().id(), Servers.NO_NODE));
         }
         side.loop.execute(() -> side.router.onReach(first.node(), true));

@@ -43,9 +43,9 @@ final class FaultRun {
     }
 
     Noticed run(boolean isNewCluster) throws IOException, InterruptedException {
-        if (scenario.members() < scenario.nodes()) {
+        if (scenario.replicas() < scenario.nodes()) {
             Set<Integer> members = Set.copyOf(cluster.ids().subList(0, scenario.members()));
-            cluster.changeRing(members, scenario.members());
+            cluster.changeRing(members, scenario.replicas());
         }
         try (SocketClient client = new SocketClient(cluster.node(1).clientAddress(), PATIENCE)) {
             ledger.begin(client);

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 final class FaultTables implements AutoCloseable {
     /** Scenarios with an equal shape use the same cluster. */
-    private record Shape(int nodes, Set<Feature> features, int fillMiB) {}
+    private record Shape(int nodes, int replicas, Set<Feature> features, int fillMiB) {}
 
     private final Predicate<String> isChosen;
     private final Duration hold;
@@ -90,7 +90,7 @@ final class FaultTables implements AutoCloseable {
 
     /** Gives every node a replica of every partition, so that a majority of nodes is a majority of each partition. */
     private void prepare(Scenario scenario) throws IOException {
-        Shape needed = new Shape(scenario.nodes(), scenario.features(), scenario.fillMiB());
+        Shape needed = new Shape(scenario.nodes(), scenario.replicas(), scenario.features(), scenario.fillMiB());
         if (cluster != null && needed.equals(shape)) {
             return;
         }

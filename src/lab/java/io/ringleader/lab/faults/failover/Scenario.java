@@ -11,14 +11,22 @@ import java.util.Set;
 /**
  * One row of a table in docs/failover.md.
  *
- * @param members the number of nodes that have the data at first. Each of them has all of it, and the other nodes only
- *     serve clients
+ * @param members the number of nodes that have the data at first. The other nodes only serve clients
+ * @param replicas the number of replicas of each partition at first
  * @param fillMiB the amount of data before the fault
  * @param goal the allowed effects on clients of nodes that are up and connected to a majority
  */
-record Scenario(String name, int nodes, int members, Set<Feature> features, int fillMiB, Goal goal, Course course) {
+record Scenario(
+        String name,
+        int nodes,
+        int members,
+        int replicas,
+        Set<Feature> features,
+        int fillMiB,
+        Goal goal,
+        Course course) {
     Scenario(String name, int nodes, Set<Feature> features, int fillMiB, Goal goal, Course course) {
-        this(name, nodes, nodes, features, fillMiB, goal, course);
+        this(name, nodes, nodes, nodes, features, fillMiB, goal, course);
     }
 
     Scenario(String name, int nodes, Goal goal, Course course) {
@@ -58,6 +66,15 @@ record Scenario(String name, int nodes, int members, Set<Feature> features, int 
             int other = stage.cluster().others(leader).get(0);
             stage.during(List.of(new Fault.Killed(leader), new Fault.Killed(other)), List.of(leader, other));
         }));
+        all.add(new Scenario(
+                "bridge with three replicas on five nodes",
+                5,
+                5,
+                3,
+                Set.of(),
+                0,
+                new Goal(0, true, true),
+                stage -> stage.during(Fault.split(Set.of(1, 2), Set.of(4, 5)), List.of())));
         return all;
     }
 
@@ -200,6 +217,7 @@ record Scenario(String name, int nodes, int members, Set<Feature> features, int 
                 new Scenario(
                         "three nodes, then five, four, and three others, 1.5 GiB copied",
                         6,
+                        3,
                         3,
                         Set.of(),
                         GIB_IN_MIB / 2,

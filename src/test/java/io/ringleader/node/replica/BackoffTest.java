@@ -1,0 +1,32 @@
+package io.ringleader.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class BackoffTest {
+    private static final long MIN_NANOS = 5;
+
+    private final Backoff backoff = new Backoff(MIN_NANOS);
+
+    @Test
+    void eachAttemptDoublesThePauseUpToALimit() {
+        backoff.onAttempt(0);
+        assertThat(backoff.pauseNanos(1)).isEqualTo(MIN_NANOS);
+        backoff.onAttempt(MIN_NANOS);
+        assertThat(backoff.pauseNanos(MIN_NANOS)).isEqualTo(2 * MIN_NANOS);
+        for (int i = 2; i < 100; i++) {
+            backoff.onAttempt(i * MIN_NANOS);
+        }
+        assertThat(backoff.pauseNanos(100 * MIN_NANOS)).isEqualTo(Backoff.MAX_NANOS);
+    }
+
+    @Test
+    void oldAttemptsAreForgotten() {
+        backoff.onAttempt(-MIN_NANOS);
+        backoff.onAttempt(0);
+        assertThat(backoff.pauseNanos(Backoff.MEMORY_NANOS)).isEqualTo(MIN_NANOS);
+        backoff.onAttempt(Backoff.MEMORY_NANOS);
+        assertThat(backoff.pauseNanos(Backoff.MEMORY_NANOS)).isEqualTo(MIN_NANOS);
+    }
+}
