@@ -137,6 +137,7 @@ spec:
           args: ["exec ringleader serve --config /etc/ringleader/cluster.toml --node $((${HOSTNAME##*-} + 1))"]
           env:
             - { name: RINGLEADER_LOG_FORMAT, value: json }
+            - { name: RINGLEADER_JAVA_OPTS, value: -Xmx1228m } # 60 % of limits.memory
           # The node serves on until Kubernetes has told all machines to send new clients to other pods. During an update, the node
           # that was replaced before gets its leaderships back meanwhile. (Older versions of Kubernetes ignore minReadySeconds with Parallel.)
           lifecycle:
@@ -164,7 +165,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: { cpu: "1", memory: 2Gi }
-            limits: { memory: 2Gi } # the heap takes 60 % of it
+            limits: { memory: 2Gi } # if you change it, change -Xmx above, too
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -16,6 +16,7 @@ mkdir -p "$root/bin" "$root/lib" "$root/share/bash-completion/completions"
 cp bin/ringleader "$root/bin/"
 cp "$jar" "$root/lib/ringleader.jar"
 cp LICENSE README.md "$root/"
+cp src/main/resources/META-INF/licenses/libraries.txt "$root/LICENSE-libraries"
 cp -r deploy/prometheus deploy/grafana "$root/share/"
 # java.management and jdk.management: memory and collections; java.naming and java.xml: logback; jdk.httpserver: the HTTP port;
 # jdk.unsupported: queues without locks, and signals
@@ -36,18 +37,18 @@ if ! command -v dpkg-deb >/dev/null; then
     exit 0
 fi
 deb=$out/deb
-mkdir -p "$deb/usr/lib/ringleader" "$deb/usr/bin" "$deb/usr/share/doc/ringleader" "$deb/lib/systemd/system" \
+mkdir -p "$deb/usr/lib/ringleader" "$deb/usr/bin" "$deb/usr/share/doc/ringleader" "$deb/usr/lib/systemd/system" \
     "$deb/usr/share/ringleader" "$deb/DEBIAN"
 cp -r "$root/bin" "$root/lib" "$root/runtime" "$deb/usr/lib/ringleader/"
 cp -r "$root/share/man" "$root/share/bash-completion" "$deb/usr/share/"
 gzip -9n "$deb"/usr/share/man/man1/*
 ln -s ../lib/ringleader/bin/ringleader "$deb/usr/bin/ringleader"
-cp deploy/package/copyright "$deb/usr/share/doc/ringleader/"
+cat deploy/package/copyright "$root/LICENSE-libraries" >"$deb/usr/share/doc/ringleader/copyright"
 cp -r "$root/share/prometheus" "$root/share/grafana" "$deb/usr/share/doc/ringleader/"
 # some builds of Java contain a zlib of their own
 mkdir -p "$deb/usr/share/lintian/overrides"
 echo 'ringleader: embedded-library zlib [usr/lib/ringleader/runtime/lib/*]' >"$deb/usr/share/lintian/overrides/ringleader"
-cp deploy/package/ringleader.service "$deb/lib/systemd/system/"
+cp deploy/package/ringleader.service "$deb/usr/lib/systemd/system/"
 # postinst copies these files to /etc. They are no conffiles: if a release changed a conffile that the operator has edited, dpkg would ask
 # what to do, and an upgrade without a terminal would stop half way.
 cp deploy/package/cluster.toml deploy/package/ringleader.default "$deb/usr/share/ringleader/"

@@ -84,6 +84,28 @@ class LauncherScriptTest {
         assertThat(run(script, Map.of("JAVA_HOME", home), "status").output).doesNotContain("-Xms");
     }
 
+    /** The real Java does not see these control groups, like a Java that misses the limit of its container. */
+    @Test
+    void theHeapFitsIntoTheLimitOfAControlGroup() throws Exception {
+        Path grep = Files.writeString(directory.resolve("grep"), """
+                #!/bin/sh
+                case $3 in
+                    /proc/self/cgroup) echo 0::/pod/node ;;
+                    /sys/fs/cgroup/pod/node/memory.max) echo 1000000000 ;;
+                    /sys/fs/cgroup/pod/memory.max) echo 300000000 ;;
+                    *) exit 1 ;;
+                esac
+                """);
+        assertThat(grep.toFile().setExecutable(true)).isTrue();
+        String path = directory + ":" + System.getenv("PATH");
+
+        assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path), "serve").output)
+                .contains("<-XX:MaxRAM=300000000>", "<-Xms8m>");
+        assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path, "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=200m"), "serve").output)
+                .as("a lower limit of the user stays")
+                .doesNotContain("<-XX:MaxRAM=300000000>");
+    }
+
     @Test
     void aLinkToTheScriptFindsTheJarBesideIt() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("bin", "ringleader"));

@@ -1,5 +1,9 @@
 package io.ringleader.it;
 
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
+import java.nio.file.attribute.PosixFilePermissions;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
@@ -11,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -23,6 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(240)
 class PackageIT {
     private static final List<String> TOOLS = List.of("jlink", "dpkg-deb");
+
+    private static final String UNIT = "usr/lib/systemd/system/ringleader.service";
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -62,10 +70,28 @@ class PackageIT {
             Files.writeString(root.resolve(file), "edited");
         }
 
+        Set<PosixFilePermission> chosen = PosixFilePermissions.fromString("r--------");
+        Files.setPosixFilePermissions(root.resolve(files.get(0)), chosen);
         dpkg(root, "--install", deb);
+        assertThat(Files.getPosixFilePermissions(root.resolve(files.get(0)))).isEqualTo(chosen);
         assertThat(files).allSatisfy(file -> assertThat(root.resolve(file)).hasContent("edited"));
         dpkg(root, "--purge", "ringleader");
         assertThat(files).allSatisfy(file -> assertThat(root.resolve(file)).doesNotExist());
+    }
+
+    /** The copyright file must name the package of each library in the jar. */
+    private static void requireLicenses(Path root) throws IOException {
+        String copyright = Files.readString(root.resolve("usr/share/doc/ringleader/copyright"));
+        try (ZipFile jar = new ZipFile(root.resolve("usr/lib/ringleader/lib/ringleader.jar").toFile())) {
+            assertThat(copyright).endsWith(new String(
+                    jar.getInputStream(jar.getEntry("META-INF/licenses/libraries.txt")).readAllBytes(), UTF_8));
+            assertThat(jar.stream()
+                            .map(ZipEntry::getName)
+                            .filter(name -> name.endsWith(".class") && !name.matches("(io/ringleader|META-INF)/.*"))
+                            .map(name -> name.replaceFirst("^(picocli|\\w+/\\w+)/.*", "$1").replace('/', '.'))
+                            .distinct())
+                    .allMatch(library -> copyright.contains("(" + library));
+        }
     }
 
     @Test
@@ -86,6 +112,8 @@ class PackageIT {
         }
 
         Path config = directory.resolve("etc/ringleader/cluster.toml");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config))).isEqualTo("rw-r-----");
+        requireLicenses(directory);
         int http = Ports.free();
         Map<String, String> moved = Map.of(
                 "11211", "" + Ports.free(),
@@ -97,7 +125,7 @@ class PackageIT {
             text = text.replace(place.getKey(), place.getValue());
         }
         Files.writeString(config, text);
-        String command = Files.readAllLines(directory.resolve("lib/systemd/system/ringleader.service")).stream()
+        String command = Files.readAllLines(directory.resolve(UNIT)).stream()
                 .filter(line -> line.startsWith("ExecStart="))
                 .map(line -> line.substring("ExecStart=".length()))
                 .findFirst()
