@@ -59,14 +59,16 @@ class Cluster {
     }
   }
 
-  /** What a node knows from before the page was opened. It says so again after each new connection. */
+  /**
+   * What a node knows from before the page was opened. It says so again after each new connection. Then only its latest
+   * elections count, because the page may have missed them while it changed to another node.
+   */
   remember(node, message) {
-    if (node.past) {
-      return;
-    }
-    node.past = message.past;
+    const missed = (event) => event.kind === 'leader' && node.state?.wallMillis - event.at < REMEMBERED_MILLIS;
+    const events = node.past ? message.events.filter(missed) : message.events;
+    node.past ||= message.past;
     const texts = { leader: ' leads', down: ' is down', up: ' is back' };
-    for (const event of message.events) {
+    for (const event of events) {
       const partitions = event.kind === 'leader' ? event.partitions : [undefined];
       const [, term, reason] = /^term (\d+): (.*)/.exec(event.detail) || [];
       // Only the winner knows why there was an election. A follower only says that it has received a message.

@@ -36,7 +36,7 @@ class Traffic {
   /** Once a second. */
   look(now) {
     const sums = { reads: BOUNDS.concat(0).map(() => 0), writes: BOUNDS.concat(0).map(() => 0) };
-    let seconds = 1;
+    let seconds = 0;
     for (const node of this.cluster.nodes.values()) {
       const state = node.state;
       if (node.past && !this.remembered.has(node.id)) {
@@ -58,6 +58,9 @@ class Traffic {
         reads.forEach((count, k) => { sums.reads[k] += count / seconds; });
         writes.forEach((count, k) => { sums.writes[k] += count / seconds; });
       }
+    }
+    if (seconds === 0 && this.points.length === 0) { // a rate needs two looks
+      return;
     }
     this.points.push(point(now, sums.reads, sums.writes));
     while (this.points[0].at < now - SECONDS * 1000) {

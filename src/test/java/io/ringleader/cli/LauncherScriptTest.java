@@ -101,7 +101,8 @@ class LauncherScriptTest {
 
         assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path), "serve").output)
                 .contains("<-XX:MaxRAM=300000000>", "<-Xms8m>");
-        assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path, "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=200m"), "serve").output)
+        assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path, "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=200m"), "serve")
+                        .output)
                 .as("a lower limit of the user stays")
                 .doesNotContain("<-XX:MaxRAM=300000000>");
     }

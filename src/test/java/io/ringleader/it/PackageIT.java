@@ -1,8 +1,5 @@
 package io.ringleader.it;
 
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.Set;
-import java.nio.file.attribute.PosixFilePermissions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,12 +9,15 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,13 +82,18 @@ class PackageIT {
     /** The copyright file must name the package of each library in the jar. */
     private static void requireLicenses(Path root) throws IOException {
         String copyright = Files.readString(root.resolve("usr/share/doc/ringleader/copyright"));
-        try (ZipFile jar = new ZipFile(root.resolve("usr/lib/ringleader/lib/ringleader.jar").toFile())) {
-            assertThat(copyright).endsWith(new String(
-                    jar.getInputStream(jar.getEntry("META-INF/licenses/libraries.txt")).readAllBytes(), UTF_8));
+        try (ZipFile jar = new ZipFile(
+                root.resolve("usr/lib/ringleader/lib/ringleader.jar").toFile())) {
+            assertThat(copyright)
+                    .endsWith(new String(
+                            jar.getInputStream(jar.getEntry("META-INF/licenses/libraries.txt"))
+                                    .readAllBytes(),
+                            UTF_8));
             assertThat(jar.stream()
                             .map(ZipEntry::getName)
                             .filter(name -> name.endsWith(".class") && !name.matches("(io/ringleader|META-INF)/.*"))
-                            .map(name -> name.replaceFirst("^(picocli|\\w+/\\w+)/.*", "$1").replace('/', '.'))
+                            .map(name -> name.replaceFirst("^(picocli|\\w+/\\w+)/.*", "$1")
+                                    .replace('/', '.'))
                             .distinct())
                     .allMatch(library -> copyright.contains("(" + library));
         }
@@ -112,7 +117,8 @@ class PackageIT {
         }
 
         Path config = directory.resolve("etc/ringleader/cluster.toml");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config))).isEqualTo("rw-r-----");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config)))
+                .isEqualTo("rw-r-----");
         requireLicenses(directory);
         int http = Ports.free();
         Map<String, String> moved = Map.of(

@@ -106,6 +106,16 @@ class StatusPageIT {
                 .isEqualTo("This page reaches no node");
     }
 
+    @Test
+    void anElectionWhileThePageReconnectsIsShown() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken("""
+                        cluster.hear({ node: 1, past: [], events: [] }, 1000);
+                        cluster.node(1).state.wallMillis = 61000;
+                        const won = (at) => ({ at, kind: 'leader', node: 1, partitions: [0], detail: '' });
+                        cluster.hear({ node: 1, past: [], events: [won(2000), won(60000)] }, 61000);
+                        cluster.events.map((event) => event.at).join()""")).isEqualTo("60000");
+    }
+
     /** Node 1 does not name node 3 any more, because node 3 is not in the ring. */
     @Test
     void aStoppedNodeThatHasLeftTheRingIsNotShown() throws Exception {
