@@ -156,8 +156,8 @@ public final class StoppedNode implements Closeable {
      * they have all writes that were acknowledged. This node must have a replica of the partition.
      *
      * <p>A replica does not count if its snapshot is damaged, if the end of its log is lost, or if it is
-     * {@linkplain #isReverted reverted}. It does not count either if it has no vote. Suppose node 3 was replaced by node
-     * 4: then the replica on the old disk of node 3 has no vote any more.
+     * {@linkplain #isReverted reverted}. It does not count either if it has no vote. Suppose node 3 was replaced by
+     * node 4: then the replica on the old disk of node 3 has no vote any more.
      */
     public boolean isMajority(int partition, List<StoppedNode> nodes) {
         Set<Long> servers = nodes.stream()
@@ -186,8 +186,8 @@ public final class StoppedNode implements Closeable {
     }
 
     /**
-     * Returns whether this node's log of the partition certainly lacks the entry. The log must be at least as up to date
-     * as the entry.
+     * Returns whether this node's log of the partition certainly lacks the entry. The log must be at least as up to
+     * date as the entry.
      */
     public boolean lacks(int partition, End entry) {
         PersistentState group = seen.groups().get(partition);
@@ -223,8 +223,8 @@ public final class StoppedNode implements Closeable {
     }
 
     /**
-     * Whether the log of the partition contains this entry, or its snapshot ends with it. Then both logs are equal up to
-     * this entry (Raft §5.3). The node must have a replica of the partition.
+     * Whether the log of the partition contains this entry, or its snapshot ends with it. Then both logs are equal up
+     * to this entry (Raft §5.3). The node must have a replica of the partition.
      */
     public boolean contains(int partition, End entry) {
         PersistentState group = seen.groups().get(partition);
@@ -233,8 +233,8 @@ public final class StoppedNode implements Closeable {
     }
 
     /**
-     * Returns the indexes of the entries at which a {@code flush_all} took effect, as far as the log still has them. The
-     * node must have a replica of the partition.
+     * Returns the indexes of the entries at which a {@code flush_all} took effect, as far as the log still has them.
+     * The node must have a replica of the partition.
      */
     public List<Long> flushes(int partition) throws IOException {
         if (isFirst) {

@@ -31,7 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpPort.class);
 
-    /** The most requests that are answered at a time. This is enough for the pages, probes and monitoring of a cluster. */
+    /**
+     * The most requests that are answered at a time. This is enough for the pages, probes and monitoring of a cluster.
+     */
     private static final int REQUESTS_MAX = 64;
     /**
      * The most connections at a time. The server of the JDK cannot close a silent connection to make room for another.

@@ -31,7 +31,9 @@ class StatsIT {
             "tcp:.+:\\d+",
             "conn_\\w+",
             "\\S+");
-    /** The settings for TLS and for items on flash disks. memcached has them only if it is built with these features. */
+    /**
+     * The settings for TLS and for items on flash disks. memcached has them only if it is built with these features.
+     */
     private static final String OPTIONAL = "ssl_.*|ext_.*|slab_automove_freeratio";
     /** The release in Debian 12. A node need not report the names that later releases have added. */
     private static final String REFERENCE = "1.6.18";

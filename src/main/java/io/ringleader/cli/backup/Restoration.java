@@ -82,7 +82,8 @@ public final class Restoration {
 
     /**
      * @param file the name of the configuration, for messages
-     * @param keepsExisting whether to store only items whose keys the cluster lacks. Otherwise the cluster must be empty
+     * @param keepsExisting whether to store only items whose keys the cluster lacks. Otherwise the cluster must be
+     *     empty
      */
     public Restoration(ClusterConfig config, Path file, boolean keepsExisting, PrintWriter terminal, Outside outside) {
         this.outside = outside;

@@ -16,7 +16,9 @@ import java.nio.file.StandardOpenOption;
 final class Spool {
     private Spool() {}
 
-    /** Opens a private file in {@code $TMPDIR}. The file has no name, so it disappears even if the process is killed. */
+    /**
+     * Opens a private file in {@code $TMPDIR}. The file has no name, so it disappears even if the process is killed.
+     */
     static FileChannel open() throws IOException {
         return FileChannel.open(
                 Files.createTempFile(directory(), "ringleader", ".backup"),

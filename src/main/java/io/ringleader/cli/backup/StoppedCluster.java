@@ -125,8 +125,8 @@ final class StoppedCluster {
     }
 
     /**
-     * Asks all nodes whose log ends with the newest entry, not only one of them. A new replica may be caught up, but not
-     * know the voters yet.
+     * Asks all nodes whose log ends with the newest entry, not only one of them. A new replica may be caught up, but
+     * not know the voters yet.
      */
     private static boolean hasMajority(List<StoppedNode> nodes, int partition) {
         StoppedNode.End end = newest(nodes, partition).end(partition);

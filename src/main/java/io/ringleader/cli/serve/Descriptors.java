@@ -87,7 +87,9 @@ record Descriptors(long max, long reserved, long passing) {
         return (int) (BEYOND_CLIENTS_MIN + passing / 8);
     }
 
-    /** Returns how many descriptors the HTTP port may use: its reserved share, and all that these clients leave over. */
+    /**
+     * Returns how many descriptors the HTTP port may use: its reserved share, and all that these clients leave over.
+     */
     long forHttp(long clients) {
         return passing / 4 + Math.max(0, max - reserved - clients);
     }

@@ -85,7 +85,9 @@ public final class Admission {
         }
     }
 
-    /** Takes a free place, or the place of a client that has not logged in for this long. Returns false if it cannot. */
+    /**
+     * Takes a free place, or the place of a client that has not logged in for this long. Returns false if it cannot.
+     */
     private boolean takePlace(long loginNanos, long nowNanos) {
         if (clients < clientsMax) {
             clients++;
