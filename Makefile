@@ -118,6 +118,9 @@ MINUTES ?= 10
 soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
 	@bin/ringleader simulate --minutes $(MINUTES)
 
+sim-coverage: build ## Show which branches and marks of the product random seeds do not reach (MINUTES=10)
+	@src/lab/bin/sim-coverage.sh $(MINUTES) $(ARGS)
+
 model-check: ## Visit all states of small clusters
 	$(MVN) -DargLine=-Xmx3g -Dtest=ModelCheckerTest test
 

@@ -1,5 +1,6 @@
 package io.ringleader.storage;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.raft.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,7 +99,8 @@ public final class EntryReader {
             long start = startOf(entries.get(from));
             int to = from + 1;
             while (to < entries.size()
-                    && startOf(entries.get(to)) - endOf(entries.get(to - 1)) <= GAP_MAX_BYTES
+                    && startOf(entries.get(to)) - endOf(entries.get(to - 1))
+                            <= Marks.size("bytes between old entries that are read together", 1, GAP_MAX_BYTES)
                     && endOf(entries.get(to)) - start <= buffer.capacity()) {
                 to++;
             }

@@ -1,5 +1,6 @@
 package io.ringleader.storage;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.storage.SnapshotFiles.SnapshotId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public abstract class TemporarySnapshot implements Closeable {
         requireOpen();
         unsyncedBytes += bytes.remaining();
         file.write(position, bytes);
-        if (unsyncedBytes >= SYNC_BYTES) {
+        if (unsyncedBytes >= Marks.size("bytes of a snapshot between two syncs", 256, SYNC_BYTES)) {
             file.sync();
             unsyncedBytes = 0;
         }

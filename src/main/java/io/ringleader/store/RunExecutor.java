@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.store.StoreCounters.Counter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -121,7 +122,7 @@ public final class RunExecutor {
             ByteWriter results) {
         commands = buffer;
         changedBytes = 0;
-        changesMaxBytes = Math.min(CHANGES_MAX_BYTES, savedMaxBytes);
+        changesMaxBytes = Math.min(Marks.size("bytes that a run may change", 512, CHANGES_MAX_BYTES), savedMaxBytes);
         counters.clear();
         executor.begin(partitionMaxBytes, itemMaxBytes);
         int resultsAt = results.length();
@@ -181,7 +182,8 @@ public final class RunExecutor {
                 + (item == null
                         ? ResultWriter.fetchedBytes(reader.keyLength(), 0)
                         : GeneralExecutor.resultBytes(reader, item));
-        return mostBytes <= RESULTS_MAX_BYTES && changedBytes <= changesMaxBytes;
+        return mostBytes <= Marks.size("bytes of the results of a run", 512, RESULTS_MAX_BYTES)
+                && changedBytes <= changesMaxBytes;
     }
 
     private void save(Item item) {

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -12,7 +13,7 @@ final class SnapshotInput {
     private static final int TRUSTED_BYTES = 2 << 20;
 
     private final SnapshotSource source;
-    private final byte[] buffer = new byte[CHUNK_BYTES];
+    private final byte[] buffer = new byte[Marks.size("bytes of a snapshot that are read at once", 64, CHUNK_BYTES)];
     private int next;
     private int limit;
     private long offset;
@@ -23,7 +24,13 @@ final class SnapshotInput {
 
     /** Reads exactly {@code length} bytes into a new array. */
     byte[] read(int length, String what) throws IOException {
-        return read(new byte[Math.min(length, TRUSTED_BYTES)], length, what);
+        return read(
+                new byte
+                        [Math.min(
+                                length,
+                                Marks.size("bytes of a field that a snapshot may announce", 16, TRUSTED_BYTES))],
+                length,
+                what);
     }
 
     /**

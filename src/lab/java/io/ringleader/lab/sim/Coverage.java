@@ -30,8 +30,9 @@ public final class Coverage {
         listener.accept(counts.merge(what, times, Long::sum));
     }
 
-    public void add(Coverage other) {
-        other.counts.forEach(this::saw);
+    /** Adds the counts of one run. A mark counts once for each run, because one run may reach it again and again. */
+    public void add(Coverage run) {
+        run.counts.forEach((what, times) -> saw(what, what.startsWith(MARK) ? 1 : times));
     }
 
     public long count(String what) {

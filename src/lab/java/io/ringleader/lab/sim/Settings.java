@@ -29,6 +29,9 @@ public final class Settings {
     /** A run with a limit for idle clients uses this limit. */
     private static final long IDLE_MILLIS = 2_000;
 
+    /** More connections than the workloads need, but so few that a fault can take all of them. */
+    public static final int FEW_CONNECTIONS = 350;
+
     private Settings() {}
 
     /** Returns the configuration of a file that sets only what it must. */
@@ -58,6 +61,7 @@ public final class Settings {
     public static void drawForClients(Random random, ClusterOptions options) {
         boolean logsIn = random.nextInt(4) == 0;
         options.logsIn = logsIn;
+        options.maxConnections = pick(random, FEW_CONNECTIONS, 1_000);
         options.clientAccess = new ClientAccess(
                 logsIn ? Optional.of(Path.of("/users")) : Optional.empty(),
                 logsIn ? Map.of("ann", "apple") : Map.of(),

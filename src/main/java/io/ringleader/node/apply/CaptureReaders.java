@@ -1,5 +1,6 @@
 package io.ringleader.node.apply;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.store.SnapshotCapture;
 import java.util.ArrayDeque;
 
@@ -40,6 +41,7 @@ final class CaptureReaders {
     void endOldest() {
         Reader oldest = readers.peek();
         if (oldest != null && oldest.end != null) {
+            Marks.reached("a backup or list is ended to make room");
             oldest.end.run();
             oldest.end = null;
         }

@@ -2,6 +2,7 @@ package io.ringleader.node.apply;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
+import io.ringleader.mark.Marks;
 import io.ringleader.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,6 +44,7 @@ final class LockWaiters {
      * @param obstacle the hash of that key, see {@link PartitionStore#obstacle}
      */
     void add(int partition, long obstacle, Runnable then) {
+        Marks.reached("a command waits for the lock of a transaction");
         waiters.add(new Waiter(partition, obstacle, clock.monotonicNanos() + HELD_NANOS, then));
         if (!ticking) {
             ticking = true;

@@ -3,6 +3,7 @@ package io.ringleader.node.cluster;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.CorruptSnapshotException;
 import io.ringleader.storage.DamagedFileException;
@@ -67,6 +68,7 @@ public final class Healing {
         try {
             return goOn.run();
         } catch (DamagedFileException e) {
+            Marks.reached("a node reads its files a second time");
             log.warn(
                     "Reading all files once more, because the error may have happened on the way from the disk. {}",
                     e.getMessage());

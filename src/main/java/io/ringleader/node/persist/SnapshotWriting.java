@@ -1,5 +1,6 @@
 package io.ringleader.node.persist;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.DiskFullException;
@@ -57,7 +58,8 @@ public final class SnapshotWriting {
             if (writer == null) {
                 writer = files.create(id, configuration);
             }
-            if (encoder.writePiece(PIECE_BYTES, writer::write)) {
+            if (encoder.writePiece(
+                    Marks.size("bytes of a snapshot that are written at once", 64, PIECE_BYTES), writer::write)) {
                 return Optional.of(new Progress(writer.payloadBytes(), false));
             }
             writer.commit();
@@ -65,6 +67,7 @@ public final class SnapshotWriting {
             capture.release();
             return Optional.of(new Progress(files.fileBytes(id), true));
         } catch (DiskFullException e) {
+            Marks.reached("a snapshot does not fit on the disk");
             log.warn("No snapshot of partition {} can be written yet. {}: {}", partition, e.problem(), e.getMessage());
             giveUp();
             return Optional.empty();

@@ -2,6 +2,7 @@ package io.ringleader.node.replica;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
+import io.ringleader.mark.Marks;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.Digester;
 import io.ringleader.node.routing.ResultHandler;
@@ -36,7 +37,7 @@ public final class ReplicaComparison implements Digester {
      * How many bytes of a state are read without a pause. Together with the pause, this limits the reading to 100
      * MiB/s.
      */
-    private static final long SLICE_BYTES = 1 << 20;
+    private static final int SLICE_BYTES = 1 << 20;
 
     private static final long PAUSE_NANOS = 10_000_000L;
 
@@ -90,7 +91,7 @@ public final class ReplicaComparison implements Digester {
     @Override
     public void digest(SnapshotCapture capture) {
         env.snapshotLoop().execute(() -> {
-            if (waiting.size() == WAITING_MAX) {
+            if (waiting.size() == Marks.size("comparisons that wait", 1, WAITING_MAX)) {
                 capture.release();
                 return;
             }
@@ -115,7 +116,8 @@ public final class ReplicaComparison implements Digester {
         Loop loop = env.snapshotLoop();
         Task task = waiting.peek();
         boolean isDropped = task.capture().isReleased();
-        if (!isDropped && task.digester().read(SLICE_BYTES)) {
+        if (!isDropped
+                && task.digester().read(Marks.size("bytes that a comparison reads at once", 2048, SLICE_BYTES))) {
             loop.schedule(PAUSE_NANOS, this::readSlice);
             return;
         }

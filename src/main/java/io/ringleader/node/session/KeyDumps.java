@@ -1,6 +1,7 @@
 package io.ringleader.node.session;
 
 import io.ringleader.loop.Loop;
+import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
 import io.ringleader.node.apply.StoreHost;
@@ -157,7 +158,7 @@ public final class KeyDumps {
         private void writePiece(Taker taker) {
             ByteWriter out = new ByteWriter();
             long aheadMillis = store.times.aheadOfWallMillis(partition);
-            while (items != null && out.length() < PIECE_BYTES) {
+            while (items != null && out.length() < Marks.size("bytes of a piece of a list of keys", 16, PIECE_BYTES)) {
                 Item item = linesLeft == 0 ? null : items.next();
                 if (item == null) {
                     release();

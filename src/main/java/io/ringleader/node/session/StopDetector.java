@@ -2,6 +2,7 @@ package io.ringleader.node.session;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
+import io.ringleader.mark.Marks;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -73,6 +74,7 @@ public final class StopDetector {
         if (stoppedNanos >= commandTimeoutNanos) {
             lookedNanos = nowNanos;
             closingUntilNanos = nowNanos + CLOSING_NANOS;
+            Marks.reached("a node notices that it was stopped");
             log.warn(
                     "This process did not run for {} ms. Commands that its {} clients have sent in the"
                             + " meantime are too old, so their connections are closed.",

@@ -1,6 +1,7 @@
 package io.ringleader.node.transaction;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
 import io.ringleader.node.routing.ClusterListener;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
@@ -66,7 +67,10 @@ public final class TransactionRecovery implements ClusterListener {
         }
         for (Unsettled each : transactions) {
             long ageMillis = (clock.monotonicNanos() - seen.get(each.id())) / Clock.NANOS_PER_MILLI;
-            if (underWay.size() < UNDER_WAY_MAX && !underWay.containsKey(each.id()) && isDue(each, ageMillis)) {
+            if (underWay.size() < Marks.size("transactions that a leader ends at once", 1, UNDER_WAY_MAX)
+                    && !underWay.containsKey(each.id())
+                    && isDue(each, ageMillis)) {
+                Marks.reached("a leader ends the transaction of another node");
                 Settlement settlement = new Settlement(each, ageMillis >= 2 * timeoutMillis);
                 underWay.put(each.id(), settlement);
                 // A transaction that holds no keys here has already committed in this partition. So it commits in all
@@ -159,6 +163,7 @@ public final class TransactionRecovery implements ClusterListener {
         @Override
         public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
             if (slot >> Integer.SIZE == told) {
+                Marks.reached("ending the transaction of another node fails");
                 failed = true;
                 answered();
             }
@@ -170,6 +175,7 @@ public final class TransactionRecovery implements ClusterListener {
                 return;
             }
             if (told == Op.COMMIT && !failed && isForgettable) {
+                Marks.reached("a leader lets participants forget a transaction");
                 sendToAll(Op.FORGET);
                 return;
             }

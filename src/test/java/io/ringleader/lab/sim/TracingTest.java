@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** Checks that the trace of a simulated cluster shows what really happened. */
 class TracingTest {
-    private static final long SEED = Seeds.withHistory().findFirst().orElseThrow();
+    private static long seed;
 
     private static final int SEEDS_TRACED = 60;
 
@@ -32,14 +32,15 @@ class TracingTest {
     @BeforeAll
     static void runOnce() {
         ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
+        seed = Seeds.withHistory().findFirst().orElseThrow();
         TraceRing ring = new TraceRing(256 << 20);
-        traced = Simulation.run(SEED, ring);
+        traced = Simulation.run(seed, ring);
         events = traced.withClients(ring.events());
     }
 
     @Test
     void tracingChangesNoBehaviour() {
-        assertThat(traced.eventHash()).isEqualTo(Simulation.run(SEED).eventHash());
+        assertThat(traced.eventHash()).isEqualTo(Simulation.run(seed).eventHash());
     }
 
     @Test
@@ -127,8 +128,8 @@ class TracingTest {
                 TraceEvent.Completed.class,
                 TraceEvent.Note.class));
         events.forEach(event -> missing.remove(event.getClass()));
-        for (long seed = 1; seed <= SEEDS_TRACED && !missing.isEmpty(); seed++) {
-            Simulation.run(seed, new TraceRecorder() {
+        for (long next = 1; next <= SEEDS_TRACED && !missing.isEmpty(); next++) {
+            Simulation.run(next, new TraceRecorder() {
                 @Override
                 public boolean isOn() {
                     return true;

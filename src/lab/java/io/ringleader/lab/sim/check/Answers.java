@@ -186,6 +186,7 @@ public final class Answers {
             }
             boolean isKnown = UNAVAILABLE.matcher(error).matches()
                     || error.equals("busy, too many transactions are open")
+                    || error.equals("too many open connections")
                     || error.startsWith("this node serves nothing now");
             return isKnown && !mustServe(node, askedMillis);
         }

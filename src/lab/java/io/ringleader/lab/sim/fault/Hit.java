@@ -27,6 +27,10 @@ public record Hit(Scene scene, Fault fault, int node, List<Integer> others, int 
         return cluster().isUp(node);
     }
 
+    Hit longer(long moreMillis) {
+        return new Hit(scene, fault, node, others, partition, millis + moreMillis);
+    }
+
     MemoryDisk disk() {
         return cluster().disk(node);
     }

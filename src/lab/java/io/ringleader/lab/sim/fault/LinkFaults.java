@@ -5,10 +5,13 @@ import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
 
+import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.VirtualWorld;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Faults of the links between a node and {@link Hit#others}. */
 final class LinkFaults {
@@ -24,6 +27,8 @@ final class LinkFaults {
             between("clogged link", LinkFaults::clog),
             between("connection reset", (hit, other) -> reset(hit, SimCluster.host(other))),
             Fault.of("connection of a client reset", hit -> reset(hit, SimCluster.CLIENTS)),
+            Fault.ofProcess("too many clients", LinkFaults::flood)
+                    .onlyIf(hit -> hit.cluster().config().limits().maxConnections() == Settings.FEW_CONNECTIONS),
             Fault.of("slow network", LinkFaults::slowDown, GLOBAL, LATE));
 
     private static final long USUAL_MIN_NANOS = 100_000;
@@ -76,6 +81,14 @@ final class LinkFaults {
     /** Bytes in flight are lost, so a message may arrive only in part. */
     private static void reset(Hit hit, String otherHost) {
         hit.cluster().world().loseConnection(SimCluster.host(hit.node()), otherHost);
+    }
+
+    /** Idle clients take all connections that the node allows. */
+    private static void flood(Hit hit) {
+        List<TextClient> idle = Stream.generate(() -> hit.cluster().clientHost().unjudgedClient(hit.node()))
+                .limit(Settings.FEW_CONNECTIONS)
+                .toList();
+        hit.lasts("flooded " + hit.random().nextLong(), () -> idle.forEach(TextClient::close));
     }
 
     /** Packets take a long and random time, so messages on different connections overtake each other. */

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.fault;
 
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +80,8 @@ public final class Operators {
     private void send(int node, RingRecord next, Consumer<String> answer) {
         byte[] order =
                 RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret());
-        if (cluster.options().logsIn) {
+        // A login, and the refusal of a node with too many clients, need the text protocol.
+        if (cluster.options().logsIn || cluster.options().maxConnections == Settings.FEW_CONNECTIONS) {
             String value = new String(order, StandardCharsets.ISO_8859_1);
             TextClient client = cluster.clientHost().unjudgedClient(node);
             client.send(

@@ -19,6 +19,7 @@ final class StorageFaults {
             Fault.of("full disk", StorageFaults::fill),
             Fault.of("no file descriptors", StorageFaults::useUpDescriptors),
             Fault.of("failed sync", StorageFaults::failSync),
+            Fault.of("failed read", StorageFaults::failRead),
             Fault.of("failed write", hit -> strike(hit, DiskFault.FAILED_WRITE)),
             Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ)),
             Fault.of("damage of what is durable", StorageFaults::damage).onlyIf(StorageFaults::mayLoseData),
@@ -73,6 +74,16 @@ final class StorageFaults {
         awaitsAccess(hit, "a failed sync of " + where);
     }
 
+    private static void failRead(Hit hit) {
+        boolean[] failed = new boolean[1];
+        hit.disk().faults().failReads(access -> {
+            boolean fails = !failed[0];
+            failed[0] = true;
+            return fails;
+        });
+        awaitsAccess(hit, hit.fault().name());
+    }
+
     private static void strike(Hit hit, DiskFault fault) {
         fault.strike(hit.disk(), hit.random());
         awaitsAccess(hit, hit.fault().name());
@@ -91,9 +102,11 @@ final class StorageFaults {
         }
     }
 
+    /** A node seldom reads its disk, so the fault waits longer than other faults last. */
     private static void awaitsAccess(Hit hit, String what) {
         hit.cluster().noteDiskFault(hit.node(), what);
-        hit.lasts("faulty disk", () -> hit.disk().faults().clear());
+        hit.longer(hit.random().nextInt(5_000))
+                .lasts("faulty disk", () -> hit.disk().faults().clear());
     }
 
     private static boolean mayLoseData(Hit hit) {

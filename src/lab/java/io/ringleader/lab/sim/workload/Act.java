@@ -19,6 +19,15 @@ enum Act {
     GET_SEVERAL(crowd -> "get " + String.join(" ", crowd.keys())),
     GET_AND_TOUCH(crowd -> "gat " + (crowd.oneIn(2) ? 0 : crowd.seconds()) + " " + String.join(" ", crowd.keys())),
     META_GET(crowd -> "mg " + crowd.key() + " v N30 R30 t h l"),
+    META(crowd -> switch (crowd.random.nextInt(4)) {
+        case 0 -> "mg " + crowd.key() + crowd.flags("v k t c f s u h l N30 T9 R99 E7 O1");
+        case 1 ->
+            "ms " + crowd.key() + " 3" + crowd.flags("c k I T9 F1 N30 C7 E7")
+                    + pick(crowd.random, "", " MA", " MP", " ME", " MR") + "\r\n"
+                    + pick(crowd.random, "123", " 12", "12 ", "+12", "-12", "1 2", "abc");
+        case 2 -> "md " + crowd.key() + crowd.flags("k I x T9 C7 E7");
+        default -> "ma " + crowd.key() + crowd.flags("v t c N30 J5 T9 D9 MD C7 E7");
+    }),
     MARK_STALE(crowd -> "md " + crowd.key() + " I T30"),
     /** The node keeps the old versions of the items until the whole pipeline has taken effect. */
     PIPELINE(crowd -> crowd.keys().stream().map(crowd::silentChange).collect(Collectors.joining()) + "mn"),
@@ -45,7 +54,16 @@ enum Act {
                     "sizes",
                     "transactions",
                     "ring")),
-    INSPECT(crowd -> pick(crowd.random, "version", "me " + crowd.key(), "verbosity 1", "stats reset", "nonsense"));
+    INSPECT(crowd -> pick(
+            crowd.random,
+            "version",
+            "me " + crowd.key(),
+            "verbosity 1",
+            "stats reset",
+            "cache_memlimit 9",
+            "slabs automove 1",
+            "stats detail on",
+            "nonsense"));
 
     final Function<Crowd, String> command;
 

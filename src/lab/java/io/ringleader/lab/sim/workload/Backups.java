@@ -48,7 +48,7 @@ final class Backups extends PausingClients<SimCluster> {
     private static final long UNREST_MILLIS = 10_000;
     private static final long AGAIN_MILLIS = 300;
     /** The longest hold of the backup command. */
-    private static final long KILLED_HOLD_MILLIS = 16_000;
+    private static final long BACKUP_HOLD_MILLIS = 16_000;
 
     private record Hold(long millis, List<Age> ages) {}
 
@@ -91,13 +91,14 @@ final class Backups extends PausingClients<SimCluster> {
                 judges.forEach(judge -> judge.accept(contents));
                 coverage.saw(Workload.BACKUP);
             } catch (Terminal.Killed e) {
-                forgotten.add(hold(KILLED_HOLD_MILLIS));
+                cluster.note("a backup is killed");
             } catch (IOException | InterruptedException | CommandFailedException e) {
-                forgotten.add(hold(KILLED_HOLD_MILLIS));
+
                 if (scene.harmSince(beganMillis - UNREST_MILLIS).stream().allMatch(each -> each.hit.node() == 0)) {
                     throw cluster.failure("A backup fails without a reason: " + e, null);
                 }
             }
+            forgotten.add(hold(BACKUP_HOLD_MILLIS)); // each attempt that has failed may have left its hold
             scene.disturb("backup");
         }
     }

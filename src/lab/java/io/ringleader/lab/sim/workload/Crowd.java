@@ -10,6 +10,7 @@ import io.ringleader.lab.sim.fault.Hit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -172,7 +173,9 @@ public final class Crowd extends PausingClients<SimCluster> {
                 backup,
                 backup,
                 "lru_crawler metadump all",
-                "watch fetchers mutations");
+                "watch fetchers mutations",
+                "watch raft",
+                "config get cluster");
         client.send(command.equals(backup) ? "backup hold " + holder + " 300" : "version", answer -> {
             if (!client.isClosed()) {
                 client.setReading(false);
@@ -213,6 +216,13 @@ public final class Crowd extends PausingClients<SimCluster> {
                 .toList();
     }
 
+    /** Returns a few of these flags, in any order. */
+    String flags(String all) {
+        return Settings.some(random, List.of(all.split(" ")), random.nextInt(6)).stream()
+                .map(flag -> " " + flag)
+                .collect(Collectors.joining());
+    }
+
     int seconds() {
         return 1 + random.nextInt(pick(random, 3, 100));
     }
@@ -249,7 +259,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                                     Act.INCREMENT,
                                     Act.DELETE,
                                     Act.APPEND,
-                                    Act.META_GET)
+                                    Act.META)
                             .command
                             .apply(this));
         }

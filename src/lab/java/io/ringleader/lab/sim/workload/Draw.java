@@ -15,6 +15,8 @@ final class Draw {
     private static final List<Long> DISTANCES = List.of(1L, 1L, 2L, 3L, 5L, 100L, 100_000L, 2_592_000L);
 
     private static final long DAY_SECONDS = 86_400;
+    /** This time is in 1970, so it is in the past even for a clock that is wrong by months. */
+    private static final long FIRST_UNIX_TIME = 2_592_001;
 
     private final Random random;
     private final Mix mix;
@@ -103,7 +105,10 @@ final class Draw {
         return switch (random.nextInt(10)) {
             case 0 -> -1;
             case 1 -> mix.usesUnixTimes() ? nowSeconds + 1 + random.nextInt(3) : 1;
-            case 2 -> oneIn(2) ? nowSeconds - DAY_SECONDS : DAY_SECONDS + (mix.usesUnixTimes() ? nowSeconds : 0);
+            case 2 ->
+                mix.usesUnixTimes()
+                        ? nowSeconds + oneOf(-DAY_SECONDS, DAY_SECONDS)
+                        : oneOf(FIRST_UNIX_TIME, DAY_SECONDS);
             default -> DISTANCES.get(random.nextInt(DISTANCES.size()));
         };
     }
