@@ -1,5 +1,5 @@
 # A cluster of three nodes: kubectl apply -f ringleader.yaml
-# Before that: push the image, and put a long random peer_secret into the configuration. If pods have IPv6 addresses, replace 0.0.0.0 by [::].
+# Before that: push the image, and put a long random peer_secret into the configuration.
 #
 # From three nodes to five:
 #   1. In this file, add a [[node]] with id 4 and one with id 5, write "[ring]" and "version = 2" (each change needs a higher version), and

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The content of a configuration file. {@link ConfigFile} reads and checks it. Immutable; any thread may use it.
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
  * @param partitions number of partitions, fixed when the cluster is created
  * @param replicas number of replicas of each partition, each on a different node
  * @param peerSecret the secret that nodes must know to connect to each other; empty if nodes trust every connection
+ * @param previousPeerSecret a second secret that is also accepted, while operators change the secret node by node
  * @param allowUnauthenticatedPeers whether nodes may listen for peers from other machines although there is no
  *     {@code peerSecret}
  * @param clientAccess rules for clients; may differ between nodes
@@ -28,6 +30,7 @@ public record ClusterConfig(
         int partitions,
         int replicas,
         Optional<String> peerSecret,
+        Optional<String> previousPeerSecret,
         boolean allowUnauthenticatedPeers,
         ClientAccess clientAccess,
         RingConfig ringConfig,
@@ -47,6 +50,11 @@ public record ClusterConfig(
     public ClusterConfig {
         nodes = List.copyOf(nodes);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the secrets that this node accepts, the current one first; empty if the cluster has no secret. */
+    public List<String> peerSecrets() {
+        return Stream.concat(peerSecret.stream(), previousPeerSecret.stream()).toList();
     }
 
     /** The node with this id. */
@@ -104,22 +112,33 @@ public record ClusterConfig(
      * use.
      */
     public ClusterConfig withLimits(Limits inForce) {
-        return with(inForce, warnings);
+        return with(inForce, nodes, warnings);
     }
 
-    ClusterConfig with(Limits otherLimits, List<ConfigProblem> otherWarnings) {
+    /** Returns the same configuration with this node in place of the node with the same id. */
+    public ClusterConfig withNode(NodeConfig changed) {
+        return with(
+                limits,
+                nodes.stream()
+                        .map(node -> node.id() == changed.id() ? changed : node)
+                        .toList(),
+                warnings);
+    }
+
+    ClusterConfig with(Limits otherLimits, List<NodeConfig> otherNodes, List<ConfigProblem> otherWarnings) {
         return new ClusterConfig(
                 name,
                 partitions,
                 replicas,
                 peerSecret,
+                previousPeerSecret,
                 allowUnauthenticatedPeers,
                 clientAccess,
                 ringConfig,
                 timeouts,
                 reads,
                 otherLimits,
-                nodes,
+                otherNodes,
                 otherWarnings);
     }
 

@@ -123,6 +123,7 @@ public final class ConfigFile {
                 (int) cluster.number(Schema.PARTITIONS),
                 (int) cluster.number(Schema.REPLICAS),
                 secret,
+                cluster.text("previous_peer_secret", ConfigFile::secret),
                 cluster.flag("allow_unauthenticated_peers"),
                 clientAccess(cluster, timeouts),
                 new RingConfig(
@@ -140,9 +141,15 @@ public final class ConfigFile {
                         .toList(),
                 List.of());
         boolean secretWritten = cluster.has("peer_secret");
+        if (cluster.has("previous_peer_secret") && !secretWritten) {
+            problems.error(
+                    "cluster.previous_peer_secret",
+                    "There is no peer_secret that replaces it.",
+                    "Write the new secret into cluster.peer_secret.");
+        }
         new Checks(config, nodes, problems).run(secretWritten);
         problems.throwIfAny();
-        return config.with(config.limits(), problems.warnings());
+        return config.with(config.limits(), config.nodes(), problems.warnings());
     }
 
     private ClientAccess clientAccess(TableReader cluster, TableReader timeouts) {

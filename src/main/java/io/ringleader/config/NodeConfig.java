@@ -2,6 +2,7 @@ package io.ringleader.config;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One {@code [[node]]} of the file.
@@ -51,5 +52,32 @@ public record NodeConfig(
      */
     public Optional<HostPort> httpToReach() {
         return http.map(address -> address.isWildcard() ? new HostPort(clientHost(), address.port()) : address);
+    }
+
+    /**
+     * Returns this node with {@code ::} in place of {@code 0.0.0.0} wherever others reach it by IPv6. Otherwise the node
+     * would listen only for IPv4, and nobody could connect to it.
+     *
+     * @param isIpv6 whether others reach this host by IPv6
+     */
+    public NodeConfig listeningAsAnnounced(Predicate<String> isIpv6) {
+        return new NodeConfig(
+                id,
+                client,
+                peer,
+                data,
+                new Listening(
+                        widen(listening.client(), clientHost(), isIpv6),
+                        widen(listening.peer(), peer.host(), isIpv6),
+                        listening.socket()),
+                http.map(address -> widen(address, clientHost(), isIpv6)),
+                zone,
+                leads);
+    }
+
+    private static HostPort widen(HostPort address, String announced, Predicate<String> isIpv6) {
+        return address.host().equals("0.0.0.0") && isIpv6.test(announced)
+                ? new HostPort("::", address.port())
+                : address;
     }
 }

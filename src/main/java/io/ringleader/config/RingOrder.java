@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -35,14 +36,19 @@ public final class RingOrder {
     /**
      * Checks the proof of an order, and returns the new ring.
      *
+     * @param secrets see {@link ClusterConfig#peerSecrets}
      * @throws IllegalArgumentException if this is no order for the cluster; the message says why
      */
-    public static RingRecord read(byte[] order, String clusterName, Optional<String> secret) {
+    public static RingRecord read(byte[] order, String clusterName, List<String> secrets) {
         if (order.length < PROOF_BYTES) {
             throw new IllegalArgumentException("An order for another ring has more than " + PROOF_BYTES + " bytes.");
         }
         byte[] record = Arrays.copyOfRange(order, PROOF_BYTES, order.length);
-        if (!MessageDigest.isEqual(Arrays.copyOf(order, PROOF_BYTES), proof(record, clusterName, secret))) {
+        byte[] proof = Arrays.copyOf(order, PROOF_BYTES);
+        if ((secrets.isEmpty() ? List.of("") : secrets)
+                .stream()
+                        .noneMatch(secret ->
+                                MessageDigest.isEqual(proof, proof(record, clusterName, Optional.of(secret))))) {
             throw new IllegalArgumentException("cluster.name or cluster.peer_secret is not that of this cluster");
         }
         return RingRecord.decode(record);

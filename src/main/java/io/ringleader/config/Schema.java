@@ -64,6 +64,7 @@ final class Schema {
                             "partitions",
                             "replicas",
                             "peer_secret",
+                            "previous_peer_secret",
                             "allow_unauthenticated_peers",
                             "auth_file",
                             "reads",

@@ -120,7 +120,7 @@ final class TableReader {
             return Optional.empty();
         }
         String found = TextFile.oddity(text.get());
-        String oddity = found.isEmpty() || !key.equals("peer_secret") ? found : TextFile.SECRET_ODDITY;
+        String oddity = found.isEmpty() || !key.endsWith("peer_secret") ? found : TextFile.SECRET_ODDITY;
         try {
             T value = parser.parse(text.get());
             if (!oddity.isEmpty()) {

@@ -49,6 +49,7 @@ final class Handshake {
     static final int INCUMBENTS_SINCE_VERSION = 8;
 
     private static final int MARKS_SINCE_VERSION = 9;
+    private static final int TWO_MACS_SINCE_VERSION = 9;
 
     static final int HEADER_BYTES = 8;
 
@@ -317,7 +318,7 @@ final class Handshake {
         return message(type, 2 + 2 + 1 + NONCE_BYTES + 1 + cluster.length)
                 .putShort((short) self.nodeId())
                 .putShort((short) peer)
-                .put((byte) (self.secret().isPresent() ? FLAG_SECRET : 0))
+                .put((byte) (self.secrets().isEmpty() ? 0 : FLAG_SECRET))
                 .put(ownNonce)
                 .put((byte) cluster.length)
                 .put(cluster)
@@ -357,7 +358,7 @@ final class Handshake {
                             + ": the address it has is wrong");
         }
         boolean otherHasSecret = flags == FLAG_SECRET;
-        if (otherHasSecret != self.secret().isPresent()) {
+        if (otherHasSecret == self.secrets().isEmpty()) {
             int with = otherHasSecret ? from : self.nodeId();
             int without = otherHasSecret ? self.nodeId() : from;
             return refuse(
@@ -393,10 +394,35 @@ final class Handshake {
 
     private byte[] proof(int type) {
         byte[] statement = statement();
-        return message(type, MAC_BYTES + statement.length)
-                .put(mac(role, statement))
-                .put(statement)
+        ByteBuffer rest = ByteBuffer.allocate(secondMacBytes() + statement.length);
+        if (secondMacBytes() > 0 && self.secrets().size() > 1) {
+            rest.put(mac(self.secrets().get(1), role, statement));
+        }
+        rest.put(secondMacBytes(), statement);
+        return message(type, MAC_BYTES + rest.capacity())
+                .put(
+                        self.secrets().isEmpty()
+                                ? new byte[MAC_BYTES]
+                                : mac(self.secrets().get(0), role, rest.array()))
+                .put(rest.array())
                 .array();
+    }
+
+    /** From version 9 on, a proof has a second MAC: for the previous secret, or zeros. The first MAC covers it. */
+    private int secondMacBytes() {
+        return version >= TWO_MACS_SINCE_VERSION ? MAC_BYTES : 0;
+    }
+
+    /** Returns whether one of the MACs of the other side was made with one of the secrets of this node. */
+    private boolean isProved(byte[] first, byte[] rest) {
+        Role sender = role == Role.DIALLER ? Role.ACCEPTOR : Role.DIALLER;
+        byte[] second = Arrays.copyOf(rest, secondMacBytes());
+        byte[] statement = Arrays.copyOfRange(rest, secondMacBytes(), rest.length);
+        return self.secrets().isEmpty()
+                ? Arrays.equals(first, new byte[MAC_BYTES])
+                : self.secrets().stream()
+                        .anyMatch(secret -> MessageDigest.isEqual(first, mac(secret, sender, rest))
+                                || MessageDigest.isEqual(second, mac(secret, sender, statement)));
     }
 
     private byte[] statement() {
@@ -432,8 +458,9 @@ final class Handshake {
 
     private Outcome handleProof(ByteBuffer in) {
         byte[] otherMac = bytes(in, MAC_BYTES);
-        byte[] otherStatement = bytes(in, in.remaining());
-        ByteBuffer statement = ByteBuffer.wrap(otherStatement);
+        byte[] rest = bytes(in, in.remaining());
+        ByteBuffer statement = ByteBuffer.wrap(rest);
+        bytes(statement, secondMacBytes());
         long incarnation = statement.getLong();
         long known = statement.getLong();
         boolean isConnected = statement.get() == 1;
@@ -449,8 +476,7 @@ final class Handshake {
         if (statement.hasRemaining() || !isAddress || !areIncarnations) {
             return notAPeer("its second message is malformed");
         }
-        Role otherRole = role == Role.DIALLER ? Role.ACCEPTOR : Role.DIALLER;
-        if (!MessageDigest.isEqual(otherMac, mac(otherRole, otherStatement))) {
+        if (!isProved(otherMac, rest)) {
             return refuse(
                     Problem.SECRET,
                     "node " + self.nodeId() + " and node " + peer
@@ -501,16 +527,12 @@ final class Handshake {
     }
 
     /**
-     * Returns the MAC that {@code sender} must send in PROOF or WELCOME; zeros if the cluster has no secret. Different
-     * messages never have the same input for the MAC, because each part of the input has a fixed length, is preceded by
-     * its length, or is the last part.
+     * Returns the MAC that {@code sender} must send in PROOF or WELCOME. Different messages never have the same input
+     * for the MAC, because each part of the input has a fixed length, is preceded by its length, or is the last part.
      *
      * @param statement the rest of the message, after the MAC
      */
-    private byte[] mac(Role sender, byte[] statement) {
-        if (self.secret().isEmpty()) {
-            return new byte[MAC_BYTES];
-        }
+    private byte[] mac(String secret, Role sender, byte[] statement) {
         boolean dialler = role == Role.DIALLER;
         byte[] cluster = self.clusterName().getBytes(UTF_8);
         ByteBuffer ids = ByteBuffer.allocate(6)
@@ -520,7 +542,7 @@ final class Handshake {
                 .put((byte) cluster.length);
         try {
             Mac mac = hmac();
-            mac.init(new SecretKeySpec(self.secret().get().getBytes(UTF_8), HMAC));
+            mac.init(new SecretKeySpec(secret.getBytes(UTF_8), HMAC));
             mac.update(MAC_LABEL);
             mac.update(ids.array());
             mac.update(cluster);
@@ -557,7 +579,7 @@ final class Handshake {
     /** Encodes the agreement as {@code u16 count | (u8 length, key, u16 length, value)*}, sorted by key. */
     static byte[] encodeAgreement(SortedMap<String, String> agreement) {
         ByteBuffer out = ByteBuffer.allocate(
-                BODY_MAX_BYTES - MAC_BYTES - INCARNATIONS_BYTES - PADDING_BYTES - Short.BYTES - 1 - HOST_MAX_BYTES);
+                BODY_MAX_BYTES - 2 * MAC_BYTES - INCARNATIONS_BYTES - PADDING_BYTES - Short.BYTES - 1 - HOST_MAX_BYTES);
         out.putShort((short) agreement.size());
         agreement.forEach((key, value) -> {
             byte[] keyBytes = key.getBytes(UTF_8);

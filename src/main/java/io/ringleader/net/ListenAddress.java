@@ -3,9 +3,15 @@ package io.ringleader.net;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
+import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Arrays;
+import java.util.List;
 
 /** Makes {@code 0.0.0.0} mean only IPv4, as in other servers. */
 public final class ListenAddress {
@@ -23,6 +29,31 @@ public final class ListenAddress {
         return address.getAddress() instanceof Inet4Address host && host.isAnyLocalAddress() && hasIpv6()
                 ? new InetSocketAddress(Inet6Address.getByAddress(null, ANY_IPV4, 0), address.getPort())
                 : address;
+    }
+
+    /**
+     * Returns whether others can reach this host, which is this machine, only by IPv6. If its name is not known yet, as
+     * in a new pod of Kubernetes, the addresses of the network interfaces decide. Looking up the name may block.
+     */
+    public static boolean isOnlyIpv6(String host) {
+        List<InetAddress> addresses;
+        try {
+            addresses = Arrays.asList(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            addresses = ofInterfaces();
+        }
+        return !addresses.isEmpty() && addresses.stream().allMatch(Inet6Address.class::isInstance);
+    }
+
+    private static List<InetAddress> ofInterfaces() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                    .toList();
+        } catch (SocketException e) {
+            return List.of(); // the machine has no network
+        }
     }
 
     private static boolean hasIpv6() throws IOException {

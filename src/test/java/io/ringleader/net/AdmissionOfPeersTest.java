@@ -7,7 +7,7 @@ import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,7 @@ class AdmissionOfPeersTest {
 
     private static Peers.Identity identity(int id, String host, long cluster) {
         return new Peers.Identity(
-                id, "orchard", address(host), new TreeMap<>(), Optional.empty(), () -> cluster, new ClusterVersion());
+                id, "orchard", address(host), new TreeMap<>(), List.of(), () -> cluster, new ClusterVersion());
     }
 
     @BeforeEach

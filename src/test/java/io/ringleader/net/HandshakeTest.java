@@ -14,6 +14,7 @@ import io.ringleader.net.Handshake.Reply;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +47,8 @@ class HandshakeTest {
         return new Peers.Identity(node, cluster, address(node), new TreeMap<>(agreement), Optional.ofNullable(secret));
     }
 
-    private static Peers.Identity inCluster(int node) {
-        return new Peers.Identity(
-                node, "orchard", address(node), AGREEMENT, Optional.of("s"), () -> 77, new ClusterVersion());
+    private static Peers.Identity inCluster(int node, List<String> secrets) {
+        return new Peers.Identity(node, "orchard", address(node), AGREEMENT, secrets, () -> 77, new ClusterVersion());
     }
 
     private static InetSocketAddress address(int node) {
@@ -184,6 +184,18 @@ class HandshakeTest {
     }
 
     @Test
+    void twoNodesConnectIfTheyHaveASecretInCommon() {
+        List<List<String>> stages = List.of(List.of("old"), List.of("new", "old"), List.of("new"));
+        for (List<String> dialler : stages) {
+            for (List<String> acceptor : stages) {
+                assertThat(run(inCluster(1, dialler), 2, inCluster(2, acceptor)).dialler())
+                        .as("%s dials %s", dialler, acceptor)
+                        .isInstanceOf(Collections.disjoint(dialler, acceptor) ? Refused.class : Done.class);
+            }
+        }
+    }
+
+    @Test
     void aSecretOnOneSideOnlyIsRefusedWhicheverSideItIs() {
         assertThat(run(identity(1, "s"), 2, identity(2, (String) null))
                         .diallerRefused()
@@ -308,8 +320,8 @@ class HandshakeTest {
     void theBytesOfEachVersionStayAsTheyAre(int version) {
         IntFunction<Handshake.Newest> newest = node ->
                 new Handshake.Newest(10L * node, node == 2, node == 2 ? "node2:7000" : "", new LogMark(1, 2, 3, 4));
-        Handshake dialler = Handshake.dial(inCluster(1), newest, 2, version, new Random(1));
-        Handshake acceptor = Handshake.accept(inCluster(2), newest, new Random(2));
+        Handshake dialler = Handshake.dial(inCluster(1, List.of("s")), newest, 2, version, new Random(1));
+        Handshake acceptor = Handshake.accept(inCluster(2, List.of("s")), newest, new Random(2));
         byte[] hello = dialler.opening();
         byte[] challenge = answer(acceptor, acceptor.receive(ByteBuffer.wrap(hello)));
         byte[] proof = answer(dialler, dialler.receive(ByteBuffer.wrap(challenge)));

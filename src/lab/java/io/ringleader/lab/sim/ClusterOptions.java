@@ -50,6 +50,7 @@ public final class ClusterOptions implements Cloneable {
     public List<Integer> reluctant = List.of();
 
     public Optional<String> peerSecret = Optional.empty();
+    public Optional<String> previousPeerSecret = Optional.empty();
     /** With 2, the raft loop also does the work of the store loop. With 1, it also serves the clients. */
     public int loopThreads = 3;
 
@@ -195,6 +196,7 @@ public final class ClusterOptions implements Cloneable {
                 file.partitions(),
                 file.replicas(),
                 file.peerSecret(),
+                file.previousPeerSecret(),
                 file.allowUnauthenticatedPeers(),
                 file.clientAccess(),
                 file.ringConfig(),
@@ -229,6 +231,7 @@ public final class ClusterOptions implements Cloneable {
                 partitions,
                 ring == null ? Math.min(nodes, replicas) : ring.replicas(),
                 peerSecret,
+                previousPeerSecret,
                 true,
                 clientAccess,
                 new RingConfig(

@@ -9,6 +9,7 @@ import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.loop.Reason;
+import io.ringleader.net.ListenAddress;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.FirstFormats;
 import java.io.IOException;
@@ -63,7 +64,8 @@ public final class ServeCommand implements Callable<Integer> {
         }
         try {
             refuseFirstFormats(config, self);
-            NodeProcess opened = NodeProcess.open(config, self);
+            NodeConfig listening = self.listeningAsAnnounced(ListenAddress::isOnlyIpv6);
+            NodeProcess opened = NodeProcess.open(config.withNode(listening), listening);
             opened.start();
             node.complete(opened);
         } catch (IOException e) {

@@ -166,7 +166,7 @@ public final class PeerDirectory {
                         config.name(),
                         node().peer().toDial(),
                         config.agreement(),
-                        config.peerSecret(),
+                        config.peerSecrets(),
                         entry::clusterId,
                         entry.version()),
                 node().listening().peer().toSocketAddress(),

@@ -321,7 +321,7 @@ class RouterTest extends RouterHarness {
     void aFinalRefusalIsAnsweredAtOnce() {
         side.fail(sendSet(), Status.DISK_FULL);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied").contains("disks are full, on nodes [1]");
-        side.fail(sendSet(), Status.STALE);
+        side.respond(BatchResult.stale(sendSet().request().id(), 1));
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied").contains("another process");
         side.fail(sendSet(), Status.REFUSED);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied").contains("malformed");
