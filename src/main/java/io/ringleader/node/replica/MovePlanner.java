@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  *   <li><b>A copy that has begun continues.</b> A short failure of a voter or another new replica does not change which
  *       learners are filled.
  *   <li><b>No zone gets a majority on the way.</b> The voter that leaves is in the zone of the voter that enters. If
- *       that is not enough, the group takes all remaining steps at once, or waits until it can. Only the replacement
- *       of a dead voter never waits.
+ *       that is not enough, the group takes all remaining steps at once, or waits until it can.
  * </ul>
  *
  * The plan only says whom the leader fills. Raft decides when it is safe to let the learners vote (thesis §4.2.1).
@@ -80,12 +79,14 @@ final class MovePlanner {
             next = servers(trusted); // the nodes of the other voters then create new learners
         } else {
             next = replace(voters, alive, learners, wanted, zones);
-            if (exposesZone(next.stream().map(Servers::nodeOf).toList(), wanted, zones)) {
+            boolean addsNode = next.stream().anyMatch(server -> !hasNode(servers(voters), server));
+            if ((addsNode || next.size() < voters.size())
+                    && exposesZone(next.stream().map(Servers::nodeOf).toList(), wanted, zones)) {
                 List<Long> last = Stream.concat(
                                 servers(alive).stream(), learners.stream().map(Learner::server))
                         .filter(server -> wanted.contains(Servers.nodeOf(server)))
                         .toList();
-                next = last.size() == wanted.size() ? last : repairs ? next : servers(voters);
+                next = last.size() == wanted.size() ? last : servers(voters);
             }
         }
         return new Step(next.stream().sorted().toList(), repairs);

@@ -291,6 +291,16 @@ class MovePlannerTest {
     }
 
     @Test
+    void aDeadVoterIsNotReplacedByASecondVoterOfAnotherZone() {
+        Map<Integer, String> zones = Map.of(1, "a", 2, "b", 3, "c", 4, "a", 5, "b");
+        List<Voter> voters = voters(Health.LEADS, Health.DEAD, Health.STORES);
+        assertThat(new State(voters, learners(4), List.of(4, 5, 3), zones).next())
+                .containsExactly(1L, 2L, 3L);
+        assertThat(new State(voters, learners(4, 5), List.of(4, 5, 3), zones).next())
+                .containsExactly(3L, 4 + NEW, 5 + NEW);
+    }
+
+    @Test
     void theVoterThatLeavesIsInTheZoneOfTheVoterThatEnters() {
         assertThat(inZones(List.of(1, 2, 3), List.of(5, 6, 4), 0).next()).containsExactly(1L, 3L, 5 + NEW);
     }
