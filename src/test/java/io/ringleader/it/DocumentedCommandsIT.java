@@ -123,9 +123,9 @@ class DocumentedCommandsIT {
     }
 
     @Test
-    void theDocumentedRestoreOfALostClusterWorks() throws IOException {
+    void theDocumentedBackupsAndRestoresWork() throws IOException {
         List<String> commands = lines(section("docs/operations.md", "## Backups"), "bin/ringleader");
-        assertThat(commands).hasSize(4);
+        assertThat(commands).hasSize(8);
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         ProcessCluster shop = ProcessCluster.started(processes, Map.of("cluster.name", "\"shop\""));
         Files.copy(shop.directory.resolve("cluster.toml"), directory.resolve("shop.toml"));
@@ -138,13 +138,24 @@ class DocumentedCommandsIT {
         }
         assertThat(type(commands.get(0))).contains("shop.backup has 1 items");
         assertThat(type(commands.get(1))).contains("is whole: cluster shop at ");
+        assertThat(type(commands.get(2))).contains("The backup has 1 items");
+        assertThat(type(commands.get(3))).contains("shop.backup.gz is whole");
+
+        try (SocketClient client = shop.node(1).connect()) {
+            assertThat(client.command("flush_all")).isEqualTo("OK");
+        }
+        shop.awaitEqualReplicas();
+        shop.node(3).stop();
+        assertThat(type(commands.get(6))).contains("before.backup has 1 items");
+        assertThat(type(commands.get(7))).contains("1 items are restored");
+
         shop.killAll();
-        assertThat(type(commands.get(2))).contains("rest.backup has 1 items");
+        assertThat(type(commands.get(4))).contains("rest.backup has 1 items");
 
         ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\""))
                 .start();
         Files.copy(next.directory.resolve("cluster.toml"), directory.resolve("new.toml"));
-        assertThat(type(commands.get(3))).contains("1 items are restored");
+        assertThat(type(commands.get(5))).contains("1 items are restored");
         try (SocketClient client = next.node(1).connect()) {
             assertThat(client.get("hello")).contains("world");
         }
