@@ -136,7 +136,7 @@ final class MovePlanner {
                 .anyMatch(zone -> mayHaveMajority(zone, next, zones) && !mayHaveMajority(zone, wanted, zones));
     }
 
-    /** The ring does not say in which zone a node is that has left the ring, so this node counts for every zone. */
+    /** A node that has left the ring counts for every zone, because its zone is not known. */
     private static boolean mayHaveMajority(String zone, List<Integer> nodes, Map<Integer, String> zones) {
         return 2
                         * nodes.stream()
