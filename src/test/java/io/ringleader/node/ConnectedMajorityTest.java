@@ -88,7 +88,11 @@ class ConnectedMajorityTest {
     @Test
     void aLeaderWhoseDiskHangsIsReplacedIfAllSyncsAreEquallySlow() {
         for (long seed = 1; seed <= 2; seed++) {
-            assertThatAHangingLeaderIsReplaced(settled(seed, options -> options.partitions = 2), 1_200, 0);
+            OneThreadCluster cluster = settled(seed, options -> {
+                options.partitions = 2;
+                options.commandTimeoutMillis = 15_000; // with such disks, a write takes up to 5 s even without a fault
+            });
+            assertThatAHangingLeaderIsReplaced(cluster, 1_200, 0);
         }
     }
 
@@ -101,7 +105,8 @@ class ConnectedMajorityTest {
         writers.forEach(SteadyWriter::reset);
         cluster.stallDisk(hanging, FOR_EVER_MILLIS);
         cluster.runMillis(40_000);
-        assertServed(writers, 10 * (ELECTION_MILLIS + syncMillis));
+        // The vote of the candidate, the other vote, the first entry and the write each wait for up to three syncs.
+        assertServed(writers, 10 * ELECTION_MILLIS + 15 * syncMillis);
         assertThat(cluster.leaderOf(0)).isNotIn(0, hanging);
     }
 

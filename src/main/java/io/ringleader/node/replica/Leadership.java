@@ -63,7 +63,6 @@ final class Leadership {
         }
         proofIndex = 0;
         awaitedIndex = 0;
-        awaitedSinceNanos = nowNanos;
         roleSinceNanos = nowNanos;
     }
 
@@ -85,7 +84,8 @@ final class Leadership {
 
     /** Called when the election timeout has elapsed. A better voter gets a head start. */
     private boolean mayCampaign(long nowNanos) {
-        if (health.own().stopping() || isVoting() || nowNanos < noCampaignBeforeNanos) {
+        boolean hangs = health.own().syncs() == Health.Syncs.HANGING;
+        if (health.own().stopping() || hangs || isVoting() || nowNanos < noCampaignBeforeNanos) {
             return false;
         }
         return raft.isElectionUrgent(nowNanos)
