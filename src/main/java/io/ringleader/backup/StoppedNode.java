@@ -26,7 +26,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -62,8 +61,8 @@ public final class StoppedNode implements Closeable {
     private final boolean isFirst;
 
     private final NodeRecovery.Seen seen;
-    /** By node: how far this node has seen the log of that node reach. */
-    private final Map<Integer, LogMark> marks;
+    /** How far this node has seen the logs of the other nodes reach. */
+    private final List<LogMark> marks;
 
     private final SnapshotKeeper snapshots;
     /** See {@link EntryReader#read}. */
@@ -178,9 +177,8 @@ public final class StoppedNode implements Closeable {
         return hasReplica(partition)
                 && (seen.cluster().reverted().getOrDefault(partition, 0L) == serverOf(partition)
                         || nodes.stream()
-                                .map(other -> other.marks.get(directory.node()))
-                                .filter(mark -> mark != null
-                                        && mark.log() == seen.cluster().foundingServer())
+                                .flatMap(other -> other.marks.stream())
+                                .filter(mark -> mark.log() == seen.cluster().foundingServer())
                                 .map(mark -> new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))
                                 .anyMatch(position -> seen.log().positions().lacks(position)));
     }

@@ -22,6 +22,12 @@ public final class AddressBook {
      */
     static final int NODES_MAX = 2_000;
 
+    /**
+     * The book keeps the marks of this many logs of each node. One is not enough: a node that has gone back in time takes
+     * a new id for its log, and an operator may then try another snapshot, which has the old id.
+     */
+    static final int LOGS_MAX = 16;
+
     private static final long STEP = 1L << 32;
 
     static final long INCARNATION_MAX = 1_000_000_000_000_000_000L - 1;
@@ -40,8 +46,8 @@ public final class AddressBook {
      */
     private final Map<Integer, List<InetSocketAddress>> ofRings = new HashMap<>();
 
-    /** By node: the last mark that the node has sent. */
-    private final SortedMap<Integer, LogMark> marks = new TreeMap<>();
+    /** By node: the last mark of each of its logs. The mark that came last is at the end. */
+    private final SortedMap<Integer, List<LogMark>> marks = new TreeMap<>();
 
     /**
      * Returns a new incarnation for this process: a random number above {@code known}. Called if an earlier process of
@@ -65,16 +71,34 @@ public final class AddressBook {
         return Collections.unmodifiableSortedMap(entries);
     }
 
-    /** Returns a view of the marks by node id, in ascending order. */
-    public SortedMap<Integer, LogMark> marks() {
-        return Collections.unmodifiableSortedMap(marks);
+    /** Returns the marks of all nodes. */
+    public List<LogMark> marks() {
+        return marks.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Remembers how far the log of a node in the book has reached. */
-    public void remember(int node, LogMark mark) {
-        if (entries.containsKey(node)) {
-            marks.put(node, mark);
+    List<LogMark> marksOf(int node) {
+        return List.copyOf(marks.getOrDefault(node, List.of()));
+    }
+
+    /**
+     * Remembers how far a log of a node in the book has reached. Returns whether the book had no mark of this log.
+     *
+     * @param replaces whether the mark replaces an earlier mark of the same log
+     */
+    public boolean remember(LogMark mark, boolean replaces) {
+        if (!entries.containsKey(mark.node())) {
+            return false;
         }
+        List<LogMark> known = marks.computeIfAbsent(mark.node(), first -> new ArrayList<>());
+        boolean isNew = known.stream().noneMatch(each -> each.log() == mark.log());
+        if (replaces || (isNew && known.size() < LOGS_MAX)) {
+            known.removeIf(each -> each.log() == mark.log());
+            known.add(mark);
+            if (known.size() > LOGS_MAX) {
+                known.remove(0);
+            }
+        }
+        return isNew;
     }
 
     /** Returns the highest known incarnation of the node; 0 if none is known. */

@@ -6,6 +6,7 @@ import io.ringleader.net.Handshake.Newest;
 import io.ringleader.net.Handshake.Problem;
 import io.ringleader.net.Handshake.Refused;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -69,10 +70,10 @@ final class Admission {
             return new Newest(isActive() ? book.incarnation(node) : 0, false);
         }
         PeerConnection incumbent = owner.incumbent(node);
-        LogMark mark = book.marks().getOrDefault(node, LogMark.NONE);
+        List<LogMark> marks = book.marksOf(node);
         return incumbent == null
-                ? new Newest(book.incarnation(node), false, "", mark)
-                : new Newest(incumbent.incarnation(), true, incumbent.place(), mark);
+                ? new Newest(book.incarnation(node), false, "", marks)
+                : new Newest(incumbent.incarnation(), true, incumbent.place(), marks);
     }
 
     /** Returns the refusal; empty if both processes may use the connection. */
@@ -88,7 +89,7 @@ final class Admission {
         if (done.newestHere().incarnation() > book.incarnation(self.nodeId())) {
             return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING); // another node objects
         }
-        owner.remembered(done.peer(), done.newestHere().mark());
+        done.newestHere().marks().forEach(mark -> owner.remembered(done.peer(), mark));
         boolean wasTooLow =
                 done.newestHere().incarnation() > told || (told == 0 && book.incarnation(self.nodeId()) > 0);
         if (connection.isDialled() && wasTooLow) {

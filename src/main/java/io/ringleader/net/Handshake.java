@@ -7,7 +7,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -132,11 +134,11 @@ final class Handshake {
      * @param incarnation the incarnation of that process; 0 if node A knows no process of node B
      * @param isConnected whether that process is connected to node A
      * @param place where that process is, for messages; empty if it is not connected, and before version 8
-     * @param mark the last mark that node A has received from any process of node B; none before version 9
+     * @param marks the marks of the logs of node B that node A remembers; none before version 9
      */
-    record Newest(long incarnation, boolean isConnected, String place, LogMark mark) {
+    record Newest(long incarnation, boolean isConnected, String place, List<LogMark> marks) {
         Newest(long incarnation, boolean isConnected) {
-            this(incarnation, isConnected, "", LogMark.NONE);
+            this(incarnation, isConnected, "", List.of());
         }
     }
 
@@ -437,11 +439,13 @@ final class Handshake {
             padded.putLong(self.clusterId().getAsLong()).put((byte) length).put(place, 0, length);
         }
         if (version >= MARKS_SINCE_VERSION) {
-            LogMark mark = ofPeer.mark();
-            padded.putLong(mark.log())
-                    .putLong(mark.segment())
-                    .putLong(mark.salt())
-                    .putLong(mark.offset());
+            padded.put((byte) ofPeer.marks().size());
+            for (LogMark mark : ofPeer.marks()) {
+                padded.putLong(mark.log())
+                        .putLong(mark.segment())
+                        .putLong(mark.salt())
+                        .putLong(mark.offset());
+            }
         }
         return ByteBuffer.allocate(
                         INCARNATIONS_BYTES + PADDING_BYTES + Short.BYTES + 1 + host.length + agreement.length)
@@ -466,7 +470,7 @@ final class Handshake {
         boolean isConnected = statement.get() == 1;
         ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros in version 7
         long clusterId = padded.getLong();
-        Newest newestHere = new Newest(known, isConnected, readable(shortText(padded)), LogMark.read(padded));
+        Newest newestHere = new Newest(known, isConnected, readable(shortText(padded)), readMarks(padded));
         int port = Short.toUnsignedInt(statement.getShort());
         String host = shortText(statement);
         SortedMap<String, String> agreement = decodeAgreement(statement);
@@ -500,6 +504,14 @@ final class Handshake {
                     Problem.AGREEMENT, "settings that must be the same on all nodes differ: " + differences(agreement));
         }
         return new Done(peer, version, incarnation, newestHere, address);
+    }
+
+    private static List<LogMark> readMarks(ByteBuffer in) {
+        List<LogMark> marks = new ArrayList<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            marks.add(LogMark.read(in));
+        }
+        return marks;
     }
 
     /** Lists the settings that differ, with both values. */

@@ -318,8 +318,8 @@ class HandshakeTest {
     @ParameterizedTest
     @ValueSource(ints = {7, 8})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
-        IntFunction<Handshake.Newest> newest = node ->
-                new Handshake.Newest(10L * node, node == 2, node == 2 ? "node2:7000" : "", new LogMark(1, 2, 3, 4));
+        IntFunction<Handshake.Newest> newest = node -> new Handshake.Newest(
+                10L * node, node == 2, node == 2 ? "node2:7000" : "", List.of(new LogMark(1, 2, 3, 4)));
         Handshake dialler = Handshake.dial(inCluster(1, List.of("s")), newest, 2, version, new Random(1));
         Handshake acceptor = Handshake.accept(inCluster(2, List.of("s")), newest, new Random(2));
         byte[] hello = dialler.opening();

@@ -85,6 +85,21 @@ class RevertedMachineTest {
     }
 
     @Test
+    void itIsNoticedAgainIfTheOperatorTriesTheSnapshotASecondTime() {
+        takeSnapshot(OneThreadCluster.onePartition(8));
+        MemoryDisk second = snapshot.copy(2);
+        writeWithoutNode2();
+        cluster.start(2);
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        snapshot = second;
+        revert();
+        cluster.start(3);
+        cluster.runMillis(10_000);
+        assertThat(cluster.leaderOf(0)).isZero();
+    }
+
+    @Test
     void itKeepsItsDataAndStaysWithoutAVoteAfterARestart() {
         takeSnapshot(OneThreadCluster.onePartition(3));
         long lastIndex = cluster.raft(3).lastIndex();

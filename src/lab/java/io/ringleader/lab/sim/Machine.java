@@ -15,6 +15,7 @@ import io.ringleader.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -77,6 +78,13 @@ final class Machine {
      * which replicas are on its disk.
      */
     final Map<Integer, Raft> rafts = new TreeMap<>();
+
+    /** A replica. The first replicas of a node have the same id. */
+    private record Server(int partition, long id) {}
+
+    private final Set<Server> everStarted = new HashSet<>();
+    /** The replicas that have gone back in time, see {@link #unlessReverted}. */
+    private final Set<Server> reverted = new HashSet<>();
 
     private final ClusterOptions options;
 
@@ -156,6 +164,23 @@ final class Machine {
                 }
             }
         };
+    }
+
+    /** Called when the disk was put back to a snapshot. */
+    void revert() {
+        reverted.addAll(everStarted);
+    }
+
+    /**
+     * Returns an observer that passes on the steps of a replica, unless the replica has gone back in time. For all checks,
+     * such a replica is lost with its disk. So they fail if another replica receives a new message from it.
+     */
+    StepObserver unlessReverted(int partition, List<StepObserver> observers) {
+        return new StepObservers(observers, raft -> {
+            Server server = new Server(partition, raft.id());
+            everStarted.add(server);
+            return !reverted.contains(server);
+        });
     }
 
     /** Returns whether the failure of a loop was caused by the disk. */

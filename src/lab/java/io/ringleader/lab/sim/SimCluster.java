@@ -171,7 +171,7 @@ public class SimCluster implements Target {
                 partition, () -> stallSnapshots(machine.id, world.random().nextLong(options.loadMaxMillis))));
         all.add(tracing.of(machine, partition));
         observers.forEach(observer -> all.add(observer.of(machine.id, partition)));
-        return new StepObservers(all);
+        return machine.unlessReverted(partition, all);
     }
 
     private void failed(Machine machine, String loop, Throwable cause) {
@@ -278,6 +278,12 @@ public class SimCluster implements Target {
         machine.disk = disk;
         machine.rafts.clear();
         return previous;
+    }
+
+    /** Puts the disk of the node back to an earlier copy. The node must be down. */
+    public void revert(int id, MemoryDisk snapshot) {
+        replaceDisk(id, snapshot);
+        machines.get(id).revert();
     }
 
     /** Tells the node to stop in good order, as a SIGTERM does. The node first transfers its leaderships. */

@@ -6,11 +6,19 @@ import io.ringleader.raft.Raft;
 import io.ringleader.raft.Step;
 import io.ringleader.raft.StepObserver;
 import java.util.List;
+import java.util.function.Predicate;
 
-/** Passes each call to several observers of the same replica, one after the other. */
-record StepObservers(List<StepObserver> all) implements StepObserver {
+/**
+ * Passes each call to several observers of the same replica, one after the other.
+ *
+ * @param isObserved asked when the replica starts. If false, this class empties the list {@code all}
+ */
+record StepObservers(List<StepObserver> all, Predicate<Raft> isObserved) implements StepObserver {
     @Override
     public void started(Raft raft, Effects pending) {
+        if (!isObserved.test(raft)) {
+            all.clear();
+        }
         all.forEach(each -> each.started(raft, pending));
     }
 

@@ -79,7 +79,7 @@ public final class PeerDirectory {
     private boolean isNews = true;
     /** The newest text for the file; null until this process first writes the file. */
     private volatile String text;
-    /** Whether the log loop is going to write {@link #text}. */
+    /** Whether the snapshot loop is going to write {@link #text}. */
     private final AtomicBoolean isSaving = new AtomicBoolean();
 
     private long looks;
@@ -123,7 +123,7 @@ public final class PeerDirectory {
             address.ifPresent(
                     at -> book.learn(node, new AddressBook.Entry(Long.parseLong(line.group(2)), at.toDial())));
         });
-        LogMark.allIn(file).forEach(book::remember);
+        LogMark.allIn(file).forEach(mark -> book.remember(mark, true));
     }
 
     /**
@@ -301,7 +301,7 @@ public final class PeerDirectory {
                         text(newest.address()))));
         memory.forEach((node, bytes) ->
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
-        book.marks().forEach((node, mark) -> lines.append(mark.line(node)));
+        book.marks().forEach(mark -> lines.append(mark.line()));
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.
@@ -310,28 +310,26 @@ public final class PeerDirectory {
         }
         text = next;
         if (!isSaving.getAndSet(true)) {
-            env.logLoop().execute(this::write);
+            env.snapshotLoop().execute(this::write);
         }
     }
 
-    /** Runs on the log loop. */
+    /** Runs on the snapshot loop, so that clients' writes do not wait for it. */
     private void write() {
-        DiskWork.onceThereIsSpace(env.logLoop(), "News about other nodes cannot be kept", () -> {
+        DiskWork.onceThereIsSpace(env.snapshotLoop(), "News about other nodes cannot be kept", () -> {
             String written = text;
             CheckedText.replace(env.disk(), FILE, written);
             isSaving.set(false);
             if (!written.equals(text) && !isSaving.getAndSet(true)) {
-                env.logLoop().execute(this::write);
+                env.snapshotLoop().execute(this::write);
             }
         });
     }
 
     /** A mark from a third node may be old, so it counts only if this node has none, for example with a new disk. */
-    void onLogMark(int from, int about, LogMark mark) {
-        LogMark before = book.marks().getOrDefault(about, LogMark.NONE);
-        if (from == about || (about != self && before.equals(LogMark.NONE))) {
-            isNews |= mark.log() != before.log() || mark.segment() != before.segment();
-            book.remember(about, mark);
+    void onLogMark(int from, LogMark mark) {
+        if (mark.node() != self) {
+            isNews |= book.remember(mark, mark.node() == from);
         }
     }
 
@@ -371,7 +369,7 @@ public final class PeerDirectory {
         outbox.sendMark(node);
         lookAtVersions();
         book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
-        book.marks().forEach((about, mark) -> outbox.send(node, about, mark));
+        book.marks().stream().filter(mark -> mark.node() != node).forEach(mark -> outbox.send(node, mark));
         outbox.sendSmall(node, this::describeMachine);
         replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
     }

@@ -93,7 +93,7 @@ class PeerBytesTest {
                         out, 4, new AddressBook.Entry(60, InetSocketAddress.createUnresolved("node4", 12_211))));
         messages.put("Size", out -> PeerCodec.writeSize(out, 1, 40));
         messages.put("Versions", out -> PeerCodec.write(out, new VersionAgreement.Report(8, 9)));
-        messages.put("LogMark", out -> PeerCodec.write(out, 5, new LogMark(1, 2, 3, 4)));
+        messages.put("LogMark", out -> PeerCodec.write(out, new LogMark(1, 2, 3, 4)));
         return messages;
     }
 
@@ -127,7 +127,7 @@ class PeerBytesTest {
         NewestProcess       3700000004000000000000003c0000000b6e6f6465343a3132323131
         Size                38000000010000000000000028
         Versions            390809
-        LogMark             3a000000050000000000000001000000000000000200000000000000030000000000000004
+        LogMark             3a0000000000000001000000000000000200000000000000030000000000000004
         """;
 
     private static final Map<String, String> BYTES =

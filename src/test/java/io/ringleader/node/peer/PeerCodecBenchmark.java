@@ -99,7 +99,7 @@ public class PeerCodecBenchmark {
         }
 
         @Override
-        public void onLogMark(int node, int about, LogMark mark) {
+        public void onLogMark(int node, LogMark mark) {
             throw new IllegalStateException("There is no mark in the frame.");
         }
 

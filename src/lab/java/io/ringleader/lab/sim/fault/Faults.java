@@ -33,7 +33,12 @@ public final class Faults {
     private static final long ELECTION_MILLIS = 1_500;
 
     private static final List<Fault> ALL = Stream.of(
-                    NodeFaults.ALL, LinkFaults.ALL, StorageFaults.ALL, TimeFaults.ALL, RingChanges.ALL)
+                    NodeFaults.ALL,
+                    LinkFaults.ALL,
+                    StorageFaults.ALL,
+                    TimeFaults.ALL,
+                    RingChanges.ALL,
+                    MachineCopies.ALL)
             .flatMap(List::stream)
             .toList();
 
