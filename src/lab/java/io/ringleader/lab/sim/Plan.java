@@ -108,6 +108,8 @@ final class Plan {
         cluster.commandTimeoutMillis = pick(random, 700, 1_000, 1_500, 4_000);
         cluster.writesIdentity = random.nextBoolean();
         Settings.drawForNodes(random, cluster);
+        cluster.reluctant =
+                random.nextInt(4) > 0 ? List.of() : Settings.some(random, List.of(1, 2, 3, 4), 1 + random.nextInt(2));
     }
 
     private void drawLimits(Random random) {

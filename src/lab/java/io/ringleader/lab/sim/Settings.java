@@ -105,7 +105,8 @@ public final class Settings {
         return options.nodes + " nodes, " + options.partitions + " partitions, "
                 + Math.min(options.nodes, options.replicas) + " replicas, " + options.layout.word() + ", "
                 + options.zones + " zones, "
-                + options.loopThreads + " loop threads, command timeout " + options.commandTimeoutMillis + " ms, "
+                + (options.reluctant.isEmpty() ? "" : options.reluctant + " do not lead, ") + options.loopThreads
+                + " loop threads, command timeout " + options.commandTimeoutMillis + " ms, "
                 + (options.reads.lease()
                         ? "leases for a drift of " + options.reads.clockDriftMaxPercent() + " %, "
                         : "")

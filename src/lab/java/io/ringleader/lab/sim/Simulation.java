@@ -235,6 +235,9 @@ public final class Simulation {
         int partition = random.nextInt(cluster.config().partitions());
         int heir = Settings.some(random, cluster.ring().ring().replicas(partition), 1)
                 .get(0);
+        if (plan.cluster.reluctant.contains(heir)) {
+            return;
+        }
         for (int tries = 0; cluster.awaitLeaders().leaderOf(partition) != heir; tries++) {
             if (tries == TRANSFERS_MAX) {
                 throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition, null);

@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -126,6 +127,27 @@ public final class Operators {
                 cluster.use(node, cluster.file(ring));
                 scene.start(node);
             }
+        }
+    }
+
+    /**
+     * Renews the file of a node that is about to start, if the file names none of the other members of the ring. With
+     * such a file, the node would take itself for a copy in a test, and would not connect to the cluster.
+     */
+    void renewUselessFile(int node) {
+        RingRecord ring = cluster.ring();
+        List<RingRecord.Member> named =
+                cluster.configurationOf(node).ringRecord().nodes();
+        List<RingRecord.Member> members = new ArrayList<>(
+                ring.nodes().stream().filter(member -> member.id() != node).toList());
+        if (!members.isEmpty() && Collections.disjoint(members, named)) {
+            members.add(cluster.member(node));
+            cluster.configure(
+                    node,
+                    cluster.file(
+                            ring.has(node)
+                                    ? ring
+                                    : ring.withVersion(ring.version() + 1).withNodes(ring.replicas(), members)));
         }
     }
 

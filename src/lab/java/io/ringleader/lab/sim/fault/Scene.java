@@ -115,6 +115,7 @@ public final class Scene {
         if (cluster.isUp(node) || cluster.spares().contains(node)) {
             return;
         }
+        operators.renewUselessFile(node);
         boolean damaged = !atlas.isWhole(node);
         if (damaged) {
             cluster.mayFail(node);

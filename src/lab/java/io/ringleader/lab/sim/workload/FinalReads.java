@@ -20,6 +20,8 @@ final class FinalReads implements Conversation.Listener {
     private final List<Key> keys;
     private final int firstClient;
     private final int keysAtOnce;
+    private int asked;
+    private String lastLine = "";
 
     FinalReads(SimCluster cluster, Mix mix, Journal journal, List<Key> keys, int firstClient) {
         this.cluster = cluster;
@@ -30,6 +32,7 @@ final class FinalReads implements Conversation.Listener {
     }
 
     void readAll(int node) {
+        asked = node;
         Conversation conversation = new Conversation(Dialect.TEXT, this);
         cluster.connect(node, conversation);
         await(conversation::isOpen, "node " + node + " takes connections");
@@ -50,10 +53,18 @@ final class FinalReads implements Conversation.Listener {
     }
 
     @Override
+    public void arrived(Piece piece) {
+        lastLine = piece.head();
+    }
+
+    @Override
     public void answered(Sent sent, List<Heard> heard) {
         for (Heard each : heard) {
             if (!each.isKnown()) {
-                throw cluster.failure("All nodes are up, but there is no answer to " + sent, null);
+                throw cluster.failure(
+                        "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to "
+                                + sent,
+                        null);
             }
         }
         journal.hears(sent.request(), sent.operations(), new ArrayList<>(heard));
