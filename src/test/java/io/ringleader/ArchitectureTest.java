@@ -63,16 +63,17 @@ class ArchitectureTest {
     private static Map<String, List<String>> arrows() {
         Map<String, List<String>> arrows = new LinkedHashMap<>();
         arrows.put("loop", List.of());
+        arrows.put("budget", List.of("loop"));
         arrows.put("ring", List.of());
         arrows.put("raft", List.of());
         arrows.put("mark", List.of());
         arrows.put("store", List.of("mark", "ring"));
         arrows.put("memcached", List.of("store"));
         arrows.put("storage", List.of("mark", "loop", "raft"));
-        arrows.put("net", List.of("loop"));
-        arrows.put("config", List.of("loop", "ring"));
+        arrows.put("net", List.of("loop", "budget"));
+        arrows.put("config", List.of("loop", "budget", "ring"));
         List<String> belowNode =
-                List.of("mark", "loop", "ring", "raft", "store", "memcached", "storage", "net", "config");
+                List.of("mark", "loop", "budget", "ring", "raft", "store", "memcached", "storage", "net", "config");
         arrows.put("node.cluster", belowNode);
         arrows.put("node.routing", belowNode);
         arrows.put("node.apply", and(belowNode, "node.routing"));
@@ -89,8 +90,8 @@ class ArchitectureTest {
         arrows.put("page", List.of());
         arrows.put("http", List.of("loop", "net", "config", "node", "page"));
         arrows.put("bench", List.of("ring"));
-        List<String> belowCli =
-                List.of("loop", "ring", "store", "memcached", "storage", "net", "config", "node", "backup", "http");
+        List<String> belowCli = List.of(
+                "loop", "budget", "ring", "store", "memcached", "storage", "net", "config", "node", "backup", "http");
         arrows.put("cli.common", List.of("loop"));
         arrows.put("cli.client", and(belowCli, "cli.common"));
         arrows.put("cli.serve", and(belowCli, "cli.common"));

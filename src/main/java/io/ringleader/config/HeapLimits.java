@@ -12,19 +12,18 @@ public final class HeapLimits {
     private static final Logger log = LoggerFactory.getLogger(HeapLimits.class);
     private static final long MIB = 1L << 20;
 
-    /**
-     * How much of the heap is reserved for the node itself and for the young generation of the garbage collector. The
-     * script {@code bin/ringleader} sets the size of the young generation.
-     */
-    private static final long OWN_MAX_BYTES = 48 * MIB;
-    /** In a small heap, 1 / OWN_SHARE of the heap is reserved instead of {@link #OWN_MAX_BYTES}. */
-    private static final int OWN_SHARE = 4;
+    /** How much heap Java and a node without data take. In a tiny heap, they get 1 / OWN_SHARE. */
+    public static final long OWN_BYTES = 10 * MIB;
+
+    private static final int OWN_SHARE = 5;
 
     private static final long LOG_MIN_BYTES = 64 << 10;
     private static final long WAL_USUAL_BYTES = 1_024 * MIB;
 
-    /** Percentage of the heap that stays free for the garbage collector. */
-    private static final int COLLECTOR_PERCENT = 10;
+    /** Percentage of the heap that stays free for the garbage collector and its young generation. */
+    private static final int COLLECTOR_PERCENT = 8;
+    /** The collector gets at least this much, or an eighth of a tiny heap. */
+    private static final long COLLECTOR_MIN_BYTES = 8 * MIB;
 
     /**
      * 1 / LOG_SHARE of the heap is reserved for three things: the newest entries of each log, a list that says where
@@ -33,25 +32,27 @@ public final class HeapLimits {
     public static final int LOG_SHARE = 16;
 
     /**
-     * How much heap a connection takes at most, without the requests and replies in its buffers. This includes the
-     * first 12 KiB of its unanswered commands, which is enough for about 60 small commands.
+     * A node serves one client for this much heap. So a heap of 2 GiB has room for the default of 10,000 clients, and a
+     * heap of 512 MiB for 2,730.
      */
-    private static final long CONNECTION_BYTES = 16 << 10;
-    /**
-     * All connections together may take 1 / CONNECTIONS_SHARE of the heap. So a heap of 2 GiB has room for the default
-     * of 10,000 clients, and a heap of 512 MiB for 2,730.
-     */
-    private static final int CONNECTIONS_SHARE = 12;
+    private static final long HEAP_PER_CONNECTION_BYTES = 192 << 10;
+
+    /** The largest value is lowered until the items get 1 / ITEMS_SHARE of the heap, but not below the next size. */
+    private static final int ITEMS_SHARE = 4;
+
+    private static final long ITEM_MAX_LEAST_BYTES = 56 << 10;
+    /** A lowered limit for values is this much below a power of two, so that a batch needs no further region. */
+    private static final long HEADERS_BYTES = 8 << 10;
 
     private HeapLimits() {}
 
     /**
-     * Lowers the configured limits to what the heap has room for, on a node with this many partitions. A limit that is
-     * 0 in the configuration gets its value here. If {@code walMaxBytes} is too small to work, this method raises it.
-     * Logs a warning if the node can have fewer clients than configured.
+     * Lowers the configured limits to what the heap has room for, on a node with this many partitions and peers. A
+     * limit that is 0 in the configuration gets its value here. If {@code walMaxBytes} is too small to work, this
+     * method raises it. Logs a warning if the node can have fewer clients than configured.
      */
-    public static Limits fit(Limits written, long partitions, long heapBytes) {
-        Limits inForce = compute(written, partitions, heapBytes);
+    public static Limits fit(Limits written, long partitions, int peers, long heapBytes) {
+        Limits inForce = compute(written, partitions, peers, heapBytes);
         if (inForce.maxConnections() < written.maxConnections()) {
             log.warn(
                     "This node serves at most {} clients instead of {} (limits.max_connections), because the heap"
@@ -59,51 +60,88 @@ public final class HeapLimits {
                     inForce.maxConnections(),
                     written.maxConnections(),
                     heapBytes / MIB,
-                    written.maxConnections() * CONNECTION_BYTES * CONNECTIONS_SHARE / MIB + 1);
+                    written.maxConnections() * HEAP_PER_CONNECTION_BYTES / MIB + 1);
         }
         return inForce;
     }
 
-    private static Limits compute(Limits written, long partitions, long heapBytes) {
-        long room = heapBytes - heapBytes / 100 * COLLECTOR_PERCENT - Math.min(OWN_MAX_BYTES, heapBytes / OWN_SHARE);
-        // in a very small heap, room / 16 and room / 32 are too small for the largest item, so Limits.of raises them
-        Limits underWay = Limits.of(
-                0,
-                written.itemMaxBytes(),
-                0,
-                Math.min(written.clientBuffersMaxBytes(), room / 16),
-                Math.min(written.uncommittedMaxBytes(), room / 32),
-                0,
-                0,
-                0,
-                0);
-        // Only half of clientBuffersMaxBytes counts: this limit also includes unread replies, and they are outside the
-        // heap.
-        long underWayBytes =
-                underWay.clientQueueMaxBytes() + underWay.clientBuffersMaxBytes() / 2 + underWay.uncommittedMaxBytes();
-        long mostMemory = Math.max(0, room - underWayBytes - room / LOG_SHARE);
-        long memory = written.memoryBytes() > 0 ? Math.min(written.memoryBytes(), mostMemory) : mostMemory;
-        // A node applies all its logs again when it starts, and even an almost empty partition may have a long log. To
-        // keep the start short, all logs together get only an eighth as many bytes as the items.
-        long logShare = mostMemory / Math.max(1, partitions) / 8;
-        return Limits.of(
-                memory,
-                written.itemMaxBytes(),
-                Math.min(written.maxConnections(), heapBytes / CONNECTIONS_SHARE / CONNECTION_BYTES),
-                underWay.clientBuffersMaxBytes(),
-                underWay.uncommittedMaxBytes(),
-                Math.min(written.snapshotLogBytes(), Math.max(logShare, LOG_MIN_BYTES)),
-                written.walMaxBytes() > 0
-                        ? Math.max(written.walMaxBytes(), walLeastBytes(written, partitions))
-                        : walMaxBytes(written, partitions, memory),
-                written.loopThreads(),
-                mostMemory);
+    private static Limits compute(Limits written, long partitions, int peers, long heapBytes) {
+        long itemMax = written.itemMaxBytes();
+        long itemHeap = itemHeapBytes(written, itemMax, partitions, peers, heapBytes);
+        while (itemHeap < heapBytes / ITEMS_SHARE && itemMax > ITEM_MAX_LEAST_BYTES) {
+            itemMax = Math.max(ITEM_MAX_LEAST_BYTES, Long.highestOneBit(itemMax) - HEADERS_BYTES);
+            itemHeap = itemHeapBytes(written, itemMax, partitions, peers, heapBytes);
+        }
+        return lowered(written, itemMax, partitions, heapBytes, itemHeap);
     }
 
-    /** Returns how many MiB of heap a node needs to have room for the {@code memory_bytes} of the configuration. */
-    public static long heapMiBFor(Limits written, long partitions) {
-        long heapMiB = written.memoryBytes() / MIB;
-        while (compute(written, partitions, heapMiB * MIB).memoryBytes() < written.memoryBytes()) {
+    /** Returns how much heap is left for items if values may have {@code itemMax} bytes. */
+    private static long itemHeapBytes(Limits written, long itemMax, long partitions, int peers, long heapBytes) {
+        long collector = Math.max(heapBytes / 100 * COLLECTOR_PERCENT, Math.min(COLLECTOR_MIN_BYTES, heapBytes / 8));
+        long budgets =
+                lowered(written, itemMax, partitions, heapBytes, 0).budgets().heapBytes(partitions, peers);
+        long left = Math.max(0, heapBytes - collector - Math.min(OWN_BYTES, heapBytes / OWN_SHARE) - budgets);
+        return left - left / (LOG_SHARE + 1);
+    }
+
+    /** The largest frame stays as it is, because nodes refuse each other if their largest frames differ. */
+    private static Limits lowered(Limits written, long itemMax, long partitions, long heapBytes, long itemHeap) {
+        long commandMax = itemMax + Limits.COMMAND_OVERHEAD_BYTES;
+        long batchMax = Math.min(written.batchMaxBytes(), Math.max(commandMax, heapBytes / 128));
+        long appendMax = Math.min(written.maxAppendBytes(), Math.max(batchMax, heapBytes / 256));
+        long buffersMax =
+                Math.min(written.clientBuffersMaxBytes(), Math.min(heapBytes / 16, 24 * MIB + heapBytes / 52));
+        long uncommittedMax = Math.min(written.uncommittedMaxBytes(), batchMax + Math.max(MIB / 2, heapBytes / 256));
+        long memory = written.memoryBytes() > 0 ? Math.min(written.memoryBytes(), itemHeap) : itemHeap;
+        // A node applies all its logs again when it starts, and even an almost empty partition may have a long log. To
+        // keep the start short, all logs together get only an eighth as many bytes as the items.
+        long logShare = itemHeap / Math.max(1, partitions) / 8;
+        long snapshotLog = Math.min(written.snapshotLogBytes(), Math.max(logShare, LOG_MIN_BYTES));
+        long walMax = written.walMaxBytes() > 0
+                ? Math.max(written.walMaxBytes(), walLeastBytes(written, partitions))
+                : walMaxBytes(written, partitions, memory);
+        Limits usual = Limits.of(0, written.itemMaxBytes(), 0, buffersMax, 0, snapshotLog, walMax, 0, 0);
+        return new Limits(
+                memory,
+                itemMax,
+                Math.min(written.maxConnections(), heapBytes / HEAP_PER_CONNECTION_BYTES),
+                usual.connectionOutputMaxBytes(),
+                buffersMax,
+                buffersMax / 4,
+                batchMax,
+                appendMax,
+                4 * appendMax,
+                usual.maxInflightMessages(),
+                Math.max(uncommittedMax / 2, batchMax),
+                uncommittedMax,
+                snapshotLog,
+                usual.logMemoryBytes(),
+                usual.walSegmentBytes(),
+                walMax,
+                usual.snapshotChunkBytes(),
+                usual.frameMaxBytes(),
+                usual.peerBacklogMaxBytes(),
+                written.loopThreads(),
+                itemHeap);
+    }
+
+    /**
+     * Returns the most heap that the items can have without endangering a node with these limits in force. This is more
+     * than the node lets clients store, because not all budgets are full at once. So a node still starts with the data
+     * that an earlier release has stored in the same heap.
+     */
+    public static long itemHeapMaxBytes(Limits inForce, long partitions, int peers) {
+        long itemHeap = inForce.itemHeapBytes();
+        return itemHeap == 0
+                ? Long.MAX_VALUE
+                : itemHeap + itemHeap / LOG_SHARE + inForce.budgets().heapBytes(partitions, peers) * 2 / 3;
+    }
+
+    /** Returns how many MiB of heap a node needs, so that values may be as large as configured and items may take this much. */
+    public static long heapMiBFor(Limits written, long partitions, int peers, long itemHeapBytes) {
+        long heapMiB = 1 + itemHeapBytes / MIB;
+        while (itemHeapBytes(written, written.itemMaxBytes(), partitions, peers, heapMiB * MIB)
+                < Math.max(itemHeapBytes, heapMiB * MIB / ITEMS_SHARE)) {
             heapMiB += 1 + heapMiB / 64;
         }
         return heapMiB;

@@ -11,12 +11,9 @@ package io.ringleader.config;
  * @param maxConnections greatest number of clients of one node
  * @param connectionOutputMaxBytes greatest size of the unread replies of one client. If they exceed half of this
  *     size, the node stops reading the client's commands
- * @param clientBuffersMaxBytes greatest size of the unfinished requests and unread replies of all clients of a node.
- *     Above this limit, the node disconnects the client that needs the most memory
- * @param clientQueueMaxBytes greatest total size of the client commands in a node that wait for a result from their
- *     partition. Above this limit, the node reads no more commands
- * @param batchMaxBytes greatest size of the commands in one batch, which is one Raft entry, and of the results that a
- *     partition returns at once for a batch of reads
+ * @param clientBuffersMaxBytes memory for the requests, commands and replies of all clients of a node
+ * @param clientQueueMaxBytes a quarter of {@code clientBuffersMaxBytes}. The {@link Budgets} for clients follow from it
+ * @param batchMaxBytes greatest size of the commands in one batch, which is one Raft entry
  * @param maxAppendBytes greatest size of the entries in one AppendEntries message
  * @param maxInflightBytes greatest size of the entries that were sent to one follower of one partition and are not
  *     acknowledged yet
@@ -113,7 +110,6 @@ public record Limits(
         long frameMax = Math.max(8 * MIB, appendMax + FRAME_OVERHEAD_BYTES);
         long outputMax = Math.max(8 * MIB, commandMax);
         // There must be room for two items of one client: one waits for its turn while the client sends the other.
-        // Otherwise the node would disconnect the client.
         long buffersMax = Math.max(clientBuffersMaxBytes, outputMax + 2 * commandMax);
         // There must be room for several batches, so that a partition that cannot commit does not block all others.
         long uncommittedMax = Math.max(uncommittedMaxBytes, 4 * batchMax);
@@ -139,6 +135,10 @@ public record Limits(
                 Math.max(Math.min(8 * frameMax, buffersMax), frameMax + FRAME_OVERHEAD_BYTES),
                 loopThreads,
                 itemHeapBytes);
+    }
+
+    public Budgets budgets() {
+        return new Budgets(this);
     }
 
     /** Returns the same limits, but with this greatest number of clients. */

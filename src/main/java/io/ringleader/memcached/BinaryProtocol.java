@@ -50,6 +50,8 @@ final class BinaryProtocol implements Protocol {
     private long swallowBytes;
     private String closeReason = "";
     private int neededBytes;
+    /** Whether the request that waits for its value is refused, see {@link #refuseValue}. */
+    private boolean hasNoRoom;
 
     BinaryProtocol(Limits limits, Optional<Credentials> credentials) {
         this.limits = limits;
@@ -111,6 +113,10 @@ final class BinaryProtocol implements Protocol {
         if (refusal != BinaryStatus.OK) {
             return refuse(in, handler, refusal, bodyBytes);
         }
+        if (hasNoRoom) {
+            hasNoRoom = !refuse(in, handler, BinaryStatus.BUSY, bodyBytes);
+            return !hasNoRoom;
+        }
         int packetBytes = BinaryPacket.HEADER_BYTES + (int) bodyBytes;
         if (in.remaining() < packetBytes) {
             return await(packetBytes);
@@ -118,6 +124,12 @@ final class BinaryProtocol implements Protocol {
         return opcode.operation() == null
                 ? serveHere(opcode, in, keyBytes, packetBytes, handler)
                 : command(opcode, in, keyBytes, extrasBytes, packetBytes, handler);
+    }
+
+    @Override
+    public boolean refuseValue() {
+        hasNoRoom = neededBytes > BinaryPacket.HEADER_BYTES;
+        return hasNoRoom;
     }
 
     /**

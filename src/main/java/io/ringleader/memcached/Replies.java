@@ -24,6 +24,8 @@ public final class Replies {
     public static final byte[] NON_NUMERIC = line("CLIENT_ERROR cannot increment or decrement non-numeric value");
     public static final byte[] TOO_LARGE = line("SERVER_ERROR object too large for cache");
     public static final byte[] OUT_OF_MEMORY_STORING = line("SERVER_ERROR out of memory storing object");
+    public static final String NO_ROOM = "busy, other clients take all memory for this request";
+    static final byte[] NO_ROOM_FOR_VALUE = line("SERVER_ERROR not applied: " + NO_ROOM);
     public static final byte[] OUT_OF_MEMORY = line("SERVER_ERROR out of memory");
     public static final byte[] OUT_OF_MEMORY_READING = line("SERVER_ERROR out of memory writing get response");
 

@@ -84,6 +84,11 @@ final class TextLogin implements Protocol {
         return commands.consume(in, handler);
     }
 
+    @Override
+    public boolean refuseValue() {
+        return commands.refuseValue();
+    }
+
     /**
      * Whether the line asks for the version. This needs no login, because load balancers ask for the version to see
      * whether the node serves. The binary protocol needs no login for it, either.

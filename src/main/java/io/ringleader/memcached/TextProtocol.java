@@ -79,6 +79,16 @@ public final class TextProtocol implements Protocol {
         return neededBytes;
     }
 
+    @Override
+    public boolean refuseValue() {
+        if (state != State.READY || action != Action.STORAGE || line.noreply) {
+            return false;
+        }
+        action = Action.ERROR;
+        line.error = Replies.NO_ROOM_FOR_VALUE;
+        return true;
+    }
+
     private boolean readLine(ByteBuffer in) {
         byte[] array = in.array();
         int start = in.arrayOffset() + in.position();

@@ -1,18 +1,22 @@
 package io.ringleader.net;
 
+import io.ringleader.budget.Regions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps free buffers for reuse. The size of each buffer is a power of two. Only one loop uses a pool, but any thread
- * may call {@link #inUseBytes}.
+ * Keeps free buffers for reuse. The size of a small buffer is a power of two, and a large buffer fills whole regions of
+ * the heap. Only one loop uses a pool, but any thread may call {@link #inUseBytes}.
  *
  * <p>A caller that gives a buffer back must forget its own reference to the buffer at once. Otherwise it could write
  * into a buffer that somebody else uses by then.
  */
 final class BufferPool {
     private static final int SIZE_CLASSES = 31;
+    private static final int SMALL_MAX_BYTES = Regions.REGION_BYTES / 8;
+    /** Larger buffers have too many different sizes to be kept. */
+    private static final int POOLED_MAX_BYTES = 2 * Regions.REGION_BYTES;
 
     private final boolean direct;
     private final int bufferMinBytes;
@@ -41,17 +45,29 @@ final class BufferPool {
         if (bytes < 1 || bytes > 1 << SIZE_CLASSES - 1) {
             throw new IllegalArgumentException("A buffer cannot have " + bytes + " bytes.");
         }
-        int sizeClass = sizeClass(Math.max(bytes, bufferMinBytes));
-        List<ByteBuffer> candidates = free.get(sizeClass);
+        int capacity = capacityFor(bytes);
+        List<ByteBuffer> candidates = free.get(sizeClass(capacity));
         ByteBuffer buffer;
         if (candidates.isEmpty()) {
-            buffer = direct ? ByteBuffer.allocateDirect(1 << sizeClass) : ByteBuffer.allocate(1 << sizeClass);
+            buffer = direct ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
         } else {
             buffer = candidates.remove(candidates.size() - 1);
             pooledBytes -= buffer.capacity();
         }
         inUseBytes = inUseBytes + buffer.capacity();
         return buffer.clear();
+    }
+
+    /** Returns the capacity of the buffer that {@link #take} returns for this many bytes. */
+    int capacityFor(int bytes) {
+        int wanted = Math.max(bytes, bufferMinBytes);
+        if (direct || wanted <= SMALL_MAX_BYTES) {
+            return 1 << sizeClass(wanted);
+        }
+        long heapBytes = wanted > Regions.REGION_BYTES / 2
+                ? Regions.of(wanted)
+                : 1L << sizeClass(wanted + Regions.ARRAY_HEADER_BYTES);
+        return (int) heapBytes - Regions.ARRAY_HEADER_BYTES;
     }
 
     void give(ByteBuffer buffer) {
@@ -61,7 +77,7 @@ final class BufferPool {
                     + inUseBytes + " bytes are in use: one was given back twice.");
         }
         inUseBytes = stillInUseBytes;
-        if (pooledBytes + buffer.capacity() <= pooledMaxBytes) {
+        if (buffer.capacity() <= POOLED_MAX_BYTES && pooledBytes + buffer.capacity() <= pooledMaxBytes) {
             pooledBytes += buffer.capacity();
             free.get(sizeClass(buffer.capacity())).add(buffer);
         }

@@ -1,9 +1,11 @@
 package io.ringleader.net;
 
+import io.ringleader.budget.Budget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -40,4 +42,9 @@ public interface Network {
      * connection cannot be made, calls only {@link ConnectionHandler#onClosed}. Must be called on the loop.
      */
     void connect(InetSocketAddress address, ConnectionHandler handler);
+
+    /** Returns the budget for the input that connections keep. A simulated network has none. */
+    default Optional<Budget> inputBudget() {
+        return Optional.empty();
+    }
 }

@@ -81,8 +81,9 @@ public final class LogListing {
         if (!defect.isEmpty()) {
             return listener.damage(name, 0, defect);
         }
-        SegmentScan scan = new SegmentScan(bytes, length, SegmentHeader.decode(bytes));
-        for (int at = SegmentHeader.BYTES; at < scan.validEnd(); at += scan.recordBytes(at)) {
+        SegmentScan scan = new SegmentScan(SegmentScan.Source.of(bytes), length, SegmentHeader.decode(bytes));
+        while (scan.next()) {
+            int at = scan.offset();
             LogRecord record = new LogRecord(
                     name,
                     at,
@@ -95,7 +96,7 @@ public final class LogListing {
                 return false;
             }
         }
-        return scan.restIsZero() || listener.damage(name, scan.validEnd(), scan.describeDamage());
+        return scan.finish().restIsZero() || listener.damage(name, scan.validEnd(), scan.describeDamage());
     }
 
     /**

@@ -103,23 +103,20 @@ final class RecordFormat {
     }
 
     /**
-     * Whether a valid header begins at offset {@code at}, and its record ends at {@code limit} or before. A header is
-     * valid only at the place for which it was written.
+     * Whether a valid header begins at position {@code at} of the bytes, and its record ends at the offset {@code limit}
+     * of the file or before. A header is valid only at the {@code offset} for which it was written.
      */
-    static boolean hasValidHeader(ByteBuffer file, int at, int limit, long salt, long sequence) {
-        if (at + HEADER_BYTES > limit) {
-            return false;
-        }
-        int length = length(file, at);
-        int distance = file.getInt(at + DISTANCE_AT);
+    static boolean hasValidHeader(ByteBuffer bytes, int at, int offset, int limit, SegmentHeader segment) {
+        int length = length(bytes, at);
+        int distance = batchDistance(bytes, at);
         // The cheap checks come first, because recovery calls this method for every eighth byte after damaged bytes.
         return length >= 0
-                && at + recordBytes(length) <= limit
+                && offset + recordBytes(length) <= limit
                 && distance >= 0
-                && at - distance >= SegmentHeader.BYTES
-                && type(file, at) >= HARD_STATE
-                && type(file, at) <= DELETED
-                && file.getInt(at + HEADER_CRC_AT) == headerCrc(file, at, salt, sequence, at);
+                && offset - distance >= SegmentHeader.BYTES
+                && type(bytes, at) >= HARD_STATE
+                && type(bytes, at) <= DELETED
+                && isPlacedAt(bytes, at, segment.salt(), segment.sequence(), offset);
     }
 
     /**
@@ -138,8 +135,9 @@ final class RecordFormat {
         return bytes.getInt(at + LENGTH_AT);
     }
 
-    static int batchStart(ByteBuffer file, int at) {
-        return at - file.getInt(at + DISTANCE_AT);
+    /** Returns the number of bytes from the start of the record's batch to the record. */
+    static int batchDistance(ByteBuffer bytes, int at) {
+        return bytes.getInt(at + DISTANCE_AT);
     }
 
     static byte type(ByteBuffer bytes, int at) {

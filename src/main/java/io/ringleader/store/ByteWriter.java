@@ -14,13 +14,11 @@ public final class ByteWriter {
     public static final int MAX_LENGTH_BYTES = Integer.MAX_VALUE - 8;
 
     /**
-     * The largest array that {@link #clear} keeps, except in a {@link #shared} writer. Suppose each of many writers
+     * The largest array that {@link #clear} keeps, unless {@link #keeping} has set another size. Suppose each of many writers
      * once had to take a value of 64 MiB. Without this limit, they would keep this memory for as long as the process
      * runs.
      */
     static final int KEPT_BYTES = 256 << 10;
-
-    private static final int SHARED_KEPT_BYTES = 2 << 20;
 
     private static final int INITIAL_BYTES = 256;
 
@@ -44,12 +42,9 @@ public final class ByteWriter {
         this.keptBytes = keptBytes;
     }
 
-    /**
-     * Returns a writer that keeps an array of up to {@value #SHARED_KEPT_BYTES} bytes. Use it where there are only a
-     * few writers, such as one for each node, and where they often need large arrays.
-     */
-    public static ByteWriter shared() {
-        return new ByteWriter(INITIAL_BYTES, SHARED_KEPT_BYTES);
+    /** Returns a writer whose {@link #clear} keeps an array of up to this many bytes. */
+    public static ByteWriter keeping(int keptBytes) {
+        return new ByteWriter(INITIAL_BYTES, Math.max(INITIAL_BYTES, keptBytes));
     }
 
     static int getInt(byte[] array, int at) {

@@ -28,7 +28,7 @@ public final class CommandBatch {
     public static final byte VERSION = 1;
     /**
      * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
-     * limit for prepared transactions follows the size of the partition, see {@link PreparedRoom}. Earlier releases
+     * limit for prepared transactions follows the size of the partition, see {@link PreparedLimit}. Earlier releases
      * cannot read a batch with the value 1. So a leader stamps 1 only if all nodes have a release that knows it.
      */
     public static final byte RULES = 1;

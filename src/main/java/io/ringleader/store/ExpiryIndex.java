@@ -65,8 +65,15 @@ final class ExpiryIndex {
         return blockCount == 0 ? null : item(blocks[0][1]);
     }
 
-    /** The earliest expiry later than {@code timeMillis}, or {@link #NONE}. */
-    long nextAfter(long timeMillis) {
+    /** Estimates how many items expire at this time or earlier. The result is exact if they are all in one block. */
+    long countUpTo(long timeMillis) {
+        int later = firstBlockAfter(timeMillis);
+        return later == 0
+                ? 0
+                : (later - 1L) * blockItems / 2 + firstNotBefore(blocks[later - 1], counts[later - 1], timeMillis + 1);
+    }
+
+    private int firstBlockAfter(long timeMillis) {
         int low = 0;
         int high = blockCount;
         while (low < high) {
@@ -77,6 +84,13 @@ final class ExpiryIndex {
                 high = middle;
             }
         }
+        return low;
+    }
+
+    /** The earliest expiry later than {@code timeMillis}, or {@link #NONE}. */
+    long nextAfter(long timeMillis) {
+        int low = firstBlockAfter(timeMillis);
+
         // Block "low" is the first block that begins after the time. But the previous block may end with expiries that
         // are also later than the time.
         if (low > 0 && blocks[low - 1][2 * counts[low - 1] - 2] > timeMillis) {

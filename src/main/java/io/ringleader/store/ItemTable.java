@@ -46,16 +46,17 @@ final class ItemTable {
     /** Slots of all shards together. */
     private long capacity;
 
-    ItemTable(ItemPages pages, CapturePins pins) {
+    /** @param shards {@link #SHARDS}, or 1 for a few items that are never captured */
+    ItemTable(ItemPages pages, CapturePins pins, int shards) {
         this.pages = pages;
         this.pins = pins;
-        slots = new long[SHARDS][];
-        counts = new int[SHARDS];
-        madeIn = new int[SHARDS];
+        slots = new long[shards][];
+        counts = new int[shards];
+        madeIn = new int[shards];
     }
 
-    private static int shardOf(long hash) {
-        return (int) (hash >>> (Long.SIZE - SHARD_BITS));
+    private int shardOf(long hash) {
+        return (int) (hash >>> (Long.SIZE - SHARD_BITS)) & (slots.length - 1);
     }
 
     static long addressIn(long slot) {

@@ -59,6 +59,7 @@ final class Items {
     private final int partition;
 
     private final int partitions;
+    private final int shards;
     private long lastCas;
     private long flushAtMillis;
     /** See {@link PartitionStore#flushes}. */
@@ -77,6 +78,16 @@ final class Items {
      * {@link #put puts} the items of the snapshot.
      */
     Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis) {
+        this(partition, partitions, timeMillis, lastCas, flushAtMillis, ItemTable.SHARDS);
+    }
+
+    /** Creates an empty collection for the few items of a transaction. It takes little memory, and cannot be captured. */
+    static Items few(long timeMillis, long lastCas) {
+        return new Items(0, 1, timeMillis, lastCas, NO_FLUSH, 1);
+    }
+
+    private Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis, int shards) {
+        this.shards = shards;
         this.partition = partition;
         this.partitions = partitions;
         clear();
@@ -118,6 +129,11 @@ final class Items {
         // Expired items that are not removed yet are still in the index, so skip them.
         long next = expiring.nextAfter(timeMillis);
         return next != ExpiryIndex.NONE && next <= nowMillis;
+    }
+
+    /** Returns about how many items have expired and are not removed yet. The result is 0 only if there are none. */
+    long expiredCount() {
+        return expiring.countUpTo(timeMillis);
     }
 
     /** Whether any item will expire later, or a flush is pending. */
@@ -427,7 +443,7 @@ final class Items {
             table.dropAll();
         }
         pages = new ItemPages(pins);
-        table = new ItemTable(pages, pins);
+        table = new ItemTable(pages, pins, shards);
         expiring = new ExpiryIndex(pages);
         usedBytes = 0;
         flushAtMillis = NO_FLUSH;

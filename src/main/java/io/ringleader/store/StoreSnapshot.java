@@ -46,6 +46,17 @@ public final class StoreSnapshot {
      * @throws MalformedBytesException if the bytes are not exactly one legal snapshot of that partition
      */
     public static PartitionStore restore(int partition, int partitions, SnapshotSource source) throws IOException {
+        return restore(partition, partitions, source, (heapBytes, itemBytes) -> {});
+    }
+
+    /** Is notified about once for each MiB while items are restored, and at the end. It may throw an exception. */
+    public interface Growth {
+        void onLoaded(long heapBytes, long itemBytes);
+    }
+
+    /** Like {@link #restore(int, int, SnapshotSource)}, but reports how much memory the items take. */
+    public static PartitionStore restore(int partition, int partitions, SnapshotSource source, Growth growth)
+            throws IOException {
         SnapshotInput in = new SnapshotInput(source);
         byte[] header = in.read(HEADER_BYTES, "header");
         long magic = ByteWriter.getLong(header, 0);
@@ -78,7 +89,7 @@ public final class StoreSnapshot {
                 (int) in.notNegative("length of transactions", ByteWriter.getInt(in.read(4, "transactions"), 0));
         byte[] transactions = in.read(transactionBytes, "transactions");
         Items items = new Items(partition, partitions, timeMillis, lastCas, flushAtMillis);
-        readItems(in, itemCount, items);
+        readItems(in, itemCount, items, growth);
         in.requireEnd();
         PartitionStore store = new PartitionStore(partition, appliedIndex, items, ring);
         store.restoreSessions(sessions);
@@ -110,7 +121,8 @@ public final class StoreSnapshot {
         return sessions;
     }
 
-    private static void readItems(SnapshotInput in, long count, Items items) throws IOException {
+    private static void readItems(SnapshotInput in, long count, Items items, Growth growth) throws IOException {
+        long reportedBytes = 0;
         Item previous = null;
         long previousRank = -1;
         ItemDraft draft = new ItemDraft();
@@ -143,6 +155,10 @@ public final class StoreSnapshot {
             }
             previous = item;
             previousRank = rank;
+            if (items.usedBytes() - reportedBytes >= 1 << 20 || i == count - 1) {
+                reportedBytes = items.usedBytes();
+                growth.onLoaded(items.heapBytes(), reportedBytes);
+            }
         }
     }
 }

@@ -58,7 +58,7 @@ public final class TransactionView {
 
     /** @param timeMillis Unix time, by the clock of the node to which the client is connected */
     public TransactionView(long timeMillis, int itemMaxBytes) {
-        items = new Items(0, 1, timeMillis, OWN_CAS, 0);
+        items = Items.few(timeMillis, OWN_CAS);
         executor = new CommandExecutor(items, new StoreCounters());
         this.itemMaxBytes = itemMaxBytes;
     }

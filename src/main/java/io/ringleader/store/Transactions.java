@@ -69,7 +69,7 @@ final class Transactions {
     private final RunExecutor runs;
     private final PartReader parts = new PartReader();
     private final ItemDraft draft = new ItemDraft();
-    private final PreparedRoom room;
+    private final PreparedLimit prepared;
     private long partitionMaxBytes;
     private int itemMaxBytes;
     /** Index of the part whose condition did not hold in the last PREPARE; {@link #NO_PART} if there was none. */
@@ -82,7 +82,7 @@ final class Transactions {
         this.counters = counters;
         this.lastChanges = lastChanges;
         runs = new RunExecutor(items);
-        room = new PreparedRoom(items);
+        prepared = new PreparedLimit(items);
     }
 
     /** See {@link PartitionStore#release}. */
@@ -98,7 +98,7 @@ final class Transactions {
     void begin(long newPartitionMaxBytes, int newItemMaxBytes, byte rules) {
         partitionMaxBytes = newPartitionMaxBytes;
         itemMaxBytes = newItemMaxBytes;
-        room.begin(rules);
+        prepared.begin(rules);
     }
 
     /** Executes the entry at which the reader {@code c} is placed, and appends the result. */
@@ -212,7 +212,7 @@ final class Transactions {
         int resultsAt = ResultWriter.beginRun(results);
         int from = TransactionCommands.partsAt(buffer, at);
         boolean isAlone = TransactionCommands.participants(buffer, at).length == 1;
-        int obstacle = !room.admitsRun()
+        int obstacle = !prepared.admitsRun()
                 ? 0
                 : runs.execute(
                         buffer,
@@ -220,7 +220,7 @@ final class Transactions {
                         end,
                         partitionMaxBytes,
                         itemMaxBytes,
-                        room.ofNextRun(isAlone),
+                        prepared.ofNextRun(isAlone),
                         isAlone,
                         this::isInTheWay,
                         results);
@@ -392,7 +392,7 @@ final class Transactions {
         }
         // Check all parts, even if the vote is BUSY already. If a condition of a later part does not hold, the vote
         // becomes NO, and the coordinator need not try again.
-        vote = room.admits(end - from) ? Vote.YES : Vote.BUSY;
+        vote = prepared.admits(end - from) ? Vote.YES : Vote.BUSY;
         boolean tooLarge = false;
         parts.reset(buffer, from, end - from);
         for (int part = 0; parts.next(); part++) {
@@ -539,11 +539,11 @@ final class Transactions {
     void flush() {
         for (TransactionRecord record : records.all()) {
             if (record.state == State.PREPARED) {
-                room.add(-record.parts.length);
+                prepared.add(-record.parts.length);
                 items.reserve(-record.reservedBytes);
                 record.reservedBytes = 0;
                 record.parts = withoutItems(record.parts);
-                room.add(record.parts.length);
+                prepared.add(record.parts.length);
             }
         }
     }
@@ -573,7 +573,7 @@ final class Transactions {
             while (parts.next()) {
                 locks.lock(parts, record.patienceUntilMillis);
             }
-            room.add(record.parts.length);
+            prepared.add(record.parts.length);
             items.reserve(record.reservedBytes);
         }
     }
@@ -583,7 +583,7 @@ final class Transactions {
         while (parts.next()) {
             locks.unlock(parts, record.patienceUntilMillis);
         }
-        room.add(-record.parts.length);
+        prepared.add(-record.parts.length);
         items.reserve(-record.reservedBytes);
         counters.add(Counter.LOCKED_MILLIS, items.timeMillis() - record.timeMillis);
     }
@@ -649,8 +649,8 @@ final class Transactions {
         return unsettled;
     }
 
-    PreparedRoom room() {
-        return room;
+    PreparedLimit prepared() {
+        return prepared;
     }
 
     int lockedKeys() {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 class HeapLimitsTest {
     private static final long MIB = 1L << 20;
     private static final int PARTITIONS = 16;
+    private static final int PEERS = 2;
 
     private static Limits written(String limits) throws ConfigException {
         String text = """
@@ -27,7 +28,7 @@ class HeapLimitsTest {
     @Test
     void withoutSettingsMostOfTheHeapHoldsItems() throws ConfigException {
         for (long heapMiB : new long[] {256, 512, 1_024, 16_384}) {
-            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, heapMiB * MIB);
+            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, PEERS, heapMiB * MIB);
             assertThat(inForce.memoryBytes()).isBetween(heapMiB * MIB / 2, heapMiB * MIB * 9 / 10);
             assertThat(inForce.walMaxBytes()).isGreaterThan(inForce.memoryBytes() * 2 / 3);
         }
@@ -36,7 +37,7 @@ class HeapLimitsTest {
     @Test
     void theLogsOfAllPartitionsAreSmallerThanTheirItems() throws ConfigException {
         for (long heapMiB : new long[] {64, 256, 1_024}) {
-            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, heapMiB * MIB);
+            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, PEERS, heapMiB * MIB);
             long logBytes =
                     PARTITIONS * (Limits.LOG_GROWTH_MAX * inForce.snapshotLogBytes() + inForce.logMemoryBytes());
             assertThat(logBytes).isLessThan(inForce.memoryBytes());
@@ -44,52 +45,72 @@ class HeapLimitsTest {
     }
 
     @Test
-    void theLimitsOfASmallHeapAreValidSettings() throws ConfigException {
-        for (long heapMiB : new long[] {48, 96, 256}) {
-            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, heapMiB * MIB);
-            String text = "client_buffers_max_bytes = " + inForce.clientBuffersMaxBytes()
-                    + "\nuncommitted_max_bytes = " + inForce.uncommittedMaxBytes()
-                    + "\nsnapshot_log_bytes = " + inForce.snapshotLogBytes()
-                    + "\nwal_max_bytes = " + inForce.walMaxBytes() + "\n";
-            assertThat(written(text).snapshotLogBytes()).isEqualTo(inForce.snapshotLogBytes());
+    void itemsAndAllBudgetsFitIntoEveryHeap() throws ConfigException {
+        for (long heapMiB = 32; heapMiB < 100_000; heapMiB += heapMiB / 8) {
+            for (int peers : new int[] {0, 2, 8, 50}) {
+                Limits inForce = HeapLimits.fit(written(""), PARTITIONS, peers, heapMiB * MIB);
+                assertThat(inForce.itemHeapBytes() + inForce.budgets().heapBytes(PARTITIONS, peers))
+                        .as("%d MiB, %d peers", heapMiB, peers)
+                        .isLessThan(heapMiB * MIB * 9 / 10);
+            }
         }
+    }
+
+    @Test
+    void aSmallHeapLowersTheLargestValueButNotTheLargestFrame() throws ConfigException {
+        Limits small = HeapLimits.fit(written(""), PARTITIONS, PEERS, 64 * MIB);
+        assertThat(small.itemMaxBytes()).isBetween(100_000L, MIB - 1);
+        assertThat(small.frameMaxBytes()).isEqualTo(written("").frameMaxBytes());
+        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 128 * MIB).itemMaxBytes())
+                .isEqualTo(MIB);
+    }
+
+    /** Release 0.3.0 stored 8,360,000 items in the 1,542 MiB that it had for them. */
+    @Test
+    void twoGibibytesHaveRoomForEightMillionItems() throws ConfigException {
+        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 2_048 * MIB).itemHeapBytes())
+                .isGreaterThan(1_542 * MIB * 8_000 / 8_360);
     }
 
     @Test
     void theLogHasRoomForManyOrLargePartitionsUnlessTheFileLimitsIt() throws ConfigException {
         long heapBytes = 32_768 * MIB;
-        assertThat(HeapLimits.fit(written(""), 1_024, heapBytes).walMaxBytes()).isGreaterThan(1_024 * 2 * 4 * MIB);
+        assertThat(HeapLimits.fit(written(""), 1_024, PEERS, heapBytes).walMaxBytes())
+                .isGreaterThan(1_024 * 2 * 4 * MIB);
         Limits large = written("memory_bytes = 8_000_000_000\n");
-        assertThat(HeapLimits.fit(large, PARTITIONS, heapBytes).walMaxBytes()).isGreaterThan(8_000_000_000L * 2 / 3);
+        assertThat(HeapLimits.fit(large, PARTITIONS, PEERS, heapBytes).walMaxBytes())
+                .isGreaterThan(8_000_000_000L * 2 / 3);
         Limits limited = written("wal_max_bytes = 1_000_000_000\n");
-        assertThat(HeapLimits.fit(limited, PARTITIONS, heapBytes).walMaxBytes()).isEqualTo(1_000_000_000);
+        assertThat(HeapLimits.fit(limited, PARTITIONS, PEERS, heapBytes).walMaxBytes())
+                .isEqualTo(1_000_000_000);
     }
 
     @Test
     void settingsInTheFileAreUpperBounds() throws ConfigException {
         Limits little =
                 written("memory_bytes = 50_000_000\nsnapshot_log_bytes = 1_000_000\nwal_max_bytes = 300_000_000\n");
-        Limits inForce = HeapLimits.fit(little, PARTITIONS, 8_192 * MIB);
+        Limits inForce = HeapLimits.fit(little, PARTITIONS, PEERS, 8_192 * MIB);
         assertThat(inForce.memoryBytes()).isEqualTo(50_000_000);
         assertThat(inForce.snapshotLogBytes()).isEqualTo(1_000_000);
         assertThat(inForce.walMaxBytes()).isEqualTo(300_000_000);
         Limits much = written("memory_bytes = 536_870_912\n");
-        assertThat(HeapLimits.fit(much, PARTITIONS, 256 * MIB).memoryBytes()).isLessThan(192 * MIB);
+        assertThat(HeapLimits.fit(much, PARTITIONS, PEERS, 256 * MIB).memoryBytes())
+                .isLessThan(192 * MIB);
     }
 
     @Test
     void connectionsTakeOnlyASmallPartOfTheHeap() throws ConfigException {
-        assertThat(HeapLimits.fit(written(""), PARTITIONS, 512 * MIB).maxConnections())
+        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 512 * MIB).maxConnections())
                 .isBetween(2_000L, 3_000L);
-        assertThat(HeapLimits.fit(written(""), PARTITIONS, 2_048 * MIB).maxConnections())
+        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 2_048 * MIB).maxConnections())
                 .isEqualTo(10_000);
     }
 
     @Test
     void theRecommendedHeapIsEnough() throws ConfigException {
         Limits much = written("memory_bytes = 536_870_912\n");
-        long heapMiB = HeapLimits.heapMiBFor(much, PARTITIONS);
-        assertThat(HeapLimits.fit(much, PARTITIONS, heapMiB * MIB).memoryBytes())
+        long heapMiB = HeapLimits.heapMiBFor(much, PARTITIONS, PEERS, much.memoryBytes());
+        assertThat(HeapLimits.fit(much, PARTITIONS, PEERS, heapMiB * MIB).memoryBytes())
                 .isEqualTo(much.memoryBytes());
         assertThat(heapMiB).isLessThan(2_048);
     }

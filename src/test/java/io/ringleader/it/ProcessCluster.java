@@ -188,6 +188,15 @@ final class ProcessCluster {
         return nodes.stream().filter(other -> other != node).toList();
     }
 
+    /** The logs of all nodes, one after the other. */
+    String logs() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (ProcessNode node : nodes) {
+            all.append(node.log());
+        }
+        return all.toString();
+    }
+
     void startAll() throws IOException {
         for (ProcessNode node : nodes) {
             node.start();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * One node of a {@link ProcessCluster}: a process that can be started, stopped, paused and killed. This class is not
@@ -32,6 +33,8 @@ final class ProcessNode {
     private int openFiles;
     /** Whether the node logs to a pipe that is full and that nobody reads. */
     private boolean unreadLog;
+
+    private boolean hasRealCollector;
     /** The login that begins every connection. Empty if the cluster has no users. */
     private String login = "";
 
@@ -73,6 +76,28 @@ final class ProcessNode {
         return this;
     }
 
+    /** Uses the garbage collector that bin/ringleader chooses, and logs its full collections. */
+    ProcessNode withRealCollector() {
+        hasRealCollector = true;
+        return this;
+    }
+
+    /** Collects the garbage of a node {@link #withRealCollector}. Returns the most heap that a full collection has left. */
+    long liveBytes() throws IOException {
+        processes.run(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid()), "GC.run"));
+        return Pattern.compile("Pause Full .*->(\\d+)M")
+                .matcher(Files.readString(collectorLog()))
+                .results()
+                .mapToLong(found -> Long.parseLong(found.group(1)) << 20)
+                .max()
+                .orElseThrow();
+    }
+
+    private Path collectorLog() {
+        return data.resolveSibling("collector" + id + ".txt");
+    }
+
     ProcessNode withUnreadLog() {
         unreadLog = true;
         return this;
@@ -95,6 +120,17 @@ final class ProcessNode {
                 "--node",
                 Integer.toString(id),
                 "--exit-with-parent");
+        if (hasRealCollector) {
+            command.remove("-XX:+UseSerialGC");
+            command.addAll(
+                    1,
+                    List.of(
+                            "-XX:+UseG1GC",
+                            "-XX:G1HeapRegionSize=1m",
+                            "-XX:MaxNewSize=32m",
+                            "-XX:+ExitOnOutOfMemoryError",
+                            "-Xlog:gc:file=" + collectorLog()));
+        }
         if (openFiles > 0) {
             command.addAll(0, List.of("sh", "-c", "ulimit -n " + openFiles + " && exec \"$@\"", "sh"));
         }

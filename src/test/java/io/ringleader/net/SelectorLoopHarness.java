@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 /** The base of all tests that run a selector loop on real sockets of this machine. */
 abstract class SelectorLoopHarness {
     static final int MIB = 1 << 20;
-    static final NetLimits LIMITS = new NetLimits(100, 4 * MIB, 8 * MIB, 32 * MIB, 8 << 10, 4 << 10, 4 * MIB, 3_000);
+    static final Budget.Size INPUT = new Budget.Size("input", 32 * MIB, 5 * MIB);
+    static final long PATIENCE_NANOS = 5_000_000_000L;
+    static final NetLimits LIMITS =
+            new NetLimits(100, 4 * MIB, 8 * MIB, INPUT, PATIENCE_NANOS, 32 * MIB, 8 << 10, 4 << 10, 4 * MIB, 3_000);
     static final byte[] REFUSAL = "SERVER_ERROR too many open connections\r\n".getBytes(US_ASCII);
 
     final CompletableFuture<Throwable> failure = new CompletableFuture<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how connections and loops end, and other promises that are not about the transfer of bytes. */
 class SelectorLoopLifeTest extends SelectorLoopHarness {
-    private static final NetLimits ONE_CONNECTION = NetLimits.of(1, MIB, MIB, MIB);
+    private static final NetLimits ONE_CONNECTION = NetLimits.of(1, MIB, MIB, INPUT, PATIENCE_NANOS, MIB, MIB);
 
     /** This name is too long for DNS, so the system refuses it without asking a server. */
     private static final String IMPOSSIBLE_NAME = "x".repeat(64);

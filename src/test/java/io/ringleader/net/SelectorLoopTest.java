@@ -3,6 +3,8 @@ package io.ringleader.net;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
+import io.ringleader.budget.Ledger;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -173,24 +175,44 @@ class SelectorLoopTest extends SelectorLoopHarness {
         assertThat(network.stats().buffersInUseBytes()).isZero();
     }
 
+    /** Limits with room for two requests of a MB at a time. */
+    private static NetLimits tight(long patienceNanos) {
+        return NetLimits.of(
+                100, 4 * MIB, 8 * MIB, new Budget.Size("input", 3 * MIB / 2, MIB), patienceNanos, 99 * MIB, MIB);
+    }
+
+    private static byte[] request(int bytes) {
+        return ByteBuffer.allocate(4 + bytes).putInt(bytes).array();
+    }
+
     @Test
-    void unfinishedRequestsTogetherStayWithinTheLimit() throws Exception {
-        SelectorLoop loop = serve(LIMITS, RequestEcho::new);
-        Socket small = client();
-        byte[] unfinished = new byte[3 * MIB];
-        unfinished[1] = 0x3f;
-        List<CompletableFuture<Void>> senders = new ArrayList<>();
-        for (int i = 0; i < 40; i++) {
+    void manyLargeRequestsAtOnceWaitForEachOther() throws Exception {
+        SelectorLoop loop = serve(tight(100 * PATIENCE_NANOS), RequestEcho::new);
+        byte[] request = request(1_000_000);
+        List<Socket> clients = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
             Socket socket = client();
-            senders.add(inBackground(() -> sendUntilClosed(socket, unfinished)));
+            clients.add(socket);
+            inBackground(() -> sendUntilClosed(socket, request));
         }
-        for (CompletableFuture<Void> sender : senders) {
-            sender.get(20, SECONDS);
-            assertThat(network.stats().buffersInUseBytes()).isLessThanOrEqualTo(36L * MIB);
+        for (Socket socket : clients) {
+            assertThat(socket.getInputStream().readNBytes(request.length)).hasSize(request.length);
         }
-        eventually(loop, () -> network.stats().connectionsCurrent() < 20);
-        small.getOutputStream().write(new byte[] {0, 0, 0, 1, 'x'});
-        assertThat(small.getInputStream().readNBytes(5)).endsWith('x');
+        Ledger ledger = new Ledger(List.of(network.inputBudget().orElseThrow()));
+        assertThat(on(loop, () -> ledger.exceeded() + ledger.held())).isEmpty();
+    }
+
+    @Test
+    void connectionsThatDoNotFinishTheirRequestsAreClosedWhileOthersWait() throws Exception {
+        SelectorLoop loop = serve(tight(200_000_000), RequestEcho::new);
+        byte[] unfinished = Arrays.copyOf(request(1_000_000), 100_000);
+        for (int i = 0; i < 6; i++) {
+            client().getOutputStream().write(unfinished);
+        }
+        eventually(
+                loop,
+                () -> network.stats().connectionsTotal() == 6 && network.stats().connectionsCurrent() <= 2);
+        assertThat(network.inputBudget().orElseThrow().peakBytes()).isLessThanOrEqualTo(5 * MIB / 2);
     }
 
     @Test
@@ -214,7 +236,8 @@ class SelectorLoopTest extends SelectorLoopHarness {
     /** Each answer needs a whole buffer until it is sent, and there is room for only ten buffers. */
     @Test
     void manySmallAnswersInOneTurnCloseNoConnection() throws Exception {
-        NetLimits tenBuffers = new NetLimits(100, MIB, MIB, 40 << 10, 8 << 10, 4 << 10, MIB, 3_000);
+        NetLimits tenBuffers =
+                new NetLimits(100, MIB, MIB, INPUT, PATIENCE_NANOS, 40 << 10, 8 << 10, 4 << 10, MIB, 3_000);
         List<TestHandler> handlers = new ArrayList<>();
         SelectorLoop loop = serve(tenBuffers, () -> {
             handlers.add(new TestHandler());
@@ -238,7 +261,8 @@ class SelectorLoopTest extends SelectorLoopHarness {
     @Test
     void smallAnswersOfOtherClientsDoNotCloseAClientWithALargeAnswer() throws Exception {
         int largeBytes = 14 * MIB;
-        NetLimits limits = new NetLimits(100, MIB, 20 * MIB, 44 * MIB, 8 << 10, MIB, 4 * MIB, 3_000);
+        NetLimits limits =
+                new NetLimits(100, MIB, 20 * MIB, INPUT, PATIENCE_NANOS, 44 * MIB, 8 << 10, MIB, 4 * MIB, 3_000);
         List<TestHandler> handlers = new ArrayList<>();
         SelectorLoop loop = serve(limits, () -> {
             boolean isFirst = handlers.isEmpty();
@@ -269,7 +293,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
         try {
             socket.getOutputStream().write(bytes);
         } catch (IOException closed) {
-            // this request was the largest one
+            // the test has ended
         }
     }
 
@@ -298,7 +322,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
 
     @Test
     void aClientBeyondTheLimitLearnsWhyItIsRefused() throws Exception {
-        SelectorLoop loop = serve(NetLimits.of(2, MIB, MIB, MIB), TestHandler::new);
+        SelectorLoop loop = serve(NetLimits.of(2, MIB, MIB, INPUT, PATIENCE_NANOS, MIB, MIB), TestHandler::new);
         Socket first = client();
         Socket second = client();
         Socket third = client();

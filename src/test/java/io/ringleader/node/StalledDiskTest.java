@@ -81,7 +81,7 @@ class StalledDiskTest {
         WriteAheadLog wal = openLog(disk, options, 1).log();
         LoopRef<LogWriter.Listener> raft = new LoopRef<>(loop);
         raft.set(new Listener());
-        LogWriter writer = new LogWriter(loop, SystemClock.INSTANCE, disk, wal, 1 << 20, raft, null);
+        LogWriter writer = new LogWriter(loop, SystemClock.INSTANCE, disk, wal, 1 << 20, 1 << 20, raft, null);
         loop.start();
         node.start();
         append(node, loop, writer, 1, new Created(1, Configuration.NONE));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.PersistentState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -168,7 +169,13 @@ class WriteAheadLogCrashTest {
     /** The offset after the last record. */
     static int validEnd(byte[] content) {
         ByteBuffer file = ByteBuffer.wrap(content);
-        return new SegmentScan(file, content.length, SegmentHeader.decode(file)).validEnd();
+        try {
+            return new SegmentScan(SegmentScan.Source.of(file), content.length, SegmentHeader.decode(file))
+                    .finish()
+                    .validEnd();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static WriteAheadLog.Recovery open(MemoryDisk disk, long seed) throws IOException {

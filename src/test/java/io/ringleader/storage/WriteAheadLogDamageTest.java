@@ -296,7 +296,7 @@ class WriteAheadLogDamageTest {
         SegmentHeader header = SegmentHeader.decode(file);
         int first = (int) header.checkpointEnd();
         for (int at = first; ; at += (int) RecordFormat.recordBytes(RecordFormat.length(file, at))) {
-            if (RecordFormat.batchStart(file, at) > first) {
+            if (at - RecordFormat.batchDistance(file, at) > first) {
                 return at;
             }
         }

@@ -54,7 +54,7 @@ class ItemTablePropertyTest {
     void theTableBehavesLikeAMap(@ForAll long seed, @ForAll @IntRange(min = 1, max = 40) int distinctHashes) {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(120);
-        ItemTable table = new ItemTable(pages, pins);
+        ItemTable table = new ItemTable(pages, pins, ItemTable.SHARDS);
         Map<Integer, Long> model = new HashMap<>();
         List<long[][]> shared = new ArrayList<>();
         List<Set<Long>> sharedModels = new ArrayList<>();
@@ -110,7 +110,7 @@ class ItemTablePropertyTest {
 
     @Example
     void aShardThatNoCaptureReadsAnyMoreIsChangedWhereItIs() {
-        ItemTable table = new ItemTable(pages, pins);
+        ItemTable table = new ItemTable(pages, pins, ItemTable.SHARDS);
         table.add(99, store(1));
         long[][] shared = table.share();
         CapturePins.Pin pin = pins.pin();

@@ -65,7 +65,7 @@ class RunTest {
 
     @Test
     void theOldVersionsThatRunsSaveTakeASmallPartOfTheMemory() {
-        assertThat(runsBesideEachOther()).isBetween(800 / PreparedRoom.SHARE - 2, 800 / PreparedRoom.SHARE + 2);
+        assertThat(runsBesideEachOther()).isBetween(800 / PreparedLimit.SHARE - 2, 800 / PreparedLimit.SHARE + 2);
     }
 
     /** Otherwise the states of replicas of two releases would differ. */

@@ -117,7 +117,7 @@ public final class ClusterOptions implements Cloneable {
     /** Gives the nodes the timeouts and limits that a real node with this heap has if its file sets none of them. */
     public void useDefaults(long heapBytes) {
         ClusterConfig defaults = Settings.defaults();
-        realLimits = HeapLimits.fit(defaults.limits(), partitions, heapBytes);
+        realLimits = HeapLimits.fit(defaults.limits(), partitions, nodes - 1, heapBytes);
         itemMaxBytes = realLimits.itemMaxBytes();
         heartbeatMillis = defaults.timeouts().heartbeatMillis();
         electionTimeoutMillis = defaults.timeouts().electionTimeoutMinMillis();

@@ -6,8 +6,8 @@ import java.util.Set;
 
 /** The state of unfinished commands that the nodes of the cluster still hold. */
 record Unfinished(SimCluster cluster) {
-    /** The rows of {@code stats memory} that count only what belongs to unfinished commands. */
-    private static final Set<String> QUEUES = Set.of("transactions", "uncommitted", "commands", "answers");
+    /** The row of {@code stats memory} for prepared transactions. {@code Node.unfinished} checks all budgets. */
+    private static final Set<String> QUEUES = Set.of("transactions");
 
     private static final int LOOKS = 400;
     private static final long PAUSE_MILLIS = 23;

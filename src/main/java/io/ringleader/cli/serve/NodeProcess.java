@@ -1,11 +1,14 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.ProcessTimes;
 import io.ringleader.cli.common.Version;
+import io.ringleader.config.Budgets;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.http.HttpPort;
+import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Reason;
 import io.ringleader.loop.SystemClock;
@@ -60,6 +63,9 @@ public final class NodeProcess implements AutoCloseable {
     /** How long {@link #stop} waits for the disk. */
     private static final long CLOSE_MILLIS = 1_000;
 
+    /** The configuration before its limits were lowered. */
+    private final ClusterConfig written;
+
     private final NodeConfig self;
     private final long stopMillis;
     private final DataDirectory directory;
@@ -86,15 +92,25 @@ public final class NodeProcess implements AutoCloseable {
                 Descriptors.of(Descriptors.maxOfProcess(), written.nodes().size() - 1);
         ClusterConfig config = Resources.fit(written, self, descriptors);
         DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
-        return Healing.start(
-                config,
-                directory.disk(),
-                SystemClock.INSTANCE,
-                () -> new NodeProcess(config, self, descriptors, directory));
+        try {
+            return Healing.start(
+                    config,
+                    directory.disk(),
+                    SystemClock.INSTANCE,
+                    () -> new NodeProcess(written, config, self, descriptors, directory));
+        } catch (ItemHeap.TooSmall e) {
+            throw new IOException(Resources.describe(e, written, self), e);
+        }
     }
 
-    private NodeProcess(ClusterConfig config, NodeConfig self, Descriptors descriptors, DataDirectory directory)
+    private NodeProcess(
+            ClusterConfig written,
+            ClusterConfig config,
+            NodeConfig self,
+            Descriptors descriptors,
+            DataDirectory directory)
             throws IOException {
+        this.written = written;
         this.self = self;
         this.directory = directory;
         stopMillis = config.timeouts().stopMillis();
@@ -106,8 +122,8 @@ public final class NodeProcess implements AutoCloseable {
         Loop snapshotLoop = threadLoop("snapshot");
         Loop readLoop = threadLoop("read");
         Loop logLoop = loopThreads == 1 ? diskLoop("log", raftLoop) : threadLoop("log");
-        peerNetwork = new TcpNetwork(raftLoop, peerLimits(limits), new byte[0]);
-        clientNetwork = new TcpNetwork(clientLoop, clientLimits(limits, descriptors.connectionsBeyondClients()), FULL);
+        peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
+        clientNetwork = new TcpNetwork(clientLoop, clientLimits(config, descriptors.connectionsBeyondClients()), FULL);
         ExecutorService snapshotReaders =
                 Executors.newFixedThreadPool(snapshotReaders(), task -> daemon("snapshot-reader", task));
         Environment environment = new Environment(
@@ -187,28 +203,31 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private SelectorLoop selectorLoop(String name) throws IOException {
-        SelectorLoop loop = new SelectorLoop(name, NodeProcess::stopAtOnce);
+        SelectorLoop loop = new SelectorLoop(name, this::stopAtOnce);
         selectorLoops.add(loop);
         return loop;
     }
 
     private ThreadLoop threadLoop(String name) {
-        ThreadLoop loop = new ThreadLoop(name, NodeProcess::stopAtOnce);
+        ThreadLoop loop = new ThreadLoop(name, this::stopAtOnce);
         threadLoops.add(loop);
         return loop;
     }
 
     private DiskLoop diskLoop(String name, SelectorLoop host) {
-        diskLoop = new DiskLoop(name, host, NodeProcess::stopAtOnce);
+        diskLoop = new DiskLoop(name, host, this::stopAtOnce);
         return diskLoop;
     }
 
     /**
      * Returns the limits for the connections of clients. The input buffer of a connection has room for the largest
      * request. The output buffer has room for {@code connectionOutputMaxBytes} and one more value, because a reply
-     * may begin below this limit and end above it.
+     * may begin below this limit and end above it. The sessions keep all output within their budget, so the limit
+     * for all output buffers, which are outside the heap, is only a last defence.
      */
-    private static NetLimits clientLimits(Limits limits, int connectionsBeyondClients) {
+    private static NetLimits clientLimits(ClusterConfig config, int connectionsBeyondClients) {
+        Limits limits = config.limits();
+        Budgets budgets = limits.budgets();
         int requestMaxBytes = io.ringleader.memcached.Limits.ofItemMaxBytes((int) limits.itemMaxBytes())
                 .requestMaxBytes();
         long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
@@ -216,21 +235,27 @@ public final class NodeProcess implements AutoCloseable {
                 (int) limits.maxConnections() + connectionsBeyondClients,
                 requestMaxBytes,
                 outputMaxBytes,
-                limits.clientBuffersMaxBytes());
+                budgets.requests(),
+                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
+                Runtime.getRuntime().maxMemory() / 2,
+                budgets.pooledBytes());
     }
 
     /**
-     * Returns the limits for the connections of peers. There is no limit for the buffers of all these connections
-     * together, because peers are few, and each connection has its own limits. Before the handshake, a connection
-     * accepts only short messages, so strangers cannot fill the memory.
+     * Returns the limits for the connections of peers. Before the handshake, a connection accepts only short messages.
+     * Java allows as much memory outside the heap as inside, and the output for clients may take half of it.
      */
-    private static NetLimits peerLimits(Limits limits) {
+    private static NetLimits peerLimits(ClusterConfig config) {
+        Limits limits = config.limits();
         int headroomBytes = 64 << 10;
         return NetLimits.of(
                 1024,
                 (int) limits.frameMaxBytes() + headroomBytes,
                 limits.peerBacklogMaxBytes() + headroomBytes,
-                Long.MAX_VALUE);
+                limits.budgets().frames(),
+                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
+                Runtime.getRuntime().maxMemory() * 2 / 5,
+                limits.budgets().pooledBytes());
     }
 
     void start() {
@@ -253,7 +278,12 @@ public final class NodeProcess implements AutoCloseable {
         node.setUsers(passwords);
     }
 
-    private static void stopAtOnce(String loop, Throwable cause) {
+    private void stopAtOnce(String loop, Throwable cause) {
+        if (cause instanceof ItemHeap.TooSmall tooSmall) {
+            log.error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, written, self));
+            LogOutput.finish();
+            Runtime.getRuntime().halt(1);
+        }
         log.error(
                 "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
                 loop,

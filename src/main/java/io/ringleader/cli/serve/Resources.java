@@ -1,5 +1,6 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
@@ -34,7 +35,19 @@ final class Resources {
     static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors) throws IOException {
         Limits limits =
                 toDescriptors(written.limits(), descriptors, written.nodes().size() - 1);
-        return written.withLimits(toHeap(limits, written.ring().replicaCount(self.id())));
+        return written.withLimits(toHeap(
+                limits, written.ring().replicaCount(self.id()), written.nodes().size() - 1));
+    }
+
+    /** Says which heap a node needs for its data. */
+    static String describe(ItemHeap.TooSmall failure, ClusterConfig written, NodeConfig self) {
+        long heapMiB = HeapLimits.heapMiBFor(
+                written.limits(),
+                written.ring().replicaCount(self.id()),
+                written.nodes().size() - 1,
+                failure.neededBytes);
+        return "Its data does not fit into its heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                + " MiB. Nothing is lost." + " Start with -Xmx" + heapMiB + "m.";
     }
 
     /** Lowers the limit for clients to what the file descriptors allow. */
@@ -60,15 +73,28 @@ final class Resources {
     }
 
     /** Lowers the limits for memory to what the heap allows. */
-    private static Limits toHeap(Limits limits, int partitions) throws IOException {
+    private static Limits toHeap(Limits limits, int partitions, int peers) throws IOException {
         long heapBytes = Runtime.getRuntime().maxMemory();
         if (heapBytes < ITEMS_PER_HEAP * limits.itemMaxBytes()) {
             throw new IOException("An item may have " + (limits.itemMaxBytes() >> 20)
                     + " MiB (limits.item_max_bytes), and the heap may"
                     + " grow to " + (heapBytes >> 20) + " MiB, which a few such items would fill. Start with -Xmx"
-                    + (ITEMS_PER_HEAP * limits.itemMaxBytes() >> 20) + "m, or lower item_max_bytes.");
+                    + HeapLimits.heapMiBFor(limits, partitions, peers, 0) + "m, or lower item_max_bytes.");
         }
-        Limits inForce = HeapLimits.fit(limits, partitions, heapBytes);
+        Limits inForce = HeapLimits.fit(limits, partitions, peers, heapBytes);
+        if (inForce.memoryBytes() == 0) {
+            throw new IOException("The heap may grow to " + (heapBytes >> 20) + " MiB, which leaves no room for items."
+                    + " Start with -Xmx" + HeapLimits.heapMiBFor(limits, partitions, peers, 0) + "m.");
+        }
+        if (inForce.itemMaxBytes() < limits.itemMaxBytes()) {
+            log.warn(
+                    "This node refuses values above {} bytes instead of {} (limits.item_max_bytes), because the heap may"
+                            + " grow only to {} MiB. Start the node with -Xmx{}m, or lower item_max_bytes.",
+                    inForce.itemMaxBytes(),
+                    limits.itemMaxBytes(),
+                    heapBytes >> 20,
+                    HeapLimits.heapMiBFor(limits, partitions, peers, 0));
+        }
         if (inForce.memoryBytes() < limits.memoryBytes()) {
             log.warn(
                     "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
@@ -76,7 +102,7 @@ final class Resources {
                     inForce.memoryBytes() >> 20,
                     limits.memoryBytes() >> 20,
                     heapBytes >> 20,
-                    HeapLimits.heapMiBFor(limits, partitions));
+                    HeapLimits.heapMiBFor(limits, partitions, peers, limits.memoryBytes()));
         } else {
             log.info(
                     "Items may take {} MiB on this node; the heap may grow to {} MiB.",

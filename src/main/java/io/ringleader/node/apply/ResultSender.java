@@ -9,4 +9,9 @@ public interface ResultSender {
 
     /** Sends all collected results. Called at the end of each burst of tasks. */
     default void flush() {}
+
+    /** Runs the task, on any loop, when the receivers have handled all results that were flushed so far. */
+    default void afterDelivery(Runnable task) {
+        task.run();
+    }
 }

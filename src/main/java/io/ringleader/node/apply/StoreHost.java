@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import io.ringleader.budget.Budget;
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -52,6 +54,14 @@ public final class StoreHost {
     private static final int REPORT_SHARE = 32;
 
     private static final long REPORT_MIN_BYTES = 4 << 10;
+
+    /**
+     * A leader appends at most {@link #PURGE_ENTRIES} entries in this time to remove expired items. So it removes up to
+     * 400,000 items per second, and clients wait for about a millisecond.
+     */
+    private static final long PURGE_NANOS = 5_000_000L;
+
+    private static final long PURGE_ENTRIES = 32;
     /** Readers of captures must leave 1 / SPARE_SHARE of the memory for items free. */
     private static final int SPARE_SHARE = 32;
     /**
@@ -77,6 +87,14 @@ public final class StoreHost {
         void onTickNeeded(int partition, ReadWork read, long nowMillis);
 
         /**
+         * Called at short intervals while expired items take memory. Each entry removes only a few of them, so a leader
+         * must append entries even if no client writes.
+         *
+         * @param entries by partition: how many entries the leader should append now
+         */
+        default void onExpired(Map<Integer, Long> entries) {}
+
+        /**
          * Reports the sizes of all partitions of this node, in bytes of items. Called once a second, and also when the
          * sum of the sizes has changed by some percent.
          *
@@ -100,7 +118,7 @@ public final class StoreHost {
     /** The time of each partition. Any thread may read it. */
     public final PartitionTimes times;
 
-    private final int readMaxResultBytes;
+    private final ReadResults readResults;
     private final ResultSender resultSender;
     private final LoopRef<? extends Ticks> raft;
     private final TreeMap<Integer, Slot> slots = new TreeMap<>();
@@ -111,11 +129,15 @@ public final class StoreHost {
     /** How much heap the items of all partitions may take; 0 if unknown. */
     private long itemHeapBytes;
 
-    private final ByteWriter results = ByteWriter.shared();
+    private ItemHeap heap = ItemHeap.unlimited();
+
+    private final ByteWriter results;
     private final FullMemory full = new FullMemory();
     private final LockWaiters waiters;
     /** Reports transactions that have not ended. Runs only while there are such transactions. */
     private final Ticker transactions;
+    /** Asks for entries that remove expired items. Runs only while there are such items. */
+    private final Ticker purging;
 
     private Digester comparison;
     private BiConsumer<Integer, List<Unsettled>> whenUnsettled = (partition, transactions) -> {};
@@ -135,14 +157,16 @@ public final class StoreHost {
             int partitions,
             Loop loop,
             Clock clock,
-            int readMaxResultBytes,
+            Budget.Size reads,
             ResultSender resultSender,
             LoopRef<? extends Ticks> raft) {
         this.partitions = partitions;
         this.loop = loop;
         this.clock = clock;
         times = new PartitionTimes(partitions, clock);
-        this.readMaxResultBytes = readMaxResultBytes;
+        readResults = new ReadResults(reads, loop, resultSender);
+        results = ByteWriter.keeping((int) reads.reserveBytes() / 2);
+        purging = new Ticker(loop, PURGE_NANOS, this::reportExpired);
         this.resultSender = resultSender;
         this.raft = raft;
         waiters = new LockWaiters(loop, clock, this::storeOf);
@@ -276,7 +300,8 @@ public final class StoreHost {
      * Sets how much heap the items of all partitions may take. If old versions of items, which only backups and the like
      * still read, take the last of it, the store ends these readers. Called before the node starts.
      */
-    public void limitHeap(long bytes) {
+    public void limitHeap(long bytes, ItemHeap ofNode) {
+        heap = ofNode;
         itemHeapBytes = bytes;
     }
 
@@ -297,6 +322,9 @@ public final class StoreHost {
         waiters.look();
         if (slot.store.hasUnsettled()) {
             transactions.start();
+        }
+        if (slot.store.entriesToPurge() > 0) {
+            purging.start();
         }
         lookAtRing(slot.store);
     }
@@ -383,6 +411,29 @@ public final class StoreHost {
     }
 
     private void read(int partition, Slot slot, ReadWork read, boolean mayWait) {
+        if (readResults.begin()) {
+            readResults.served(serve(partition, slot, read, mayWait));
+            return;
+        }
+        long sinceIndex = slot.store.appliedIndex();
+        readResults.await(new ReadResults.Later() {
+            @Override
+            public int serve() {
+                return hasApplied(partition, sinceIndex)
+                        ? StoreHost.this.serve(partition, slots.get(partition), read, mayWait)
+                        : 0;
+            }
+
+            @Override
+            public void refuse() {
+                BatchRequest request = read.request();
+                resultSender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.BUSY));
+            }
+        });
+    }
+
+    /** Returns the size of the results that were sent. */
+    private int serve(int partition, Slot slot, ReadWork read, boolean mayWait) {
         // The time may have gone back since the read arrived. Suppose a new leader, whose time is 10 s behind, has
         // stored an item meanwhile: with the earlier time, the item would seem to be 10 s old.
         long nowMillis = Math.min(read.nowMillis(), times.millis(partition));
@@ -391,7 +442,7 @@ public final class StoreHost {
             // read before the read is served. Suppose this replica used its own clock instead: another replica, whose
             // clock is behind, could still return the item to a later read.
             raft.run(ticks -> ticks.onTickNeeded(partition, read, nowMillis));
-            return;
+            return 0;
         }
         BatchRequest request = read.request();
         results.clear();
@@ -403,7 +454,7 @@ public final class StoreHost {
                     request.bytes().length,
                     request.commandCount(),
                     results,
-                    readMaxResultBytes);
+                    readResults.maxBytes());
             if (answered == 0 && mayWait) {
                 long sinceIndex = slot.store.appliedIndex();
                 waiters.add(partition, slot.store.obstacle(), () -> readAgain(partition, read, sinceIndex));
@@ -417,6 +468,7 @@ public final class StoreHost {
             log.warn("Node {} sent a malformed read for partition {}: {}", request.from(), partition, e.getMessage());
             resultSender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.REFUSED));
         }
+        return results.length();
     }
 
     /**
@@ -427,10 +479,13 @@ public final class StoreHost {
      * @param sinceIndex the last entry that the replica had applied when the read began to wait
      */
     private void readAgain(int partition, ReadWork read, long sinceIndex) {
-        Slot slot = slots.get(partition);
-        if (slot != null && slot.store.appliedIndex() >= sinceIndex) {
-            read(partition, slot, read, false);
+        if (hasApplied(partition, sinceIndex)) {
+            read(partition, slots.get(partition), read, false);
         }
+    }
+
+    private boolean hasApplied(int partition, long index) {
+        return slots.containsKey(partition) && appliedIndex(partition) >= index;
     }
 
     // ---- snapshots
@@ -560,6 +615,11 @@ public final class StoreHost {
         Map<Integer, Long> sizes = new TreeMap<>();
         slots.forEach((partition, slot) -> sizes.put(partition, slot.store.usedBytes()));
         long heapBytes = heapUse().bytes();
+        heap.onStored(
+                slots.values().stream()
+                        .mapToLong(slot -> slot.store.itemHeapBytes())
+                        .sum(),
+                byteSum);
         raft.run(ticks -> ticks.onSizes(sizes, heapBytes));
     }
 
@@ -612,6 +672,16 @@ public final class StoreHost {
         }
     }
 
+    /** Reports the partitions with expired items. Returns whether there are any. */
+    private boolean reportExpired() {
+        Map<Integer, Long> entries = new TreeMap<>();
+        slots.forEach(
+                (partition, slot) -> entries.put(partition, Math.min(PURGE_ENTRIES, slot.store.entriesToPurge())));
+        entries.values().removeIf(count -> count == 0);
+        raft.run(ticks -> ticks.onExpired(entries));
+        return !entries.isEmpty();
+    }
+
     private void housekeeping() {
         times.look();
         reportSizes();
@@ -619,6 +689,9 @@ public final class StoreHost {
             long nowMillis = times.millis(partition);
             long sinceStampMillis = nowMillis - slot.store.stateTimeMillis();
             boolean needsStamp = slot.store.canExpire() && sinceStampMillis >= PartitionTimes.STAMP_MILLIS;
+            if (slot.store.entriesToPurge() > 0) {
+                purging.start();
+            }
             if (needsStamp || slot.store.dueAt(nowMillis)) {
                 raft.run(ticks -> ticks.onTickNeeded(partition, null, nowMillis));
             }
@@ -633,7 +706,13 @@ public final class StoreHost {
         limitReaders();
         items = itemSum;
         bytes = byteSum;
+        results.clear();
         resultSender.flush();
+        readResults.atEndOfBurst();
+    }
+
+    public Budget readBudget() {
+        return readResults.budget;
     }
 
     /** Returns the number of items in all partitions of this node. Any thread may call this. */

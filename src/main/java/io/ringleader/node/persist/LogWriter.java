@@ -121,6 +121,7 @@ public final class LogWriter implements Closeable {
     private final DamagedFiles damaged;
     private final WriteAheadLog wal;
     private final long maxBytes;
+    private final long bufferMaxBytes;
     private final LoopRef<? extends Listener> listener;
     private final LoopRef<SnapshotKeeper> snapshots;
     private final Durations syncs = new Durations();
@@ -149,6 +150,7 @@ public final class LogWriter implements Closeable {
             Disk disk,
             WriteAheadLog wal,
             long maxBytes,
+            long bufferMaxBytes,
             LoopRef<? extends Listener> listener,
             LoopRef<SnapshotKeeper> snapshots) {
         this.loop = loop;
@@ -156,6 +158,7 @@ public final class LogWriter implements Closeable {
         this.damaged = new DamagedFiles(disk);
         this.wal = wal;
         this.maxBytes = maxBytes;
+        this.bufferMaxBytes = bufferMaxBytes;
         this.listener = listener;
         this.snapshots = snapshots;
         deletedNanos = clock.monotonicNanos() - RETRY_NANOS;
@@ -187,6 +190,9 @@ public final class LogWriter implements Closeable {
                 if (durable instanceof SnapshotPoint) {
                     wal.keepAfter(append.partition(), append.base());
                 }
+                if (durable instanceof Entry entry && wal.bufferedBytes() + entry.sizeBytes() > bufferMaxBytes) {
+                    syncEarly();
+                }
                 wal.append(append.partition(), durable);
                 if (durable instanceof SnapshotPoint mark) {
                     marks.put(append.partition(), mark);
@@ -196,6 +202,21 @@ public final class LogWriter implements Closeable {
             }
         }
         bufferedToken = token;
+    }
+
+    /** Empties the buffer in the middle of a large write. If the disk is full, {@link #sync} deals with that. */
+    private void syncEarly() {
+        if (retryScheduled || space.logWaits() || wal.bufferedBytes() == 0) {
+            return;
+        }
+        try {
+            untidiedBytes += wal.bufferedBytes();
+            wal.sync();
+        } catch (DiskFullException full) {
+            log.debug("The buffer of the log grows beyond its limit: {}", full.getMessage());
+        } catch (IOException e) {
+            throw unknown(e);
+        }
     }
 
     /**

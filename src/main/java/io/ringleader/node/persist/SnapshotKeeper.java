@@ -2,6 +2,7 @@ package io.ringleader.node.persist;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Message.InstallSnapshot;
 import io.ringleader.raft.SnapshotPoint;
@@ -62,6 +63,7 @@ public class SnapshotKeeper {
     private final SnapshotFiles files;
     private final int chunkBytes;
     private final int partitions;
+    private ItemHeap heap = ItemHeap.unlimited();
     private final Map<SnapshotId, SnapshotReceiver> receivers = new HashMap<>();
     /** By partition: the last snapshot that was sent completely. */
     private final Map<Integer, SnapshotId> sentWhole = new HashMap<>();
@@ -137,6 +139,11 @@ public class SnapshotKeeper {
         return files.fileBytes(new SnapshotId(partition, point));
     }
 
+    /** Sets the heap into which snapshots must fit. Called before the node starts. */
+    public void limitHeap(ItemHeap ofNode) {
+        heap = ofNode;
+    }
+
     /**
      * Loads the state of the partition from the snapshot.
      *
@@ -145,9 +152,19 @@ public class SnapshotKeeper {
      *     what to do
      */
     public PartitionStore load(int partition, SnapshotPoint point) throws IOException {
+        ItemHeap.Loading loading = heap.beginToLoad();
+        try {
+            return load(partition, point, loading);
+        } finally {
+            loading.end();
+        }
+    }
+
+    /** Like {@link #load(int, SnapshotPoint)}, but the items count until the caller ends the loading. */
+    public PartitionStore load(int partition, SnapshotPoint point, ItemHeap.Loading loading) throws IOException {
         try (SnapshotReader reader = files.open(new SnapshotId(partition, point))) {
             try {
-                return StoreSnapshot.restore(partition, partitions, reader::read);
+                return StoreSnapshot.restore(partition, partitions, reader::read, loading::onLoaded);
             } catch (MalformedBytesException e) {
                 throw new IOException(
                         "A snapshot cannot be used: " + reader.file() + ": " + e.getMessage() + " " + OTHER_RELEASE, e);

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Message.AppendEntries;
 import java.util.ArrayDeque;
@@ -19,10 +20,13 @@ final class AppendSender {
     private final OtherNodes others;
     private final PayloadReads reads;
     private final GroupSnapshots snapshots;
+    /** For the payloads that are being read. */
+    final Budget budget;
     /** By follower: the messages that wait while the payloads of an earlier message are being read. */
     private final Map<Follower, ArrayDeque<AppendEntries>> waiting = new HashMap<>();
 
-    AppendSender(OtherNodes others, PayloadReads reads, GroupSnapshots snapshots) {
+    AppendSender(OtherNodes others, PayloadReads reads, GroupSnapshots snapshots, Budget budget) {
+        this.budget = budget;
         this.others = others;
         this.reads = reads;
         this.snapshots = snapshots;
@@ -50,11 +54,35 @@ final class AppendSender {
     }
 
     private void read(Follower follower, AppendEntries message) {
-        reads.read(new PayloadReads.Request(
-                follower.partition, message.entries(), read -> onRead(follower, message, read), failure -> {
-                    snapshots.onEntryUnreadable(follower.partition, message.prevLogIndex() + 1, failure);
-                    onRead(follower, message, Optional.empty());
-                }));
+        Reading reading = new Reading(follower, message);
+        if (reading.claim.grow(StoreFeed.sizeBytes(message.entries()), Budget.ANY)) {
+            reading.onGranted();
+        }
+    }
+
+    /** Reads the payloads of one message, as soon as there is memory for them. */
+    private final class Reading implements Budget.Waiter {
+        final Budget.Claim claim = budget.claim(this);
+        private final Follower follower;
+        private final AppendEntries message;
+
+        Reading(Follower follower, AppendEntries message) {
+            this.follower = follower;
+            this.message = message;
+        }
+
+        @Override
+        public void onGranted() {
+            reads.read(new PayloadReads.Request(follower.partition, message.entries(), this::end, failure -> {
+                snapshots.onEntryUnreadable(follower.partition, message.prevLogIndex() + 1, failure);
+                end(Optional.empty());
+            }));
+        }
+
+        private void end(Optional<List<Entry>> read) {
+            claim.release();
+            onRead(follower, message, read);
+        }
     }
 
     /**

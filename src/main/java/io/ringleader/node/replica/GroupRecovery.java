@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.PersistentState;
@@ -7,7 +8,9 @@ import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.NodeRecovery.Recovered;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -23,6 +26,7 @@ public final class GroupRecovery {
     private final SnapshotKeeper snapshots;
     private final StoreHost storeHost;
     private final RaftHost raftHost;
+    private final List<ItemHeap.Loading> loadings = new ArrayList<>();
 
     public GroupRecovery(
             Consumer<Runnable> snapshotReaders, SnapshotKeeper snapshots, StoreHost storeHost, RaftHost raftHost) {
@@ -32,29 +36,53 @@ public final class GroupRecovery {
         this.raftHost = raftHost;
     }
 
-    /** @throws IOException if a snapshot cannot be read */
-    public void recover(Recovered recovered) throws IOException {
-        Map<Integer, Future<PartitionStore>> stores = beginToLoad(recovered);
+    /**
+     * @param heapMaxBytes the most heap that the items can have, see {@link ItemHeap}
+     * @throws IOException if a snapshot cannot be read
+     */
+    public void recover(Recovered recovered, long itemHeapBytes, long heapMaxBytes) throws IOException {
+        long diskBytes = addGroups(recovered);
+        MemoryShares shares = raftHost.shares;
+        ItemHeap heap = new ItemHeap(heapMaxBytes, () -> Math.max(diskBytes, shares.limitBytes()));
+        snapshots.limitHeap(heap);
+        storeHost.limitHeap(itemHeapBytes, heap);
+        Map<Integer, Future<PartitionStore>> stores = beginToLoad(recovered, heap);
         for (Map.Entry<Integer, PersistentState> each : recovered.groups().entrySet()) {
             int partition = each.getKey();
-            SnapshotPoint point = each.getValue().snapshot();
-            PartitionGroup group = raftHost.add(partition, each.getValue());
             if (stores.containsKey(partition)) {
-                storeHost.add(partition, loaded(stores.get(partition)), point.term());
-                group.snapshotBytes = snapshots.fileBytes(partition, point);
+                storeHost.add(
+                        partition,
+                        loaded(stores.get(partition)),
+                        each.getValue().snapshot().term());
             } else {
                 storeHost.add(partition);
             }
         }
+        loadings.forEach(ItemHeap.Loading::end);
+    }
+
+    /** Starts the Raft of each replica. Returns the size of all snapshots, and of the entries behind them. */
+    private long addGroups(Recovered recovered) throws IOException {
+        long bytes = 0;
+        for (Map.Entry<Integer, PersistentState> each : recovered.groups().entrySet()) {
+            SnapshotPoint point = each.getValue().snapshot();
+            PartitionGroup group = raftHost.add(each.getKey(), each.getValue());
+            long fileBytes = point.equals(SnapshotPoint.NONE) ? 0 : snapshots.fileBytes(each.getKey(), point);
+            group.snapshotBytes = fileBytes;
+            bytes += fileBytes + group.raft.logBytesAfterSnapshot();
+        }
+        return bytes;
     }
 
     /** Begins to load all snapshots in parallel, because a node with much data spends most of its start on this. */
-    private Map<Integer, Future<PartitionStore>> beginToLoad(Recovered recovered) {
+    private Map<Integer, Future<PartitionStore>> beginToLoad(Recovered recovered, ItemHeap heap) {
         Map<Integer, Future<PartitionStore>> stores = new HashMap<>();
         recovered.groups().forEach((partition, found) -> {
             SnapshotPoint point = found.snapshot();
             if (!point.equals(SnapshotPoint.NONE)) {
-                FutureTask<PartitionStore> task = new FutureTask<>(() -> snapshots.load(partition, point));
+                ItemHeap.Loading loading = heap.beginToLoad();
+                loadings.add(loading);
+                FutureTask<PartitionStore> task = new FutureTask<>(() -> snapshots.load(partition, point, loading));
                 stores.put(partition, task);
                 snapshotReaders.accept(task);
             }

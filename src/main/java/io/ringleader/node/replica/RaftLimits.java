@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.budget.Budget;
+import io.ringleader.config.Budgets;
 import io.ringleader.config.Limits;
 
 /**
@@ -8,7 +10,7 @@ import io.ringleader.config.Limits;
  * @param memoryBytes room for the items of all partitions together
  * @param itemHeapBytes how much heap the items may take, including the holes that removed items leave; 0 if unknown
  * @param readMaxBytes how many bytes of log entries are read from the disk at once. A larger entry is read alone
- * @param uncommittedMaxBytes room for uncommitted entries of all groups together
+ * @param uncommitted this budget and the next three are explained in {@link Budgets}
  */
 public record RaftLimits(
         long memoryBytes,
@@ -16,16 +18,23 @@ public record RaftLimits(
         int itemMaxBytes,
         long snapshotLogBytes,
         long readMaxBytes,
-        long uncommittedMaxBytes) {
+        Budget.Size uncommitted,
+        Budget.Size unsynced,
+        Budget.Size unapplied,
+        Budget.Size catchUp) {
     private static final long READ_MAX_BYTES = 4 << 20;
 
     public static RaftLimits of(Limits limits) {
+        Budgets budgets = limits.budgets();
         return new RaftLimits(
                 limits.memoryBytes(),
                 limits.itemHeapBytes(),
                 (int) limits.itemMaxBytes(),
                 limits.snapshotLogBytes(),
                 Math.min(limits.snapshotLogBytes(), READ_MAX_BYTES),
-                limits.uncommittedMaxBytes());
+                budgets.uncommitted(),
+                budgets.unsynced(),
+                budgets.unapplied(),
+                budgets.catchUp());
     }
 }

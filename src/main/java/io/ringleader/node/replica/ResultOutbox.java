@@ -48,4 +48,9 @@ public final class ResultOutbox implements ResultSender {
             others.run(nodes -> collected.forEach((node, list) -> list.forEach(each -> nodes.send(node, each))));
         }
     }
+
+    @Override
+    public void afterDelivery(Runnable task) {
+        others.run(nodes -> router.run(own -> task.run()));
+    }
 }

@@ -64,12 +64,13 @@ final class PartitionQueue {
      */
     final ArrayDeque<Batch> sealed = new ArrayDeque<>();
 
-    private final ByteWriter commands = new ByteWriter();
+    private final ByteWriter commands;
     private Batch gathering = new Batch();
     private Batch spare;
     private long resultMaxBytes;
 
-    PartitionQueue(int partition, boolean write, boolean ofTransactions) {
+    PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes) {
+        commands = ByteWriter.keeping(keptBytes);
         this.partition = partition;
         this.write = write;
         this.ofTransactions = ofTransactions;
@@ -109,18 +110,16 @@ final class PartitionQueue {
         resultMaxBytes = 0;
     }
 
-    /** Adds a command, see {@link Router#ask}. Returns by how many bytes the batch has grown. */
-    int add(Encodable command, long resultBytes, ResultHandler handler, long slot, long nowNanos, long deadlineNanos) {
+    /** Adds a command, see {@link Router#ask}. */
+    void add(Encodable command, long resultBytes, ResultHandler handler, long slot, long nowNanos, long deadlineNanos) {
+        int before = commands.length();
         command.encode(commands);
         // This command may time out before the older commands of the batch. Suppose the client's session has already
         // tried it together with other commands: then its time limit counts from that first try.
         gathering.deadlineNanos =
                 gathering.commandCount() == 0 ? deadlineNanos : Math.min(gathering.deadlineNanos, deadlineNanos);
         gathering.add(handler, slot, nowNanos);
-        int grownBytes = commands.length() - (int) gathering.queuedBytes;
-        resultMaxBytes += mostResultBytes(grownBytes, resultBytes);
-        gathering.queuedBytes += grownBytes;
-        return grownBytes;
+        resultMaxBytes += mostResultBytes(commands.length() - before, resultBytes);
     }
 
     /**

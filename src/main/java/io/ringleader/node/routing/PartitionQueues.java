@@ -2,6 +2,7 @@ package io.ringleader.node.routing;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
@@ -10,14 +11,22 @@ import java.util.List;
  * transactions. This class also remembers which queues may have a batch to send.
  */
 final class PartitionQueues implements Iterable<PartitionQueue> {
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final List<PartitionQueue> queues = new ArrayList<>();
     private final ArrayDeque<PartitionQueue> dirty = new ArrayDeque<>();
 
-    PartitionQueues(int partitions) {
+    /** By partition: when it was first asked after its last result; {@link #NEVER} if it was not asked since. */
+    private final long[] owingSinceNanos;
+
+    PartitionQueues(int partitions, int keptBytes) {
+        owingSinceNanos = new long[partitions];
+        Arrays.fill(owingSinceNanos, NEVER);
+        int eachBytes = keptBytes / partitions / 3;
         for (int partition = 0; partition < partitions; partition++) {
-            queues.add(new PartitionQueue(partition, false, false));
-            queues.add(new PartitionQueue(partition, true, false));
-            queues.add(new PartitionQueue(partition, true, true));
+            queues.add(new PartitionQueue(partition, false, false, eachBytes));
+            queues.add(new PartitionQueue(partition, true, false, eachBytes));
+            queues.add(new PartitionQueue(partition, true, true, eachBytes));
         }
     }
 
@@ -27,6 +36,19 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
 
     PartitionQueue ofTransactions(int partition) {
         return queues.get(3 * partition + 2);
+    }
+
+    void onAsked(int partition, long nowNanos) {
+        owingSinceNanos[partition] = Math.min(owingSinceNanos[partition], nowNanos);
+    }
+
+    /** Called when the partition has answered a batch, or has a new leader. */
+    void onAlive(int partition) {
+        owingSinceNanos[partition] = NEVER;
+    }
+
+    boolean isOwingSince(int partition, long nanos) {
+        return owingSinceNanos[partition] <= nanos;
     }
 
     /** Called when the queue may have a batch to send. */

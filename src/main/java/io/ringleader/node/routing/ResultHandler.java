@@ -40,7 +40,4 @@ public interface ResultHandler {
     default boolean hasGivenUp() {
         return false;
     }
-
-    /** Called when there is room again after {@link QueueRoom#admits} has refused a command of this handler. */
-    default void resume() {}
 }

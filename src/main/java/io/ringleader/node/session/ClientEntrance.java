@@ -1,5 +1,6 @@
 package io.ringleader.node.session;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.Listening;
@@ -8,6 +9,7 @@ import io.ringleader.net.Network;
 import java.io.IOException;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** Opens the ports for clients: TCP and, if configured, a unix socket. */
@@ -24,9 +26,20 @@ public final class ClientEntrance {
             network.listen(socket.path(), permissions(socket.mode()), () -> new ClientSession(services, queries));
         }
         services.stops().start(services.sessions());
+        closeStalledWhileShort(services, services.memory().commands);
+        closeStalledWhileShort(services, services.memory().answers);
+        network.inputBudget().ifPresent(budget -> closeStalledWhileShort(services, budget));
         if (access.idleMillis() > 0) {
             new IdleClients(services, access.idleMillis()).start();
         }
+    }
+
+    /** While a client waits for this budget, disconnects the clients that do not read their replies. */
+    public static void closeStalledWhileShort(ClientServices services, Budget budget) {
+        budget.whileShort(() -> {
+            long nowNanos = services.clock().monotonicNanos();
+            List.copyOf(services.sessions()).forEach(session -> session.closeIfStalled(nowNanos, budget));
+        });
     }
 
     public static Limits limits(ClusterConfig config) {

@@ -24,7 +24,7 @@ import java.util.function.IntSupplier;
  * @param sessions all open sessions, oldest first; each session adds and removes itself
  * @param sessionNumbers gives each session a number that no other session of this process has
  * @param admission decides which sessions are served
- * @param resultRoom limits the results that wait in all sessions together
+ * @param memory the budgets of all sessions
  * @param stops detects that the process was stopped for a while, and then closes all connections
  * @param credentials the accounts of clients; empty if clients need no login
  * @param shutdown ends the process; empty if clients are not allowed to do that
@@ -45,7 +45,7 @@ public record ClientServices(
         Set<ClientSession> sessions,
         IntSupplier sessionNumbers,
         Admission admission,
-        ResultRoom resultRoom,
+        ClientMemory memory,
         StopDetector stops,
         Optional<Credentials> credentials,
         Optional<Runnable> shutdown) {
@@ -73,11 +73,16 @@ public record ClientServices(
                 ClientEntrance.limits(config),
                 PIPELINE_MAX_COMMANDS,
                 config.limits().connectionOutputMaxBytes() / 2,
-                ByteWriter.shared(),
+                ByteWriter.keeping(config.limits().budgets().keptBytes()),
                 new LinkedHashSet<>(),
                 new AtomicInteger()::incrementAndGet,
                 new Admission(config.limits().maxConnections()),
-                new ResultRoom(config.limits().clientQueueMaxBytes()),
+                new ClientMemory(
+                        config.limits().budgets().commands(),
+                        config.limits().budgets().answers(),
+                        env.clientLoop(),
+                        config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
+                        router),
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),

@@ -2,8 +2,10 @@ package io.ringleader.node.session;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Replies;
@@ -39,35 +41,36 @@ public final class ClientTransactions {
     private static final byte[] TOO_MANY_HOLDS =
             "SERVER_ERROR too many backups hold transactions, try again later\r\n".getBytes(US_ASCII);
 
+    static final int OPEN_MAX = 1_024;
+
     private final TransactionText text;
     private final Router router;
     private final Coordinator coordinator;
     private final Clock clock;
     private final int itemMaxBytes;
-    private final ConversationRoom room;
+    /** For all open {@linkplain Conversation conversations}: what they have read and written, and their waiting commands. */
+    public final Budget open;
+
+    private int openCount;
     final TransactionHolds holds;
     private final BooleanSupplier mayRun;
 
-    public static ClientTransactions of(ClusterConfig config, Router router, Coordinator coordinator, Clock clock) {
-        long openMaxBytes = config.limits().clientQueueMaxBytes();
-        return new ClientTransactions(
-                ClientEntrance.limits(config), router, coordinator, clock, () -> true, openMaxBytes);
+    public static ClientTransactions of(
+            ClusterConfig config, Router router, Coordinator coordinator, Loop loop, Clock clock) {
+        Budget open = new Budget(
+                config.limits().budgets().openTransactions(),
+                loop,
+                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI);
+        return new ClientTransactions(ClientEntrance.limits(config), router, coordinator, clock, () -> true, open);
     }
 
     /**
      * @param mayRun whether pipelines may use {@link Runs}. Tests of single steps turn them off
-     * @param openMaxBytes limit for the memory of all open {@linkplain Conversation conversations} together: what they
-     *     have read and written, and their waiting commands
      */
     public ClientTransactions(
-            Limits limits,
-            Router router,
-            Coordinator coordinator,
-            Clock clock,
-            BooleanSupplier mayRun,
-            long openMaxBytes) {
+            Limits limits, Router router, Coordinator coordinator, Clock clock, BooleanSupplier mayRun, Budget open) {
         this.mayRun = mayRun;
-        room = new ConversationRoom(openMaxBytes);
+        this.open = open;
         itemMaxBytes = limits.itemMaxBytes();
         this.clock = clock;
         text = new TransactionText(limits);
@@ -126,7 +129,11 @@ public final class ClientTransactions {
 
     /** Begins a transaction of several commands. Returns null if too many such transactions are open. */
     Conversation converse(Steps steps) {
-        return room.enter() ? new Conversation(router, coordinator, clock, itemMaxBytes, room, steps) : null;
+        if (openCount == OPEN_MAX) {
+            return null;
+        }
+        openCount++;
+        return new Conversation(router, coordinator, clock, itemMaxBytes, open, steps, () -> openCount--);
     }
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */

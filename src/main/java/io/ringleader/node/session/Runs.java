@@ -5,6 +5,7 @@ import io.ringleader.node.transaction.TransactionPlan;
 import io.ringleader.store.ResultReader;
 import io.ringleader.store.RunExecutor;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Makes the runs of one connection. A <i>run</i> is a step whose commands take effect at one moment, even if they are
@@ -32,6 +33,8 @@ final class Runs implements Coordinator.RunClient {
     private long end;
     /** The partitions of the run that is under way, in ascending order. */
     private int[] partitions;
+    /** The partitions of this run whose results may contain values. */
+    private final BitSet returningValues = new BitSet();
     /**
      * The next run has at most this many commands. If a partition could not execute a command of the last run, this is
      * the number of commands before it. Each command that is sent then adds one, so the following runs grow again.
@@ -57,15 +60,20 @@ final class Runs implements Coordinator.RunClient {
             return false;
         }
         TransactionPlan plan = new TransactionPlan();
+        returningValues.clear();
         for (long number = queue.head(); number < end; number++) {
             Command next = queue.get(number);
             if (next.type == Command.Type.PLAIN) {
                 long resultBytes =
                         next.isWrite() ? Command.OVERHEAD_BYTES + next.expectedBytes : RunExecutor.RESULTS_MAX_BYTES;
                 plan.addToRun(next.partition, next, resultBytes);
+                if (!next.isWrite() || next.expectedBytes > 0) {
+                    returningValues.set(next.partition);
+                }
             }
         }
-        if (!services.transactions().admitsRun(plan)) {
+        if (!services.transactions().admitsRun(plan)
+                || !steps.answers.claimForRun(queue.get(end - 1), returningValues.cardinality())) {
             return false;
         }
         partitions = plan.partitions();
@@ -129,6 +137,12 @@ final class Runs implements Coordinator.RunClient {
     public void onResults(byte[][] results) {
         triedSinceNanos = 0;
         isSecondTry = false;
+        if (queue.has(end - 1)) {
+            // All results stay in their arrays, which count until the last reply of the run is written.
+            Command last = queue.get(end - 1);
+            long bytes = Arrays.stream(results).mapToLong(each -> each.length).sum();
+            queue.setAnswerBytes(last, Math.min(last.answerBytes, bytes));
+        }
         ResultReader[] readers = new ResultReader[partitions.length];
         Arrays.setAll(readers, i -> new ResultReader().reset(results[i], 0, results[i].length));
         for (long number = queue.head(); number < end && queue.has(number); number++) {
@@ -137,7 +151,7 @@ final class Runs implements Coordinator.RunClient {
                 ResultReader reader = readers[Arrays.binarySearch(partitions, next.partition)];
                 int from = reader.position();
                 reader.next();
-                queue.setResult(next, reader.buffer(), from, reader.position());
+                queue.keepResult(next, reader.buffer(), from, reader.position());
                 next.get = null; // all keys were read at one moment, so the get needs no check
                 commandsMax++;
             }

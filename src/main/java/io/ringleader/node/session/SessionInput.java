@@ -38,6 +38,11 @@ final class SessionInput {
         return needed;
     }
 
+    /** See {@link Protocol#refuseValue}. */
+    boolean refuseValue() {
+        return protocol != null && protocol.refuseValue();
+    }
+
     /** Whether {@link #consume} is running. Then it may still pass more commands to the session. */
     boolean isBeingRead() {
         return current != null;

@@ -1,5 +1,6 @@
 package io.ringleader.node.status;
 
+import io.ringleader.budget.Ledger;
 import io.ringleader.config.Limits;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.Durations;
@@ -25,8 +26,10 @@ import java.util.stream.Collectors;
 public final class Inspection {
     private final NodeParts parts;
     private final ClientServices services;
+    private final Ledger ledger;
 
-    public Inspection(NodeParts parts, ClientServices services) {
+    public Inspection(NodeParts parts, ClientServices services, Ledger ledger) {
+        this.ledger = ledger;
         this.parts = parts;
         this.services = services;
     }
@@ -36,7 +39,7 @@ public final class Inspection {
             List<ReplicaFacts> replicas,
             NodeFacts.Moves moves,
             Durations.Histogram quorum,
-            long uncommittedBytes,
+
             long damagedSnapshots,
             boolean areWritesRefused) {}
 
@@ -63,7 +66,6 @@ public final class Inspection {
                 replicas,
                 moves(stores),
                 parts.raft().quorum.copy(),
-                parts.raft().uncommitted.bytes(),
                 parts.raft().damagedSnapshots(),
                 parts.raft().areWritesRefused());
     }
@@ -133,7 +135,7 @@ public final class Inspection {
                 parts.router().dispatcher.writes.copy(),
                 facts.quorum(),
                 parts.disk().found().syncs(),
-                MemoryTable.of(parts, stores.memory(), facts.uncommittedBytes(), services.resultRoom()),
+                MemoryTable.of(parts, stores.memory(), ledger),
                 disk,
                 new NodeFacts.Items(
                         parts.store().items(),

@@ -1,10 +1,11 @@
 package io.ringleader.node.status;
 
+import io.ringleader.budget.Ledger;
 import io.ringleader.config.Limits;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.RouterSettings;
-import io.ringleader.node.session.ResultRoom;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What takes memory in a node, how much it takes now, and how much it may take. The table in docs/configuration.md
@@ -13,14 +14,13 @@ import java.util.List;
 final class MemoryTable {
     private MemoryTable() {}
 
-    static List<NodeFacts.Queue> of(
-            NodeParts parts, StoreHost.Memory stores, long uncommittedBytes, ResultRoom results) {
+    static List<NodeFacts.Queue> of(NodeParts parts, StoreHost.Memory stores, Ledger ledger) {
         Limits limits = parts.config().limits();
         long itemBytes = parts.store().bytes();
         long itemLimitBytes = parts.raft().shares.limitBytes();
         long sessions = (long) parts.config().partitions()
                 * parts.entry().ring().nodes().size();
-        return List.of(
+        Stream<NodeFacts.Queue> ofStores = Stream.of(
                 new NodeFacts.Queue("items", itemBytes, itemLimitBytes),
                 new NodeFacts.Queue(
                         "old_versions", stores.keptBytes(), Math.max(0, limits.itemHeapBytes() - itemBytes)),
@@ -28,9 +28,10 @@ final class MemoryTable {
                 new NodeFacts.Queue(
                         "results",
                         stores.rememberedBytes(),
-                        sessions * RouterSettings.of(parts.config()).resultMaxBytes()),
-                new NodeFacts.Queue("uncommitted", uncommittedBytes, limits.uncommittedMaxBytes()),
-                new NodeFacts.Queue("commands", parts.router().room.bytes(), limits.clientQueueMaxBytes()),
-                new NodeFacts.Queue("answers", results.bytes(), limits.clientQueueMaxBytes()));
+                        sessions * RouterSettings.of(parts.config()).resultMaxBytes()));
+        Stream<NodeFacts.Queue> ofBudgets = ledger.budgets().stream()
+                .map(budget -> new NodeFacts.Queue(
+                        budget.size().name(), budget.usedBytes(), budget.size().limitBytes()));
+        return Stream.concat(ofStores, ofBudgets).toList();
     }
 }

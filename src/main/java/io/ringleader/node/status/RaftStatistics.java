@@ -1,9 +1,9 @@
 package io.ringleader.node.status;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
-import io.ringleader.node.replica.UncommittedRoom;
 import io.ringleader.raft.Raft;
 import java.util.Locale;
 
@@ -21,9 +21,9 @@ public final class RaftStatistics {
         this.stores = stores;
     }
 
-    public byte[] of(UncommittedRoom uncommitted, Iterable<PartitionGroup> groups) {
-        lines.stat("uncommitted_bytes", uncommitted.bytes());
-        lines.stat("uncommitted_refusals", uncommitted.refusals());
+    public byte[] of(Budget uncommitted, Iterable<PartitionGroup> groups) {
+        lines.stat("uncommitted_bytes", uncommitted.usedBytes());
+        lines.stat("uncommitted_refusals", uncommitted.shortages());
         groups.forEach(this::group);
         return lines.end();
     }

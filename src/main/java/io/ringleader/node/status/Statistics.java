@@ -1,5 +1,6 @@
 package io.ringleader.node.status;
 
+import io.ringleader.budget.Ledger;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
@@ -25,13 +26,15 @@ public final class Statistics implements NodeQueries {
     private final NodeParts parts;
     private final Environment env;
     private final ClientServices services;
+    private final Ledger ledger;
     private final ItemStatistics itemStatistics;
     /** The reply to {@code version}; null until the first client asks. */
     private String version;
 
     private final SharedCalculation<Map<String, String>> digests = new SharedCalculation<>(this::calculateDigests);
 
-    public Statistics(NodeParts parts, ClientServices services) {
+    public Statistics(NodeParts parts, ClientServices services, Ledger ledger) {
+        this.ledger = ledger;
         this.parts = parts;
         env = parts.env();
         this.services = services;
@@ -85,7 +88,7 @@ public final class Statistics implements NodeQueries {
     }
 
     private void memory(StatsWriter writer, Consumer<byte[]> reply) {
-        new Inspection(parts, services).inspect(facts -> {
+        new Inspection(parts, services, ledger).inspect(facts -> {
             StatsLines lines = new StatsLines(writer);
             for (NodeFacts.Queue row : facts.queues()) {
                 lines.stat(row.name() + "_bytes", row.bytes());

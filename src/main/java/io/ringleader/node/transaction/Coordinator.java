@@ -1,5 +1,6 @@
 package io.ringleader.node.transaction;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -12,8 +13,10 @@ import io.ringleader.store.TransactionCommands;
 import io.ringleader.store.TransactionId;
 import io.ringleader.store.Vote;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -81,10 +84,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      *     keys of the other participants
      * @param entryMaxBytes limit for the size of one transaction, so that it fits into one log entry even if all its
      *     keys are in one partition
-     * @param maxBytes limit for all unfinished transactions together. Each transaction counts as its size plus
-     *     {@code maxBytes} / {@link #UNFINISHED_MAX}, so that many small transactions also reach the limit
+     * @param memory for all unfinished transactions together
      */
-    public record Settings(int self, long timeoutNanos, long patienceNanos, long entryMaxBytes, long maxBytes) {}
+    public record Settings(int self, long timeoutNanos, long patienceNanos, long entryMaxBytes, Budget.Size memory) {}
 
     public static final int UNFINISHED_MAX = 2_048;
     private static final int HOLDERS = 1_000_000_000;
@@ -93,6 +95,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private static final long LATER_NANOS = 50 * Clock.NANOS_PER_MILLI;
     private static final long IDLE_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
     private static final long FORGET_BYTES = 64;
+    /** How much memory a transaction takes in addition to its parts. */
+    private static final long OWN_BYTES = 1 << 10;
+
     private static final int MAX_BACKOFF_SHIFT = 6;
     /**
      * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
@@ -103,7 +108,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private static final int ORDERLY_FROM = 4;
 
     /** A transaction of a client, from its first attempt to the reply to the client. */
-    private final class Transaction {
+    private final class Transaction implements Budget.Waiter {
+        final Budget.Claim claim = budget.claim(this);
         final TransactionPlan plan;
         final long beganNanos;
         /** Null once the client has its reply. */
@@ -111,6 +117,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
         TransactionAttempt attempt;
         int attempts;
+        /** How many attempts have not finished. They all refer to the plan. */
+        int unfinishedAttempts;
         /**
          * Whether it is certain that no earlier request has committed the transaction. It is certain if the client has
          * given the transaction no name, or if the last attempt found that the name was not used yet.
@@ -122,6 +130,22 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             this.client = client;
             beganNanos = nowNanos;
             nameIsFree = plan.nameIn() == TransactionPlan.NO_NAME;
+        }
+
+        @Override
+        public void onGranted() {
+            attempt(this);
+        }
+
+        @Override
+        public void onOverdue() {
+            fail(this, busy(plan), false);
+        }
+
+        void releaseIfOver() {
+            if (client == null && unfinishedAttempts == 0) {
+                claim.release();
+            }
         }
 
         boolean isLate(long nowNanos) {
@@ -148,8 +172,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private final SortedSet<Integer> remembering = new TreeSet<>();
 
     private long lastNumber;
-    /** Memory of all unfinished attempts. */
-    private long bytes;
+    public final Budget budget;
+    /** The transactions of all unfinished attempts, by the number of the attempt. */
+    private final Map<Long, Transaction> ofAttempts = new HashMap<>();
     /** By partition: the memory of all attempts whose outcome the partition does not know yet. */
     private final long[] waitingBytes;
 
@@ -169,7 +194,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
                 config.timeouts().electionTimeoutMaxMillis() * Clock.NANOS_PER_MILLI,
                 config.limits().batchMaxBytes(),
-                config.limits().clientQueueMaxBytes());
+                config.limits().budgets().commits());
         RandomGenerator pauses = new SplittableRandom(env.random().nextLong());
         return new Coordinator(settings, env.clientLoop(), env.clock(), pauses, router);
     }
@@ -180,6 +205,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         this.clock = clock;
         this.random = random;
         this.router = router;
+        budget = new Budget(settings.memory, loop, settings.timeoutNanos / 2).withStuckLanes(router::isSilent);
         waitingBytes = new long[router.partitions()];
         unfinishedIn =
                 Stream.generate(TreeSet<Long>::new).limit(router.partitions()).toList();
@@ -198,14 +224,31 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             return;
         }
         Transaction transaction = new Transaction(plan, client, sinceNanos);
-        if (transactions.size() >= UNFINISHED_MAX || !haveRoom(plan, 1)) {
-            String where = Arrays.toString(plan.partitions());
-            fail(transaction, "busy, too many transactions are under way in partitions " + where, false);
+        if (transactions.size() >= UNFINISHED_MAX) {
+            fail(transaction, busy(plan), false);
             return;
         }
         transactions.add(transaction);
-        attempt(transaction);
+        int lane = slowest(plan);
+        if (transaction.claim.grow(plan.bytes() + OWN_BYTES, lane)) {
+            attempt(transaction);
+        } else if (lane != Budget.ANY && router.isSilent(lane)) {
+            transaction.onOverdue();
+        }
         ticker.start();
+    }
+
+    private static String busy(TransactionPlan plan) {
+        return "busy, too many transactions are under way in partitions " + Arrays.toString(plan.partitions());
+    }
+
+    /** Returns the partition for which most unfinished transactions wait. It is the transaction's lane in the budget. */
+    private int slowest(TransactionPlan plan) {
+        int slowest = Budget.ANY;
+        for (int partition : plan.partitions()) {
+            slowest = slowest == Budget.ANY || waitingBytes[partition] > waitingBytes[slowest] ? partition : slowest;
+        }
+        return slowest;
     }
 
     /**
@@ -225,7 +268,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      * of the other partitions.
      */
     public boolean haveRoom(TransactionPlan plan, int times) {
-        long freeBytes = settings.maxBytes - bytes;
+        long freeBytes = budget.waiters() > 0 ? 0 : budget.freeBytes() - plan.bytes();
         return Arrays.stream(plan.partitions()).allMatch(partition -> times * waitingBytes[partition] < freeBytes);
     }
 
@@ -235,7 +278,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
         transaction.attempts++;
         TransactionId id = new TransactionId(settings.self, router.incarnation(), ++lastNumber);
-        long takenBytes = transaction.plan.bytes() + settings.maxBytes / UNFINISHED_MAX;
+        long takenBytes = transaction.plan.bytes() + OWN_BYTES;
         transaction.attempt = new TransactionAttempt(
                 id,
                 transaction.plan,
@@ -248,7 +291,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         for (int partition : transaction.attempt.partitions()) {
             unfinishedIn.get(partition).add(id.number());
         }
-        bytes += transaction.attempt.bytes;
+        ofAttempts.put(id.number(), transaction);
+        transaction.unfinishedAttempts++;
         transaction.attempt.begin();
     }
 
@@ -305,7 +349,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     @Override
     public void onFinished(TransactionAttempt attempt) {
         unfinished.remove(attempt.id.number());
-        bytes -= attempt.bytes;
+        Transaction transaction = ofAttempts.remove(attempt.id.number());
+        transaction.unfinishedAttempts--;
+        transaction.releaseIfOver();
         lastFinishedNanos = clock.monotonicNanos();
         for (int partition : attempt.partitions()) {
             unfinishedIn.get(partition).remove(attempt.id.number());
@@ -412,6 +458,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         Client client = transaction.client;
         transaction.client = null;
         transactions.remove(transaction);
+        transaction.releaseIfOver();
         how.accept(client);
     }
 
@@ -520,7 +567,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     public void report(BiConsumer<String, Long> stat) {
         stat.accept("under_way", (long) transactions.size());
         stat.accept("unfinished", (long) unfinished.size());
-        stat.accept("bytes", bytes - unfinished.size() * (settings.maxBytes / UNFINISHED_MAX));
+        stat.accept(
+                "bytes",
+                unfinished.values().stream()
+                        .mapToLong(attempt -> attempt.bytes - OWN_BYTES)
+                        .sum());
         stat.accept("committed", done);
         stat.accept("repeated", repeated);
         stat.accept("refused", refused);

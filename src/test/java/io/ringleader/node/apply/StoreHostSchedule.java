@@ -2,6 +2,7 @@ package io.ringleader.node.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
@@ -83,7 +84,8 @@ public final class StoreHostSchedule {
             @Override
             public void onSizes(Map<Integer, Long> sizes, long heapBytes) {}
         });
-        host = new StoreHost(PARTITION + 1, storeLoop, world, Integer.MAX_VALUE, this::onBatchResult, raft);
+        host = new StoreHost(
+                PARTITION + 1, storeLoop, world, new Budget.Size("reads", 1 << 30, 1 << 30), this::onBatchResult, raft);
         host.add(PARTITION, new PartitionStore(PARTITION), 0);
         host.start();
     }

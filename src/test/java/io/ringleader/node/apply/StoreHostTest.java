@@ -2,6 +2,8 @@ package io.ringleader.node.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
@@ -35,8 +37,13 @@ class StoreHostTest {
     private final List<Integer> seen = new ArrayList<>();
     private final List<Long> answered = new ArrayList<>();
     private final LoopRef<StoreHost.Ticks> raft = new LoopRef<>(process.loop("raft", 0));
-    private final StoreHost host =
-            new StoreHost(3, storeLoop, world, 1_000, (node, response) -> answered.add(response.requestId()), raft);
+    private final StoreHost host = new StoreHost(
+            3,
+            storeLoop,
+            world,
+            new Budget.Size("reads", 1_000, 1_000),
+            (node, response) -> answered.add(response.requestId()),
+            raft);
 
     @BeforeEach
     void start() {
@@ -80,7 +87,7 @@ class StoreHostTest {
     void readersOfCapturesEndWhenOldVersionsTakeTheLastOfTheMemory() {
         host.add(0);
         host.add(1);
-        host.limitHeap(1 << 20);
+        host.limitHeap(1 << 20, ItemHeap.unlimited());
         fill(1);
         for (int reader = 1; reader <= 3; reader++) {
             int number = reader;

@@ -68,7 +68,7 @@ class LogWriterTest {
                 events.add("snapshot " + partition + "=" + point);
             }
         });
-        writer = new LogWriter(loop, world, disk, wal, 200 << 10, raft, snapshots);
+        writer = new LogWriter(loop, world, disk, wal, 200 << 10, 1 << 20, raft, snapshots);
         write(new Created(1, Configuration.NONE), new HardState(1, 1));
         events.clear();
     }

@@ -2,6 +2,7 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.lab.script.Settings;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.net.CapturedLog;
@@ -177,7 +178,8 @@ class MemorySharesTest {
     private static PartitionGroup follower(int partition) {
         Created created = new Created(1, new Configuration(0, List.of(1L, 2L, 3L)));
         Raft raft = new Raft(PersistentState.of(created), new Settings().config(), new Random(1), 0, StepObserver.NONE);
-        return new PartitionGroup(partition, List.of(2), raft, new UncommittedRoom(MUCH), null);
+        return new PartitionGroup(
+                partition, List.of(2), raft, new Budget(new Budget.Size("uncommitted", MUCH, 0), null, 0), null);
     }
 
     @Test

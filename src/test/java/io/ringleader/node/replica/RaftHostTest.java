@@ -497,7 +497,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest waiting = ask(write(10));
         remove();
         assertThat(statusOf(waiting)).isEqualTo(BatchResult.Status.LOST);
-        assertThat(host.uncommitted.bytes()).isZero();
+        assertThat(host.uncommitted.usedBytes()).isZero();
         release(snapshotLoop);
         assertThat(pieces).hasSize(1);
         long next = 1 + FURTHER_SERVER;
@@ -525,7 +525,7 @@ class RaftHostTest extends RaftHostHarness {
         for (int i = 0; i < Pending.USUAL_MAX + 2; i++) {
             ask(write(1));
         }
-        assertThat(host.uncommitted.bytes()).isGreaterThan(group.raft.uncommittedBytes() + Pending.BYTES);
+        assertThat(host.uncommitted.usedBytes()).isGreaterThan(group.raft.uncommittedBytes() + Pending.BYTES);
     }
 
     /** The replica was a leader, and is deleted while its last write still waits for the disk. */
@@ -534,11 +534,11 @@ class RaftHostTest extends RaftHostHarness {
         becomeLeader();
         logLoop.hold();
         ask(write(900));
-        assertThat(host.uncommitted.bytes()).isPositive();
+        assertThat(host.uncommitted.usedBytes()).isPositive();
         remove();
         release(logLoop);
         assertThat(deletedFiles).hasSize(1);
-        assertThat(host.uncommitted.bytes()).isZero();
+        assertThat(host.uncommitted.usedBytes()).isZero();
     }
 
     @Test

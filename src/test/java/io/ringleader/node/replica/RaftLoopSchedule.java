@@ -2,6 +2,7 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.lab.script.Settings;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.VirtualProcess;
@@ -53,6 +54,7 @@ import java.util.stream.IntStream;
  * a node counts uncommitted bytes only while it leads.
  */
 public final class RaftLoopSchedule {
+    private static final Budget.Size MIB = new Budget.Size("plenty", 1 << 20, 1 << 20);
     private static final int PARTITION = 2;
     private static final int NODES = 3;
     private static final int STEPS = 600;
@@ -165,14 +167,24 @@ public final class RaftLoopSchedule {
             router.set(new Router(id, 1, RING, router.loop(), world, new RouterSettings(1, 1, 1, 1, 1), null));
             files.set(new Files(this));
             log.set(openLog(log.loop(), created, raft, files));
-            StoreHost store = stores.set(new StoreHost(RING.partitions(), stores.loop(), world, 10_000, this, raft));
+            StoreHost store = stores.set(new StoreHost(
+                    RING.partitions(), stores.loop(), world, new Budget.Size("reads", 10_000, 10_000), this, raft));
             store.add(PARTITION, new PartitionStore(PARTITION), 0);
             host = raft.set(new RaftHost(
                     id,
                     RING,
                     loop,
                     world,
-                    new RaftLimits(1 << 20, 0, 1_000, 1 << 20, 1_000, 1 << 20),
+                    new RaftLimits(
+                            1 << 20,
+                            0,
+                            1_000,
+                            1 << 20,
+                            1_000,
+                            MIB,
+                            MIB,
+                            new Budget.Size("unapplied", 4_000, 4_000),
+                            MIB),
                     RaftTimes.of(40 * MILLI, CONFIG.electionTimeoutMinNanos()),
                     Set.of(),
                     new RaftFactory(
@@ -191,7 +203,7 @@ public final class RaftLoopSchedule {
                 WriteAheadLog wal = WriteAheadLog.open(disk, "wal", options, new Random(id), any -> 0)
                         .log();
                 wal.append(PARTITION, created);
-                return new LogWriter(logLoop, world, disk, wal, 1 << 30, raft, files);
+                return new LogWriter(logLoop, world, disk, wal, 1 << 30, 1 << 20, raft, files);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -203,7 +215,7 @@ public final class RaftLoopSchedule {
 
         /** Checks that this node counts the uncommitted bytes of the group only while it leads the group. */
         void checkRoom() {
-            assertThat(host.uncommitted.bytes())
+            assertThat(host.uncommitted.usedBytes())
                     .as("what node %d counts as uncommitted", id)
                     .isEqualTo(raft().isLeader() ? raft().uncommittedBytes() + group.earlyBytes() : 0);
         }

@@ -69,7 +69,7 @@ class StoreFeedTest extends RaftHostHarness {
         assertThat(host.groups()).isEmpty();
         storeLoop.release();
         world.runMillis(10);
-        assertThat(host.uncommitted.bytes()).isZero();
+        assertThat(host.uncommitted.usedBytes()).isZero();
 
         sent.clear();
         group = addGroup(preferring1(1));

@@ -9,13 +9,14 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.Result;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
     private final ClientSide side = new ClientSide();
-    private final ResultRoom room = new ResultRoom(0);
-    private final CommandQueue queue = new CommandQueue(side.router.room, room, side.stats);
+    private final ArrayDeque<Command> spare = new ArrayDeque<>();
+    private final CommandQueue queue = new CommandQueue(spare, side.stats);
 
     private String writeReplies() {
         ByteWriter out = new ByteWriter();
@@ -40,24 +41,24 @@ class CommandQueueTest {
         queue.setResult(queue.get(number), bytes, 0, bytes.length);
     }
 
-    /** The queue keeps 64 objects for the next commands. */
     @Test
-    void mostObjectsOfALongPipelineAreFreedWithItsLastAnswer() {
+    void anEmptyQueueKeepsNoCommands() {
         for (int i = 0; i < 1_000; i++) {
             addLine(Replies.OK);
         }
         writeReplies();
-        assertThat(queue.capacity()).isEqualTo(64);
+        assertThat(spare).hasSize(1_000);
+        assertThat(queue.chargedBytes()).isZero();
     }
 
     @Test
     void linesAreCountedWhileTheyWait() {
         long first = add(Operation.GET);
         addLine(new byte[1_000]);
-        assertThat(room.bytes()).isEqualTo(1_000);
+        assertThat(queue.resultBytes()).isEqualTo(1_000);
         result(first, ClientSide.code(Result.MISS));
         writeReplies();
-        assertThat(room.bytes()).isZero();
+        assertThat(queue.resultBytes()).isZero();
     }
 
     @Test
@@ -68,7 +69,7 @@ class CommandQueueTest {
         byte[] large = new byte[100_000];
         System.arraycopy(value, 0, large, 5, value.length);
         queue.setResult(queue.get(waiting), large, 5, 5 + value.length);
-        assertThat(room.bytes()).isEqualTo(value.length);
+        assertThat(queue.resultBytes()).isEqualTo(value.length);
         Arrays.fill(large, (byte) 0);
         result(first, ClientSide.code(Result.MISS));
         assertThat(writeReplies()).startsWith("VALUE a 0 10\r\n");

@@ -42,7 +42,7 @@ class IdleClientsTest {
 
     @Test
     void aClientWhoseCommandWaitsForRoomIsNotIdle() {
-        side.router.room.addKept(2 * ClientSide.QUEUE_MAX_BYTES);
+        ClientSide.exhaust(side.services.memory().commands);
         Client waiting = side.client().says("get" + " key".repeat(200) + "\r\n");
         side.world.runMillis(2_000);
         assertThat(side.asked).isEmpty();

@@ -159,27 +159,22 @@ class MultiKeyGetTest extends SessionHarness {
     @Test
     void aChangedValueIsRefusedEvenIfTheChangeWasFirstSeenInAnIgnoredResult() {
         hear();
-        ResultRoom room = side.services.resultRoom();
-        String value = "x".repeat(100);
-        client.says("get " + one + " " + one + " " + two + " " + two + "\r\n");
+        String large = "x".repeat(ClientSide.ANSWERS_MAX_BYTES + 100);
+        client.says("get " + one + " " + two + " " + two + "\r\n");
         // Only the first key has room. The get is accepted when all keys have arrived.
-        room.add(ClientSide.ANSWER_ROOM_BYTES);
-        answer(side.next(), HEARD, HEARD, value);
-        room.add(-ClientSide.ANSWER_ROOM_BYTES);
-        answer(side.next(), HEARD, HEARD, value);
-        // The third key is unchanged and has no room again. So the changed value of the last key is ignored.
-        Asked ofOne = side.next();
-        room.add(ClientSide.ANSWER_ROOM_BYTES);
+        answer(side.next(), HEARD, HEARD, large);
+        answer(side.next(), HEARD, HEARD, "b");
+        // The second key is unchanged but has no room again. So the changed value of the last key is ignored.
+        ClientSide.fill(side.services.memory().answers);
         ByteWriter both = new ByteWriter();
         byte[] name = two.getBytes(US_ASCII);
-        ResultWriter.value(both, name, 0, name.length, 0, 1, new byte[100], 0, 100);
-        ResultWriter.value(both, name, 0, name.length, 0, 2, new byte[100], 0, 100);
-        side.respond(BatchResult.ok(side.next().request().id(), 2, both.toByteArray())
-                .at(HEARD + 1, 0, new long[] {HEARD + 1, HEARD + 1}));
-        room.add(-ClientSide.ANSWER_ROOM_BYTES);
-        answer(ofOne, HEARD, HEARD, value);
-        side.respond(BatchResult.ok(side.next().request().id(), 2, both.toByteArray())
-                .at(HEARD + 1, 0, new long[] {HEARD + 1, HEARD + 1}));
+        ResultWriter.value(both, name, 0, name.length, 0, 1, new byte[20_000], 0, 20_000);
+        ResultWriter.value(both, name, 0, name.length, 0, 2, new byte[1], 0, 1);
+        for (int i = 0; i < 2; i++) {
+            side.respond(BatchResult.ok(side.next().request().id(), 2, both.toByteArray())
+                    .at(HEARD + 1, 0, new long[] {HEARD + 1, HEARD + 1}));
+        }
+
         assertThat(client.heard()).contains("SERVER_ERROR not read: a transaction has changed");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Bank;
 import io.ringleader.node.BatchResult.Status;
+import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
 import io.ringleader.store.Result;
@@ -11,14 +12,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what happens to the commands that a client has sent behind a command that fails or ends the connection. */
 class SessionInputTest extends SessionHarness {
-    /** Lets clients send transactions that nobody answers, until a partition has no room for more. */
+    /** Lets a transaction wait for its partition for a long time, while other transactions take all room. */
     private void fillWithTransactions() {
-        String large = "set " + key + " 0 0 7000\r\n" + "x".repeat(7_000);
-        String heard = "";
-        for (int i = 0; i < 10 && heard.isEmpty(); i++) {
-            heard = side.client().says(Bank.transaction(large) + "\r\n").heard();
-        }
-        assertThat(heard).contains("busy, too many transactions");
+        side.client().says(Bank.transaction("delete " + key) + "\r\n");
+        side.world.runMillis(ClientSide.ATTEMPT_MILLIS + 50);
+        ClientSide.exhaust(side.coordinator.budget);
         side.asked.clear();
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.memcached.BinaryPackets;
 import io.ringleader.node.Bank;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.BatchResult.Status;
@@ -74,7 +75,7 @@ class StepsTest extends SessionHarness {
 
     @Test
     void aLargeSetIsSentWhileThePipelinesOfOthersTakeAllRoom() {
-        side.router.room.addKept(ClientSide.QUEUE_MAX_BYTES / 2);
+        ClientSide.fill(side.services.memory().commands);
         client.says(set(other, 8_000).repeat(3));
         for (int i = 0; i < 3; i++) {
             side.answer(side.next(), Result.STORED);
@@ -85,7 +86,7 @@ class StepsTest extends SessionHarness {
     @Test
     void errorsWithoutAnswersDoNotFillTheQueue() {
         client.says("get " + key + "\r\n" + "incr k x noreply\r\n".repeat(1_000));
-        assertThat(side.router.room.bytes()).isLessThan(1_000);
+        assertThat(side.services.memory().commands.usedBytes()).isLessThan(1_000);
     }
 
     @Test
@@ -97,24 +98,26 @@ class StepsTest extends SessionHarness {
 
     @Test
     void aRepeatedMetaGetDoesNotReportItsOwnFirstRead() {
-        side.services.resultRoom().add(ClientSide.ANSWER_ROOM_BYTES);
-        client.says("get " + other + "\r\nmg " + key + " h l\r\n");
+        ClientSide.fill(side.services.memory().answers);
+        client.says("get " + other + "\r\nmg " + key + " h l v\r\n");
         Asked first = side.next();
-        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(key, 0, 1, 70)));
+        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(key, ResultBits.VALUE, 100, 70)));
         side.answer(first, Result.MISS);
-        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(key, ResultBits.HIT_BEFORE, 1, 0)));
-        assertThat(client.heard()).isEqualTo("END\r\nHD h0 l70\r\n");
+        side.respond(BatchResult.ok(
+                side.next().request().id(), 1, ClientSide.item(key, ResultBits.HIT_BEFORE | ResultBits.VALUE, 100, 0)));
+        assertThat(client.heard()).startsWith("END\r\nVA 100 h0 l70\r\n");
     }
 
     /** Otherwise the session would take the ignored result for the result of the repeated read. */
     @Test
     void theNextStepWaitsForIgnoredResults() {
-        client.says("stats\r\nget " + key + "\r\nget " + other + "\r\n");
-        Asked hasNoRoom = side.next();
+        client.says("get " + key + "\r\nget " + key + "\r\nget " + other + "\r\n");
+        Asked both = side.next();
         Asked ignored = side.next();
-        side.respond(BatchResult.ok(hasNoRoom.request().id(), 1, ClientSide.value(key, ClientSide.ANSWERS_MAX_BYTES)));
-        side.loop.execute(() -> side.statsAnswer.accept(new byte[0]));
-        side.settle();
+        ClientSide.fill(side.services.memory().answers);
+        byte[] hasNoRoom = ClientSide.value(key, 20_000);
+        side.respond(
+                BatchResult.ok(both.request().id(), 2, BinaryPackets.join(ClientSide.code(Result.MISS), hasNoRoom)));
         assertThat(side.asked).isEmpty();
         side.answer(ignored, Result.MISS);
         assertThat(side.next().request().partition()).isZero();

@@ -51,7 +51,7 @@ class DiskWatchTest {
         LoopRef<LogWriter.Listener> raft = new LoopRef<>(clientLoop);
         raft.set(new Nobody());
         LoopRef<LogWriter> writer = new LoopRef<>(logLoop);
-        writer.set(new LogWriter(logLoop, world, disk, wal, 1 << 20, raft, null));
+        writer.set(new LogWriter(logLoop, world, disk, wal, 1 << 20, 1 << 20, raft, null));
         watch = new DiskWatch(clientLoop, disk, writer);
         clientLoop.execute(watch::start);
         world.runMillis(5_500);

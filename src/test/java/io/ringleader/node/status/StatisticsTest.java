@@ -3,6 +3,8 @@ package io.ringleader.node.status;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
+import io.ringleader.budget.Ledger;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
@@ -55,7 +57,8 @@ class StatisticsTest {
     }
 
     private Statistics statistics() {
-        StoreHost store = new StoreHost(PARTITIONS, storeLoop, world, 1_000, (node, response) -> {}, null);
+        StoreHost store = new StoreHost(
+                PARTITIONS, storeLoop, world, new Budget.Size("reads", 1_000, 1_000), (node, response) -> {}, null);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             store.add(partition, new PartitionStore(partition), 0);
         }
@@ -94,7 +97,8 @@ class StatisticsTest {
                         null,
                         null,
                         null),
-                null);
+                null,
+                new Ledger(List.of()));
     }
 
     /** Reading the facts about a process opens a file, and many clients send {@code version} as a ping. */

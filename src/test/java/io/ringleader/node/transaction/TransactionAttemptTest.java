@@ -165,11 +165,13 @@ class TransactionAttemptTest {
     @Test
     void aStuckPartitionLeavesRoomForOtherTransactions() {
         String set = "set " + name + " 0 0 60\r\n" + "x".repeat(60);
-        String heard = "";
-        for (int i = 0; i < 300 && heard.isEmpty(); i++) {
-            heard = side.client().says(Bank.transaction(set) + "\r\n").heard();
+        for (int i = 0; i < 100; i++) {
+            side.client().says(Bank.transaction(set) + "\r\n");
         }
-        assertThat(heard).contains("busy, too many transactions are under way in partitions [0]");
+
+        side.world.runMillis(ClientSide.ATTEMPT_MILLIS + 50);
+        assertThat(side.client().says(Bank.transaction(set) + "\r\n").heard())
+                .contains("busy, too many transactions are under way in partitions [0]");
         side.asked.clear();
         client.says(Bank.transaction("delete " + key) + "\r\n");
         answer(Op.PREPARE, Vote.YES);

@@ -2,9 +2,10 @@ package io.ringleader.store;
 
 /**
  * Limits how much memory the prepared transactions of a partition take: the parts of transactions, and the old versions
- * of items that runs save. All replicas must decide alike, so the limit depends only on the entries of the log.
+ * of items that runs save. All replicas must decide alike, so the limit depends only on the entries of the log. For
+ * this reason, it is a rule of the state machine, and not one of the budgets of a node.
  */
-final class PreparedRoom {
+final class PreparedLimit {
     /** The limit with the {@linkplain CommandBatch#RULES rules} 0. */
     private static final long FIXED_BYTES = 32L << 20;
     /**
@@ -20,7 +21,7 @@ final class PreparedRoom {
     private byte rules = CommandBatch.RULES;
     private long bytes;
 
-    PreparedRoom(Items items) {
+    PreparedLimit(Items items) {
         this.items = items;
     }
 

@@ -3,9 +3,11 @@ package io.ringleader.node.replica;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.memcached.TextReplies;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult.Status;
+import io.ringleader.node.ClientSide;
 import io.ringleader.node.apply.Pending.ReadWork;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.status.RaftStatistics;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limit for the uncommitted entries of a node. Two partitions of node 1 of 3 share this limit. */
-class UncommittedRoomTest extends RaftHostHarness {
+class UncommittedTest extends RaftHostHarness {
     private static final int VALUE_BYTES = 900;
 
     private PartitionGroup other;
@@ -49,22 +51,16 @@ class UncommittedRoomTest extends RaftHostHarness {
     }
 
     private long uncommittedBytes() {
-        return host.uncommitted.bytes();
+        return host.uncommitted.usedBytes();
     }
 
-    /**
-     * Writes to one partition until it has no more room for uncommitted entries. The node still has room for one write
-     * of another partition.
-     */
+    /** Writes to one partition until it has no more room for uncommitted entries. */
     private void fillBy(PartitionGroup target) {
         Status refused = null;
         while (refused == null) {
             refused = statusOfWrite(target, VALUE_BYTES);
         }
         assertThat(refused).isEqualTo(Status.BUSY);
-        assertThat(host.uncommitted.refusals())
-                .as("refusals because of the limit of the node")
-                .isZero();
     }
 
     private Status statusOfWrite(PartitionGroup target, int valueBytes) {
@@ -72,27 +68,21 @@ class UncommittedRoomTest extends RaftHostHarness {
     }
 
     @Test
-    void aProposalThatIsAByteTooLargeIsRefused() {
+    void aProposalWithoutRoomIsRefusedUntilThereIsRoom() {
         leadBoth();
-        fillBy(group);
-        int overheadBytes = group.raft.entry(group.raft.lastIndex()).length() - VALUE_BYTES;
-        int leftBytes = (int) (UNCOMMITTED_MAX_BYTES - uncommittedBytes()) - overheadBytes;
-
-        assertThat(statusOfWrite(other, leftBytes + 1)).isEqualTo(Status.BUSY);
-        assertThat(statusOfWrite(other, leftBytes)).isNull();
+        List<Budget.Claim> others = fillTheRest();
+        assertThat(statusOfWrite(other, VALUE_BYTES)).isEqualTo(Status.BUSY);
+        others.forEach(Budget.Claim::release);
+        assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
     }
 
     @Test
     void proposalsOfOneBurstCountAtOnce() {
         leadBoth();
-        List<BatchRequest> writes = List.of(
-                write(group, VALUE_BYTES),
-                write(other, VALUE_BYTES),
-                write(group, VALUE_BYTES),
-                write(other, VALUE_BYTES),
-                write(group, VALUE_BYTES));
+        ClientSide.fill(host.uncommitted);
+        List<BatchRequest> writes = List.of(write(group, 100), write(other, 100));
         onLoop(() -> writes.forEach(host::onRequest));
-        assertThat(writes).extracting(this::statusOf).containsExactly(null, null, null, null, Status.BUSY);
+        assertThat(writes).extracting(this::statusOf).containsExactly(null, Status.BUSY);
     }
 
     @Test
@@ -106,14 +96,12 @@ class UncommittedRoomTest extends RaftHostHarness {
     }
 
     @Test
-    void aProposalLargerThanTheRoomIsTakenWhenItIsEmpty() {
+    void aProposalLargerThanTheRoomIsTakenIfTheReserveIsFree() {
         leadBoth();
-        assertThat(statusOfWrite(other, 0)).isNull();
+        assertThat(statusOfWrite(other, UNCOMMITTED_MAX_BYTES)).isNull();
         assertThat(statusOfWrite(group, UNCOMMITTED_MAX_BYTES)).isEqualTo(Status.BUSY);
         acknowledge(other);
-
         assertThat(statusOfWrite(group, UNCOMMITTED_MAX_BYTES)).isNull();
-        assertThat(statusOfWrite(other, 0)).isEqualTo(Status.BUSY);
     }
 
     /** Suppose a node has restarted, and its store still applies a long log. */
@@ -122,7 +110,7 @@ class UncommittedRoomTest extends RaftHostHarness {
         storeLoop.hold();
         leadBoth();
         assertThat(statusOfWrite(group, UNCOMMITTED_MAX_BYTES)).isNull();
-        assertThat(statusOfWrite(other, 0)).isEqualTo(Status.BUSY);
+        assertThat(statusOfWrite(other, UNCOMMITTED_MAX_BYTES)).isEqualTo(Status.BUSY);
     }
 
     @Test
@@ -137,9 +125,9 @@ class UncommittedRoomTest extends RaftHostHarness {
         assertThat(uncommittedBytes()).isPositive().isEqualTo(group.raft.uncommittedBytes());
     }
 
-    private void fillTheRest() {
-        assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
-        assertThat(statusOfWrite(other, VALUE_BYTES)).isEqualTo(Status.BUSY);
+    /** Takes all room that is left, as further partitions might. */
+    private List<Budget.Claim> fillTheRest() {
+        return ClientSide.exhaust(host.uncommitted);
     }
 
     @Test
@@ -152,11 +140,9 @@ class UncommittedRoomTest extends RaftHostHarness {
         }
         world.runMillis(1);
         assertThat(group.raft.commitIndex()).isEqualTo(group.raft.lastIndex());
-        fillTheRest();
-
+        assertThat(uncommittedBytes()).isGreaterThan(VALUE_BYTES);
         release(logLoop);
-
-        assertThat(statusOfWrite(other, VALUE_BYTES)).isNull();
+        assertThat(uncommittedBytes()).isZero();
     }
 
     @Test
@@ -199,13 +185,11 @@ class UncommittedRoomTest extends RaftHostHarness {
         leadBoth();
         lead(healthy);
         fillBy(group);
-        fillTheRest();
-
-        for (int millis = 0; millis < 6_000; millis += 10) {
+        fillBy(other);
+        for (int millis = 0; millis < 500; millis += 10) {
             receive(group, "2>1 HeartbeatReply t" + group.raft.term() + " round 0");
             receive(other, "2>1 HeartbeatReply t" + other.raft.term() + " round 0");
-            assertThat(statusOfWrite(healthy, VALUE_BYTES)).isNull();
-            assertThat(statusOfWrite(healthy, VALUE_BYTES)).isEqualTo(Status.BUSY);
+            assertThat(statusOfWrite(healthy, 0)).isNull();
             acknowledge(healthy);
             world.runMillis(10);
         }
@@ -218,17 +202,17 @@ class UncommittedRoomTest extends RaftHostHarness {
         leadBoth();
         fillBy(group);
         fillTheRest();
-        long refusals = host.uncommitted.refusals();
+        long refusals = host.uncommitted.shortages();
         loop.execute(() -> host.transferLeadership(other.partition, 2));
 
         assertThat(statusOfWrite(other, VALUE_BYTES)).isEqualTo(Status.NOT_LEADER);
-        assertThat(host.uncommitted.refusals()).isEqualTo(refusals);
+        assertThat(host.uncommitted.shortages()).isEqualTo(refusals);
     }
 
     @Test
     void aTickWithoutRoomInTheNodeIsRefusedAsBusy() {
         leadBoth();
-        assertThat(statusOfWrite(group, UNCOMMITTED_MAX_BYTES)).isNull();
+        fillTheRest();
         BatchRequest read = read();
         onLoop(() -> host.onTickNeeded(other.partition, new ReadWork(read, 1), Long.MAX_VALUE / 4));
         assertThat(statusOf(read)).isEqualTo(Status.BUSY);
@@ -238,13 +222,13 @@ class UncommittedRoomTest extends RaftHostHarness {
     void statsRaftSaysHowMuchIsUncommitted() {
         leadBoth();
         fillBy(group);
-        fillTheRest();
-        long bytes = group.raft.uncommittedBytes() + other.raft.uncommittedBytes();
+        long bytes = group.raft.uncommittedBytes();
         byte[] stats = new RaftStatistics(
                         TextReplies.STATS,
                         new StoreHost.StoreFacts(Map.of(), new StoreCounters(), 0, new StoreHost.Memory(0, 0, 0, 0)))
                 .of(host.uncommitted, host.groups());
         assertThat(new String(stats, US_ASCII))
-                .startsWith("STAT uncommitted_bytes " + bytes + "\r\nSTAT uncommitted_refusals 1\r\n");
+                .startsWith("STAT uncommitted_bytes " + bytes + "\r\nSTAT uncommitted_refusals "
+                        + host.uncommitted.shortages() + "\r\n");
     }
 }

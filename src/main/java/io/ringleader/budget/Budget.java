@@ -1,0 +1,365 @@
+package io.ringleader.budget;
+
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.Ticker;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A limit in bytes that many holders share. Each holder has a {@link Claim}, and takes bytes before it uses them. A
+ * budget has a <i>common part</i> and a <i>reserve</i>, and follows four rules:
+ *
+ * <ol>
+ *   <li>Bytes belong to a <i>lane</i>, usually a partition. A lane gets more of the common part only while it holds less
+ *       than is free. Suppose a partition is dead: its commands take at most half, and leave the rest to other lanes.
+ *   <li>A holder that gets nothing waits. The waiters of a lane are served in the order of their arrival.
+ *   <li>The oldest waiter gets the whole reserve, which is large enough for any one request. So each waiter gets its
+ *       turn, however much the other holders need. A lane that is stuck never gets the reserve.
+ *   <li>Bytes that a holder can do without, such as for reading ahead, are one more lane. Nobody waits for them.
+ * </ol>
+ *
+ * <p>Only one loop uses a budget. Other threads may read its numbers, which are then a little old.
+ */
+public final class Budget {
+    private static final Logger log = LoggerFactory.getLogger(Budget.class);
+    /** The lane of a request that waits for no particular partition. In this lane, each holder counts by itself. */
+    public static final int ANY = -1;
+
+    /** While somebody waits, the budget looks at its waiters this many times within their patience. */
+    private static final int LOOKS = 20;
+    /** A request of at most 1 / SMALL_SHARE of the common part is small. Large requests leave that much free. */
+    private static final int SMALL_SHARE = 16;
+
+    /** One row in the table of a node's memory. */
+    public record Size(String name, long commonBytes, long reserveBytes) {
+        public long limitBytes() {
+            return commonBytes + reserveBytes;
+        }
+    }
+
+    /** The holder of a claim that may wait. The budget calls these methods in a task of their own. */
+    public interface Waiter {
+        /** Called when the claim holds the bytes for which it has waited. */
+        void onGranted();
+
+        /** Called again and again once the patience is over or the lane is stuck. The holder may then stop waiting. */
+        default void onOverdue() {}
+    }
+
+    private final Size size;
+    private final long smallBytes;
+    private final Loop loop;
+    private final long patienceNanos;
+    private final Ticker looks;
+    private final Set<Claim> waiters = new LinkedHashSet<>();
+    private final List<Runnable> whileShort = new ArrayList<>();
+    private IntPredicate isStuck = lane -> false;
+
+    // By lane + 1
+    private long[] laneBytes = new long[1];
+    private int[] laneWaiters = new int[1];
+
+    private long commonBytes;
+    /** The part of {@link #commonBytes} that belongs to no lane, because its holders could do without it. */
+    private long optionalBytes;
+    /** Null while the reserve is free. */
+    private Claim reserveHolder;
+
+    private long usedBytes;
+    private long peakBytes;
+    private long shortages;
+    private boolean isServeDue;
+
+    /** @param patienceNanos how long a holder waits until it is {@linkplain Waiter#onOverdue overdue} */
+    public Budget(Size size, Loop loop, long patienceNanos) {
+        this.size = size;
+        this.loop = loop;
+        this.patienceNanos = patienceNanos;
+        smallBytes = size.commonBytes() / SMALL_SHARE;
+        looks = new Ticker(loop, patienceNanos / LOOKS, this::look);
+    }
+
+    /** Sets the function that says whether a lane is stuck: its holders will not release their bytes soon. */
+    public Budget withStuckLanes(IntPredicate stuck) {
+        isStuck = stuck;
+        return this;
+    }
+
+    /** Adds a task that runs at intervals while somebody waits. It may end holders that make no progress. */
+    public void whileShort(Runnable task) {
+        whileShort.add(task);
+    }
+
+    public Claim claim(Waiter waiter) {
+        return new Claim(waiter);
+    }
+
+    /** Returns a claim for a holder that never waits. */
+    public Claim claim() {
+        return new Claim(null);
+    }
+
+    public Size size() {
+        return size;
+    }
+
+    public long patienceNanos() {
+        return patienceNanos;
+    }
+
+    public long usedBytes() {
+        return usedBytes;
+    }
+
+    /** Returns the highest value that {@link #usedBytes} has had. */
+    public long peakBytes() {
+        return peakBytes;
+    }
+
+    /** Returns how much of the common part is free. */
+    public long freeBytes() {
+        return size.commonBytes() - commonBytes;
+    }
+
+    public int waiters() {
+        return waiters.size();
+    }
+
+    /** Returns how often a holder had to wait or was refused. */
+    public long shortages() {
+        return shortages;
+    }
+
+    private boolean fits(long heldBytes, long bytes) {
+        return heldBytes + bytes + Math.min(bytes, smallBytes) <= freeBytes();
+    }
+
+    private boolean isStuck(int lane) {
+        return lane != ANY && isStuck.test(lane);
+    }
+
+    private void addLane(int lane) {
+        if (lane + 1 >= laneBytes.length) {
+            laneBytes = Arrays.copyOf(laneBytes, lane + 2);
+            laneWaiters = Arrays.copyOf(laneWaiters, lane + 2);
+        }
+    }
+
+    private void serveSoon() {
+        if (!isServeDue && !waiters.isEmpty()) {
+            isServeDue = true;
+            loop.execute(this::serve);
+        }
+    }
+
+    private void serve() {
+        isServeDue = false;
+        boolean[] isBlocked = new boolean[laneBytes.length];
+        List<Claim> granted = new ArrayList<>();
+        for (Claim claim : waiters) {
+            int lane = claim.wantedLane;
+            if (!isBlocked[lane + 1] && claim.grant(Math.max(0, claim.wantedBytes - claim.bytes()), lane, true)) {
+                granted.add(claim);
+            } else {
+                isBlocked[lane + 1] = true;
+            }
+        }
+        granted.forEach(Claim::leaveQueue);
+        granted.forEach(claim -> claim.waiter.onGranted());
+    }
+
+    private boolean look() {
+        for (Claim claim : List.copyOf(waiters)) {
+            if (claim.isWaiting && (++claim.looked >= LOOKS || isStuck(claim.wantedLane))) {
+                claim.waiter.onOverdue();
+            }
+        }
+        if (!waiters.isEmpty()) {
+            whileShort.forEach(Runnable::run);
+            serveSoon(); // a lane may no longer be stuck
+        }
+        return !waiters.isEmpty();
+    }
+
+    /** The bytes that one holder has of the budget. */
+    public final class Claim {
+        private final Waiter waiter;
+        private int lane = ANY;
+        private long inLaneBytes;
+        private long inReserveBytes;
+        private long ownOptionalBytes;
+
+        private boolean isWaiting;
+        /** The total for which the claim waits. */
+        private long wantedBytes;
+
+        private int wantedLane;
+        private int looked;
+
+        private Claim(Waiter waiter) {
+            this.waiter = waiter;
+        }
+
+        public long bytes() {
+            return inLaneBytes + inReserveBytes + ownOptionalBytes;
+        }
+
+        public boolean isWaiting() {
+            return isWaiting;
+        }
+
+        /**
+         * Grows to this total if there is plenty of room, and returns whether the claim has the total. Use this method
+         * for bytes that the holder can do without. While other holders wait, only small totals are granted.
+         */
+        public boolean growIfSpare(long totalBytes) {
+            long bytes = totalBytes - bytes();
+            if (bytes <= 0) {
+                return true;
+            }
+            if ((totalBytes > smallBytes && !waiters.isEmpty()) || !fits(optionalBytes + bytes(), bytes)) {
+                return false;
+            }
+            ownOptionalBytes += bytes;
+            optionalBytes += bytes;
+            commonBytes += bytes;
+            used(bytes);
+            return true;
+        }
+
+        /** Grows to this total if that needs no waiting, and returns whether the claim has the total. */
+        public boolean growNow(long totalBytes, int toLane) {
+            long bytes = totalBytes - bytes();
+            if (bytes <= 0) {
+                return true;
+            }
+            addLane(toLane);
+            boolean isNext = laneWaiters[toLane + 1] == 0 || reserveHolder == this;
+            if ((isNext && grant(bytes, toLane, waiters.isEmpty())) || (toLane == ANY && growIfSpare(totalBytes))) {
+                return true;
+            }
+            shortages++;
+            return false;
+        }
+
+        /**
+         * Grows to this total and returns true, or begins to wait and returns false. A claim that already waits keeps
+         * its place, and returns false.
+         */
+        public boolean grow(long totalBytes, int toLane) {
+            if (isWaiting) {
+                return false;
+            }
+            if (growNow(totalBytes, toLane)) {
+                return true;
+            }
+            isWaiting = true;
+            wantedBytes = totalBytes;
+            wantedLane = toLane;
+            looked = 0;
+            waiters.add(this);
+            laneWaiters[toLane + 1]++;
+            looks.start();
+            if (reserveHolder == null) {
+                serveSoon();
+            }
+            return false;
+        }
+
+        /**
+         * A request that is larger than the whole reserve gets the reserve, too, and exceeds the limit. Suppose an
+         * operator has lowered the largest size of a value: clients must still be able to read the old values.
+         */
+        private boolean grant(long bytes, int toLane, boolean mayGetReserve) {
+            boolean fitsReserve = reserveHolder == this && inReserveBytes + bytes <= size.reserveBytes();
+            if (bytes == 0 || fits(heldIn(toLane), bytes)) {
+                addToLane(bytes, toLane);
+            } else if (fitsReserve || (reserveHolder == null && mayGetReserve && !isStuck(toLane))) {
+                addToLane(0, toLane);
+                reserveHolder = this;
+                inReserveBytes += bytes;
+            } else {
+                return false;
+            }
+            used(bytes);
+            return true;
+        }
+
+        private long heldIn(int ofLane) {
+            return ofLane == ANY ? inLaneBytes + ownOptionalBytes : laneBytes[ofLane + 1];
+        }
+
+        /** All bytes of a claim count in the lane of its last request. */
+        private void addToLane(long bytes, int toLane) {
+            laneBytes[lane + 1] -= inLaneBytes;
+            lane = toLane;
+            inLaneBytes += bytes;
+            laneBytes[lane + 1] += inLaneBytes;
+            commonBytes += bytes;
+        }
+
+        private void used(long bytes) {
+            usedBytes += bytes;
+            if (usedBytes > size.limitBytes() && peakBytes <= size.limitBytes()) {
+                log.warn(
+                        "The budget \"{}\" is above its limit of {} bytes, because one holder needs {}. Do all nodes have the"
+                                + " same heap and item_max_bytes as when the values were stored?",
+                        size.name(),
+                        size.limitBytes(),
+                        bytes());
+            }
+            peakBytes = Math.max(peakBytes, usedBytes);
+        }
+
+        /** Releases all bytes above this total. The bytes of the reserve are the first that become free. */
+        public void shrink(long totalBytes) {
+            long bytes = bytes() - totalBytes;
+            if (bytes <= 0) {
+                return;
+            }
+            if (totalBytes < 0) {
+                throw new IllegalArgumentException("A claim on " + size.name() + " cannot hold " + totalBytes + ".");
+            }
+            usedBytes -= bytes;
+            long ofReserve = Math.min(bytes, inReserveBytes);
+            long ofLane = Math.min(bytes - ofReserve, inLaneBytes);
+            long ofOptional = bytes - ofReserve - ofLane;
+            inReserveBytes -= ofReserve;
+            addToLane(-ofLane, lane);
+            ownOptionalBytes -= ofOptional;
+            optionalBytes -= ofOptional;
+            commonBytes -= ofOptional;
+            if (reserveHolder == this && (inReserveBytes == 0 || fits(heldIn(lane), inReserveBytes))) {
+                addToLane(inReserveBytes, lane);
+                inReserveBytes = 0;
+                reserveHolder = null;
+            }
+            serveSoon();
+        }
+
+        public void stopWaiting() {
+            if (isWaiting) {
+                leaveQueue();
+                serveSoon();
+            }
+        }
+
+        private void leaveQueue() {
+            isWaiting = false;
+            waiters.remove(this);
+            laneWaiters[wantedLane + 1]--;
+        }
+
+        /** Stops waiting, and releases all bytes. The claim may be used again. */
+        public void release() {
+            stopWaiting();
+            shrink(0);
+        }
+    }
+}

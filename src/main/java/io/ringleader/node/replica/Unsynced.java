@@ -1,0 +1,61 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.raft.Message.AppendEntries;
+import java.util.ArrayDeque;
+
+/**
+ * Claims memory for the entries that this node receives as a follower, until they are on its disk. A leader commits with
+ * the faster followers, so nothing else slows the leader down to the speed of this disk.
+ */
+final class Unsynced {
+    /** The entries of one message. These objects are used again. */
+    private final class Received {
+        final Budget.Claim claim = budget.claim();
+        /** The write that contains the entries. */
+        long token;
+    }
+
+    final Budget budget;
+    private final LogGate gate;
+    private final ArrayDeque<Received> spare = new ArrayDeque<>();
+    private final ArrayDeque<Received> ofThisBurst = new ArrayDeque<>();
+    private final ArrayDeque<Received> written = new ArrayDeque<>();
+    private long durableToken;
+
+    Unsynced(Budget budget, LogGate gate) {
+        this.budget = budget;
+        this.gate = gate;
+    }
+
+    /** Returns whether the entries of this message have room. If not, the caller drops the message. */
+    boolean admits(AppendEntries message) {
+        if (message.entries().isEmpty()) {
+            return true;
+        }
+        Received received = spare.isEmpty() ? new Received() : spare.pop();
+        boolean hasRoom = received.claim.growNow(StoreFeed.sizeBytes(message.entries()), Budget.ANY);
+        (hasRoom ? ofThisBurst : spare).add(received);
+        if (budget.usedBytes() > budget.size().commonBytes() / 4) {
+            gate.hurry();
+        }
+        return hasRoom;
+    }
+
+    /** Called when the groups have added their records to the gate. */
+    void atEndOfBurst() {
+        while (!ofThisBurst.isEmpty()) {
+            ofThisBurst.peek().token = gate.token();
+            written.add(ofThisBurst.poll());
+        }
+        onDurable(durableToken);
+    }
+
+    void onDurable(long token) {
+        durableToken = token;
+        while (!written.isEmpty() && written.peek().token <= token) {
+            written.peek().claim.release();
+            spare.push(written.poll());
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.ringleader.node.session;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.loop.Loop;
+import io.ringleader.node.routing.Router;
+import java.util.ArrayDeque;
+
+/**
+ * The memory that all sessions of a node share. The lanes of its budgets are the partitions, and one more lane is for the
+ * commands of several partitions.
+ *
+ * <p>A session waits for a budget only for its first command. It reads further commands, and keeps their results, only
+ * while there is spare room. So a session that waits holds nothing that it could give up.
+ */
+public final class ClientMemory {
+    public final Budget commands;
+    public final Budget answers;
+    final int severalPartitions;
+    final ArrayDeque<Command> spareCommands = new ArrayDeque<>();
+
+    public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long patienceNanos, Router router) {
+        severalPartitions = router.partitions();
+        this.commands = new Budget(commands, loop, patienceNanos)
+                .withStuckLanes(lane -> lane != severalPartitions && router.isStuck(lane));
+        this.answers = new Budget(answers, loop, patienceNanos).withStuckLanes(router::isStuck);
+    }
+}

@@ -1,0 +1,173 @@
+package io.ringleader.node.session;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.budget.Ledger;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.ClientSide;
+import io.ringleader.node.ClientSide.Asked;
+import io.ringleader.node.ClientSide.Client;
+import io.ringleader.node.SessionHarness;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CommandReader;
+import io.ringleader.store.Result;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests what clients notice when the budgets of the sessions are short. The test answers for the partitions. */
+class SessionMemoryTest extends SessionHarness {
+    private static final String BUSY = "busy, other clients take all memory for this request\r\n";
+
+    private final Budget commands = side.services.memory().commands;
+    private final Budget answers = side.services.memory().answers;
+    private final Budget open = side.services.transactions().open;
+    private final Ledger ledger = new Ledger(List.of(commands, answers, open));
+
+    @AfterEach
+    void noBudgetWasExceeded() {
+        assertThat(ledger.exceeded()).isEmpty();
+    }
+
+    private static String set(String key, int valueBytes) {
+        return "set " + key + " 0 0 " + valueBytes + "\r\n" + "x".repeat(valueBytes) + "\r\n";
+    }
+
+    private void answerWithValues(Asked asked, int valueBytes, long changedAt) {
+        byte[] bytes = asked.request().bytes();
+        CommandReader reader = new CommandReader().reset(bytes, 0, bytes.length);
+        ByteWriter results = new ByteWriter();
+        while (reader.next()) {
+            byte[] value =
+                    ClientSide.value(new String(bytes, reader.keyOffset(), reader.keyLength(), US_ASCII), valueBytes);
+            results.putBytes(value, 0, value.length);
+        }
+        side.respond(BatchResult.ok(asked.request().id(), asked.request().commandCount(), results.toByteArray())
+                .at(changedAt, 0, new long[] {changedAt}));
+    }
+
+    private void runPastTheTimeout() {
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 200);
+    }
+
+    @Test
+    void manyGetsOfLargeValuesAreAllAnsweredWithinTheBudget() {
+        List<Client> clients = IntStream.range(0, 100)
+                .mapToObj(i -> side.client().says("get " + key + " " + other + " " + key + "\r\n"))
+                .toList();
+        side.answerAll(asked -> answerWithValues(asked, 8_000, 0));
+        assertThat(clients)
+                .allSatisfy(each -> assertThat(each.heard().split("VALUE")).hasSize(4));
+        assertThat(ledger.held()).isEmpty();
+    }
+
+    @Test
+    void aGatIsSentOnlyWhenItsResultHasRoom() {
+        List<Budget.Claim> others = ClientSide.exhaust(answers);
+        client.says("gat 0 " + key + " " + other + "\r\n");
+        assertThat(side.asked)
+                .as("only the first value goes straight to the client")
+                .hasSize(1);
+        others.forEach(Budget.Claim::release);
+        side.answerAll(asked -> side.answer(asked, Result.MISS));
+        assertThat(client.heard()).isEqualTo("END\r\n");
+    }
+
+    @Test
+    void aGetWhoseValuesFindNoRoomIsBusyAfterTheTimeout() {
+        ClientSide.exhaust(answers);
+        client.says("get " + key + " " + other + "\r\nversion\r\n");
+        side.answerAll(asked -> answerWithValues(asked, 8_000, 0));
+        runPastTheTimeout();
+        assertThat(client.heard()).isEqualTo("SERVER_ERROR not read: " + BUSY + "VERSION 1.2.3\r\n");
+        assertThat(side.asked).isEmpty();
+    }
+
+    @Test
+    void commandsThatFindNoRoomAreBusyAfterTheTimeout() {
+        List<Budget.Claim> others = ClientSide.exhaust(commands);
+        client.says(set(key, 100) + "get " + key + " " + other + "\r\nversion\r\n");
+        runPastTheTimeout();
+        runPastTheTimeout();
+        others.forEach(Budget.Claim::release);
+        assertThat(client.heard())
+                .isEqualTo(
+                        "SERVER_ERROR not applied: " + BUSY + "SERVER_ERROR not read: " + BUSY + "VERSION 1.2.3\r\n");
+        assertThat(side.asked).isEmpty();
+        assertThat(ledger.held()).isEmpty();
+    }
+
+    @Test
+    void aWideGetPassesPipelinesThatWaitForADeadPartition() {
+        IntStream.range(0, 50).forEach(i -> side.client().says(("delete " + key + "\r\n").repeat(1_000)));
+        side.asked.clear();
+        client.says("get" + (" " + other).repeat(90) + "\r\n");
+        side.answer(side.next(), Result.MISS);
+        assertThat(client.heard()).isEqualTo("END\r\n");
+    }
+
+    @Test
+    void aStepNeverEndsInsideAGetThatFitsIntoOneStep() {
+        client.says(("get " + key + " " + other + "\r\n").repeat(10));
+        long[] index = {0};
+        // After each step, a transaction has changed both keys, and the session learns that with its next results.
+        side.answerAll(asked -> answerWithValues(asked, 4_000, index[0]++ / 4));
+        side.world.runMillis(100);
+        side.answerAll(asked -> answerWithValues(asked, 4_000, 0));
+        assertThat(client.heard()).contains("VALUE").doesNotContain("a transaction has changed");
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsDisconnectedOnlyWhileAnotherClientWaits() {
+        client.takesOutput = false;
+        client.says(("get " + key + "\r\n").repeat(10));
+        side.answerAll(asked -> answerWithValues(asked, 8_000, 0));
+        runPastTheTimeout();
+        assertThat(client.closing).isFalse();
+        ClientSide.exhaust(answers);
+        side.client().says("get " + key + " " + other + "\r\n");
+        side.answerAll(asked -> answerWithValues(asked, 8_000, 0));
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2);
+        assertThat(client.closing).isTrue();
+    }
+
+    @Test
+    void aTransactionThatIsTooLargeHoldsNoMemoryWhileItsClientIsIdle() {
+        client.says("begin\r\n");
+        IntStream.range(0, 10).forEach(i -> client.says(set(side.key(0, i), 7_900)));
+        assertThat(client.heard()).contains("transaction too large");
+        assertThat(ledger.held()).isEmpty();
+    }
+
+    @Test
+    void aTransactionWaitsForMemory() {
+        List<Budget.Claim> others = ClientSide.exhaust(open);
+        client.says("begin\r\n" + set(key, 100));
+        assertThat(client.heard()).isEqualTo("OK\r\n");
+        others.forEach(Budget.Claim::release);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void aTransactionThatFindsNoRoomIsNotCommitted() {
+        ClientSide.exhaust(open);
+        client.says("begin\r\n" + set(key, 100) + "commit\r\n");
+        runPastTheTimeout();
+        assertThat(client.heard()).startsWith("OK\r\nSERVER_ERROR not applied: " + BUSY + "CLIENT_ERROR not committed");
+    }
+
+    @Test
+    void statisticsWithoutRoomAreCollectedAgain() {
+        List<Budget.Claim> others = ClientSide.exhaust(answers);
+        client.says("stats\r\n");
+        side.loop.execute(() -> side.statsAnswer.accept(new byte[20_000]));
+        assertThat(client.heard()).isEmpty();
+        others.forEach(Budget.Claim::release);
+        side.settle();
+        side.loop.execute(() -> side.statsAnswer.accept(new byte[20_001]));
+        assertThat(client.heard()).hasSize(20_001);
+    }
+}
