@@ -58,7 +58,7 @@ class PagesTest {
      * sources.
      */
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"CONTRIBUTING.md", "docs/architecture.md", "docs/raft.md"})
+    @ValueSource(strings = {"CONTRIBUTING.md", "docs/architecture.md", "docs/raft.md", "docs/tour.md"})
     void codeThatPagesNameExists(Path page) throws IOException {
         Map<String, String> sources = new HashMap<>();
         try (Stream<Path> files = Files.walk(Path.of("src"))) {
@@ -83,7 +83,7 @@ class PagesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"src/main/java/io/ringleader/raft/README.md"})
+    @ValueSource(strings = {"docs/tour.md", "src/main/java/io/ringleader/raft/README.md"})
     void everyExcerptMatchesItsSource(Path page) throws IOException {
         assertThat(page).content().contains("```java");
         assertThat(Excerpts.outdated(page))
