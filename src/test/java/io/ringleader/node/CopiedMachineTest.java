@@ -11,10 +11,11 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes start with a configuration file that names none of the addresses in their data directories. */
 class CopiedMachineTest {
-    private final OneThreadCluster cluster = OneThreadCluster.running(1);
+    private final OneThreadCluster cluster = OneThreadCluster.withSpares(1, 3, 4);
 
     @BeforeEach
     void write() {
+        cluster.apply(3, 1, 2, 3); // so the file of a copy is older than its ring
         cluster.set(1, "order", "paid");
         cluster.runMillis(2_000);
     }
@@ -55,9 +56,23 @@ class CopiedMachineTest {
         cluster.nodes().forEach(cluster::moveMachine);
         List<RingRecord.Member> moved =
                 cluster.nodes().stream().map(cluster::member).toList();
-        RingRecord next = cluster.ring().withVersion(2).withNodes(3, moved);
+        RingRecord next = cluster.ring().withVersion(3).withNodes(3, moved);
         cluster.apply(next);
         cluster.awaitPlacement();
         assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+
+    @Test
+    void aNodeThatHasLeftTheRingFindsTheNewMachinesWithItsOldFile() {
+        cluster.apply(3, 1, 4, 5);
+        cluster.awaitPlacement();
+        cluster.putAway(2);
+        cluster.putAway(3);
+        cluster.apply(3, 4, 5, 6);
+        cluster.awaitPlacement();
+        cluster.kill(1);
+        cluster.runMillis(5_000);
+        cluster.start(1);
+        assertThat(cluster.client(1).ask("get order")).contains("paid");
     }
 }

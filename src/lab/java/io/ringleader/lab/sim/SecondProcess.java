@@ -31,11 +31,12 @@ public final class SecondProcess {
     /** Starts the process with a copy of the node's disk, and with a file that names only machines for tests. */
     public static SecondProcess forTests(SimCluster cluster, int id, MemoryDisk copy) {
         RingRecord ring = cluster.ring();
-        RingRecord elsewhere = ring.withNodes(
-                ring.replicas(),
-                ring.nodeIds().stream()
-                        .map(node -> cluster.options().member(node, REPLACED))
-                        .toList());
+        RingRecord elsewhere = ring.withVersion(1)
+                .withNodes(
+                        ring.replicas(),
+                        ring.nodeIds().stream()
+                                .map(node -> cluster.options().member(node, REPLACED))
+                                .toList());
         return new SecondProcess(cluster, id, copy, cluster.file(elsewhere));
     }
 

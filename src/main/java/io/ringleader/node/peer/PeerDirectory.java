@@ -47,6 +47,7 @@ public final class PeerDirectory {
     private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
     private static final long LOOK_NANOS = 1_000_000_000L;
     private static final String FILE = "nodes";
+    private static final String NOT_AT_HOME = "the ring has not confirmed the configuration file\n";
     private static final Pattern LINE =
             Pattern.compile("^node (\\d{1,5}) incarnation (\\d{1,18}) at (\\S+)$", Pattern.MULTILINE);
 
@@ -83,6 +84,8 @@ public final class PeerDirectory {
     private final AtomicBoolean isSaving = new AtomicBoolean();
 
     private long looks;
+    /** Whether the configuration file has once matched the ring in force, while this node had its present address. */
+    private boolean wasAtHome;
 
     /**
      * Reads the addresses that the node knew before it stopped. If the file is missing or damaged, the other nodes send
@@ -110,6 +113,14 @@ public final class PeerDirectory {
     }
 
     private void readAddresses(String file) {
+        wasAtHome = entry.isEntered()
+                && !file.contains(NOT_AT_HOME)
+                && LINE.matcher(file)
+                        .results()
+                        .anyMatch(line -> Integer.parseInt(line.group(1)) == self
+                                && HostPort.of(line.group(3))
+                                        .toDial()
+                                        .equals(node().peer().toDial()));
         boolean isElsewhere = isElsewhere();
         if (isElsewhere) {
             log.warn(
@@ -129,9 +140,12 @@ public final class PeerDirectory {
     /**
      * Returns whether this node must forget the addresses in its data directory. Suppose an operator starts a copy of a
      * machine for a test, with a file that names only test machines: the copy must not connect to the real cluster.
+     * But a node that leaves the ring keeps its old file, and must still connect to the machines that replace it.
      */
     private boolean isElsewhere() {
-        return config.ringRecord().isElsewhereThan(entry.ring(), self);
+        RingRecord file = config.ringRecord();
+        boolean isOnlyOld = wasAtHome && file.version() < entry.ring().version();
+        return !isOnlyOld && file.isElsewhereThan(entry.ring(), self);
     }
 
     private NodeConfig node() {
@@ -263,6 +277,10 @@ public final class PeerDirectory {
         Set<Integer> now = new TreeSet<>();
         RingRecord newest = entry.ring();
         RingRecord file = config.ringRecord();
+        if (!wasAtHome && entry.isEntered() && !file.isElsewhereThan(newest, self)) {
+            wasAtHome = true;
+            isNews = true;
+        }
         for (RingRecord record : List.of(file, newest)) {
             boolean mayDial = record.equals(file) || !isElsewhere();
             for (RingRecord.Member member : record.nodes()) {
@@ -302,6 +320,7 @@ public final class PeerDirectory {
         memory.forEach((node, bytes) ->
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
         book.marks().forEach(mark -> lines.append(mark.line()));
+        lines.append(wasAtHome ? "" : NOT_AT_HOME);
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.
