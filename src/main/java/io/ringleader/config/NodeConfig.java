@@ -55,8 +55,8 @@ public record NodeConfig(
     }
 
     /**
-     * Returns this node with {@code ::} in place of {@code 0.0.0.0} wherever others reach it by IPv6. Otherwise the node
-     * would listen only for IPv4, and nobody could connect to it.
+     * Returns this node with {@code ::} in place of {@code 0.0.0.0} wherever others reach it by IPv6. Otherwise the
+     * node would listen only for IPv4, and nobody could connect to it.
      *
      * @param isIpv6 whether others reach this host by IPv6
      */

@@ -32,8 +32,8 @@ final class ReplyWriter {
 
     /**
      * Begins a reply that ends when one side disconnects. Its header announces more bytes than will ever come.
-     * Without a length, the server would send the reply in chunks. Nodes of release 0.1.0 read the events of this
-     * node, and do not understand chunks.
+     * Without a length, the server would send the reply in chunks. Programs that read the events from a plain
+     * socket do not understand chunks.
      */
     void begin(String type) throws IOException {
         sendHead(200, type, Long.MAX_VALUE);

@@ -81,10 +81,10 @@ final class Handshake {
     private static final int FLAG_SECRET = 1;
     private static final int INCARNATIONS_BYTES = 2 * Long.BYTES + 1;
     /**
-     * The size of the part of each proof that is filled with zeros, so that it is longer than a packet. Some networks lose all
-     * packets of full size, for example in a tunnel. Because of the zeros, the handshake fails in such a network, and
-     * the nodes send their requests through other nodes. Without the zeros, the handshake would succeed, the first
-     * large frame would end the connection, and this would happen again and again.
+     * The size of the part of each proof that is filled with zeros, so that it is longer than a packet. Some networks
+     * lose all packets of full size, for example in a tunnel. Because of the zeros, the handshake fails in such a
+     * network, and the nodes send their requests through other nodes. Without the zeros, the handshake would succeed,
+     * the first large frame would end the connection, and this would happen again and again.
      */
     private static final int PADDING_BYTES = 1_500;
 
@@ -178,8 +178,8 @@ final class Handshake {
 
     private int expectedType;
     /**
-     * The version of the handshake, which the dialler chooses with HELLO. If the acceptor refuses it and speaks an older
-     * version, this is the version of the acceptor.
+     * The version of the handshake, which the dialler chooses with HELLO. If the acceptor refuses it and speaks an
+     * older version, this is the version of the acceptor.
      */
     private int version;
 
@@ -497,7 +497,8 @@ final class Handshake {
                             + Long.toHexString(clusterId) + ") than node " + self.nodeId() + " at "
                             + AddressBook.text(self.address()) + " (" + Long.toHexString(ownId)
                             + "), although both have the same name. Correct the addresses in the configuration. Or"
-                            + " stop the node that has the wrong data directory, and give it the right one or an empty one");
+                            + " stop the node that has the wrong data directory, and give it the right one or an"
+                            + " empty one");
         }
         if (!agreement.equals(self.agreement())) {
             return refuse(

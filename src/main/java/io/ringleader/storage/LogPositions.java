@@ -3,9 +3,8 @@ package io.ringleader.storage;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Knows which positions the write-ahead log has reached. A durable position stays part of the log's history for ever,
- * so a log that lacks such a position has been put back to an earlier state. The log loop adds positions, and any
- * thread may ask.
+ * Knows which positions the write-ahead log has reached. If a log lacks a position that was once durable, it has been
+ * put back to an earlier state. The log loop adds positions, and any thread may ask.
  */
 public final class LogPositions {
     private static final int SEGMENTS_MAX = 1_000;

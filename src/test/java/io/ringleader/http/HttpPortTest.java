@@ -303,7 +303,7 @@ class HttpPortTest {
         assertThat(raftListeners).isEmpty();
     }
 
-    /** A node of release 0.1.0 can also read these events, but it does not understand chunks. */
+    /** A program that reads these events from a plain socket does not understand chunks. */
     @Test
     void eventsComeWithoutChunks() throws IOException {
         try (BufferedReader page = listen(1, "/events")) {

@@ -172,8 +172,8 @@ final class Machine {
     }
 
     /**
-     * Returns an observer that passes on the steps of a replica, unless the replica has gone back in time. For all checks,
-     * such a replica is lost with its disk. So they fail if another replica receives a new message from it.
+     * Returns an observer that passes on the steps of a replica, unless the replica has gone back in time. For all
+     * checks, such a replica is lost with its disk. So they fail if another replica receives a new message from it.
      */
     StepObserver unlessReverted(int partition, List<StepObserver> observers) {
         return new StepObservers(observers, raft -> {

@@ -309,8 +309,8 @@ public final class ClusterReport {
                         + ". Nodes " + withoutData
                         + " came back empty or with outdated data, or are new, so they must not vote."
                         + " Start the missing nodes, or start these nodes with their newest data directories."
-                        + " If these directories are lost, keep all other directories, and build a new cluster from them:"
-                        + " see \"Backups\" in docs/operations.md";
+                        + " If these directories are lost, keep all other directories, and build a new cluster from"
+                        + " them: see \"Backups\" in docs/operations.md";
     }
 
     /**

@@ -58,9 +58,9 @@ record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
                 .map(ClusterFacts.Node::id)
                 .toList();
         if (!tooOld.isEmpty()) {
-            obstacles.add(
-                    "Nodes " + tooOld + " run 0.1.0, which cannot work together with " + release
-                            + ". Upgrade to 0.3.0 first. Or stop all nodes, install this release on all of them, and start them again.");
+            obstacles.add("Nodes " + tooOld + " run 0.1.0, which cannot work together with " + release
+                    + ". Upgrade to 0.3.0 first. Or stop all nodes, install this release on all of them,"
+                    + " and start them again.");
         }
         if (!obstacles.isEmpty()) {
             return obstacles;

@@ -186,9 +186,9 @@ final class StoppedCluster {
                 .toList();
         if (!replaced.isEmpty()) {
             terminal.println("WARNING: " + directory + " has entries of partitions " + replaced
-                    + " that a later leader has replaced, so the backup lacks them. Usually no client has got an answer for them."
-                    + " But if a machine was put back to a snapshot, they may be acknowledged writes: then make a second backup"
-                    + " from this directory alone.");
+                    + " that a later leader has replaced, so the backup lacks them. Usually no client has got an"
+                    + " answer for them. But if a machine was put back to a snapshot, they may be acknowledged"
+                    + " writes: then make a second backup from this directory alone.");
         }
     }
 

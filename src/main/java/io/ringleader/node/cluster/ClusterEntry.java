@@ -172,15 +172,17 @@ public final class ClusterEntry {
         RingRecord file = config.ringRecord();
         if (file.version() > newest.version()) {
             log.info(
-                    "Ring {} is in force. The configuration file describes ring {}. To change to it, use \"ringleader apply\"",
+                    "Ring {} is in force. The configuration file describes ring {}. To change to it, use"
+                            + " \"ringleader apply\"",
                     newest.version(),
                     file.version());
         } else if (!newest.adviceFor(file).isEmpty()) {
             log.warn("{}", newest.adviceFor(file));
         } else if (!file.equals(newest)) {
             log.warn(
-                    "Ring {} is in force, but the configuration file describes an older ring, with version {}. This node uses"
-                            + " the ring in force. Copy it into the file: \"ringleader ring\" prints it",
+                    "Ring {} is in force, but the configuration file describes an older ring, with"
+                            + " version {}. This node uses the ring in force. Copy it into the file: \"ringleader"
+                            + " ring\" prints it",
                     newest.version(),
                     file.version());
         }
@@ -397,7 +399,8 @@ public final class ClusterEntry {
 
     /**
      * Called when another node has sent the description of its cluster. Usually the handshake refuses a node of another
-     * cluster. But nodes of earlier releases, and nodes that were new at the handshake, do not name their cluster there.
+     * cluster. But nodes of earlier releases, and nodes that were new at the handshake, do not name their cluster
+     * there.
      */
     public void onCluster(int node, String address, Cluster theirs) {
         strangers.remove(node);
@@ -406,10 +409,10 @@ public final class ClusterEntry {
         } else if (cluster != null && cluster.id() != theirs.id()) {
             strangers.add(node);
             log.error(
-                    "Node {} at {} belongs to another cluster ({}) than this node at {} ({}), although both have the same name."
-                            + " Their data was created"
-                            + " separately, so this node ignores it. Stop the node that has the wrong data directory, and give it"
-                            + " the right one or an empty one.",
+                    "Node {} at {} belongs to another cluster ({}) than this node at {} ({}), although"
+                            + " both have the same name. Their data was created separately, so this node ignores it."
+                            + " Stop the node that has the wrong data directory, and give it the right one or an"
+                            + " empty one.",
                     node,
                     address,
                     Long.toHexString(theirs.id()),

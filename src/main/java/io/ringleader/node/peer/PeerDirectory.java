@@ -123,9 +123,9 @@ public final class PeerDirectory {
                                         .equals(node().peer().toDial()));
         boolean isElsewhere = isElsewhere();
         if (isElsewhere) {
-            log.warn(
-                    "The configuration file names none of the addresses of the other nodes that the data directory has. This"
-                            + " node connects only to the addresses in the file. If all nodes have moved, use \"ringleader apply\".");
+            log.warn("The configuration file names none of the addresses of the other nodes that the data"
+                    + " directory has. This node connects only to the addresses in the file. If all nodes"
+                    + " have moved, use \"ringleader apply\".");
         }
         LINE.matcher(file).results().forEach(line -> {
             int node = Integer.parseInt(line.group(1));

@@ -46,7 +46,9 @@ public final class RevertGuard {
                 : LogMark.NONE;
     }
 
-    /** Called when another node has returned a mark of this node. Returns whether it proves that the log was reverted. */
+    /**
+     * Called when another node has returned a mark of this node. Returns whether it proves that the log was reverted.
+     */
     boolean onRemembered(int node, LogMark mark, RaftHost replicas) {
         if (mark.log() != entry.logId()
                 || !history.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))) {
@@ -70,11 +72,12 @@ public final class RevertGuard {
         entry.onReverted(reverted);
         markReplicas(replicas);
         log.error(
-                "THE DATA OF THIS NODE HAS GONE BACK IN TIME. Node {} has seen its log at segment {}, offset {}, and the log"
-                        + " has never been there. The machine was put back to a snapshot, the data directory is a copy, or the disk"
-                        + " has lost confirmed writes. The replicas of partitions {} do not vote until the other nodes have filled"
-                        + " them again. A partition with only one replica has lost its latest writes. See docs/operations.md,"
-                        + " \"Copies and snapshots of machines\".",
+                "THE DATA OF THIS NODE HAS GONE BACK IN TIME. Node {} has seen its log at segment {},"
+                        + " offset {}, and the log has never been there. The machine was put back to a snapshot, the"
+                        + " data directory is a copy, or the disk has lost confirmed writes. The replicas of"
+                        + " partitions {} do not vote until the other nodes have filled them again. A partition with"
+                        + " only one replica has lost its latest writes. See docs/operations.md, \"Copies and"
+                        + " snapshots of machines\".",
                 node,
                 mark.segment(),
                 mark.offset(),

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Operators take a snapshot of a machine, and start it: on another machine for a test, or later on the same machine. */
+/**
+ * Operators take a snapshot of a machine, and start it: on another machine for a test, or later on the same machine.
+ */
 final class MachineCopies {
     static final List<Fault> ALL = List.of(
             Fault.of("copy of a machine", MachineCopies::startCopy, ALONE, GLOBAL)
