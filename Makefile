@@ -131,6 +131,10 @@ put-back: build ## Put faults of the past back, and show how soon the simulator 
 	@$(LAB).mutants.PutBack --only=$(call typed,ONLY) --minutes $(MINUTES)
 
 SECONDS_LONG ?= 300
+test-greedy: ## Press real nodes that have small heaps with greedy clients for longer (SECONDS_LONG=300)
+	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=GreedyClientsIT \
+		-Dringleader.greedy.seconds=$(SECONDS_LONG) -Dringleader.greedy.seed=$$(date +%s) verify
+
 test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCACHED=path), installing it if that is possible
 	@src/lab/bin/install-memcached.sh
 	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='*DifferentialIT' \

@@ -43,6 +43,12 @@ public final class ClientTransactions {
 
     static final int OPEN_MAX = 1_024;
 
+    /**
+     * A transaction waits for memory for only 1 / PATIENCE_SHARE of the command timeout. Its next command holds memory
+     * meanwhile, which the transactions that could end the wait may need for their own next commands.
+     */
+    private static final int PATIENCE_SHARE = 5;
+
     private final TransactionText text;
     private final Router router;
     private final Coordinator coordinator;
@@ -60,7 +66,7 @@ public final class ClientTransactions {
         Budget open = new Budget(
                 config.limits().budgets().openTransactions(),
                 loop,
-                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI);
+                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI / PATIENCE_SHARE);
         return new ClientTransactions(ClientEntrance.limits(config), router, coordinator, clock, () -> true, open);
     }
 

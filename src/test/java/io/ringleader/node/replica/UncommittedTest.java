@@ -160,6 +160,22 @@ class UncommittedTest extends RaftHostHarness {
     }
 
     @Test
+    void aFollowerDropsEntriesWhileItsDiskIsFarBehind() {
+        logLoop.hold();
+        byte[] batch = Command.stamped(write(VALUE_BYTES).bytes(), world.wallMillis());
+        onLoop(() -> {
+            for (long index = 1; index <= 2 * UNSYNCED_BYTES / VALUE_BYTES; index++) {
+                List<Entry> entries = List.of(new Entry(index, 5, EntryType.COMMANDS, batch));
+                host.onMessage(
+                        group.partition, new Message.AppendEntries(2, 1, 5, index - 1, index == 1 ? 0 : 5, entries, 0));
+            }
+        });
+        assertThat(group.raft.logBytes()).isBetween(UNSYNCED_BYTES / 2L, UNSYNCED_BYTES * 11L / 10);
+        release(logLoop);
+        assertThat(host.budgets()).allMatch(budget -> budget.usedBytes() == 0);
+    }
+
+    @Test
     void silentFollowersDelayOtherPartitionsOnlyBriefly() {
         leadBoth();
         fillBy(group);

@@ -101,6 +101,28 @@ class SessionMemoryTest extends SessionHarness {
     }
 
     @Test
+    void aValueThatFindsNoRoomInTheInputIsDroppedAndItsCommandIsBusy() {
+        client.says("set " + key + " 0 0 4\r\nab");
+        assertThat(client.session.onNoRoomForInput()).isTrue();
+        client.says("cd\r\nversion\r\n");
+        assertThat(client.heard()).isEqualTo("SERVER_ERROR not applied: " + BUSY + "VERSION 1.2.3\r\n");
+    }
+
+    @Test
+    void aBinaryValueThatFindsNoRoomInTheInputIsDroppedAndItsCommandIsBusy() {
+        client.says("\u0080\u0001\0\u0001\b\0\0\0\0\0\0\r" + "\0".repeat(12 + 8) + "kab");
+        assertThat(client.session.onNoRoomForInput()).isTrue();
+        client.says("cd\u0080\n" + "\0".repeat(22));
+        assertThat(client.heard()).startsWith("\u0081\u0001\0\0\0\0\0\u0085").endsWith("\u0081\n" + "\0".repeat(22));
+    }
+
+    @Test
+    void aValueWithNoreplyIsNotDroppedSilently() {
+        client.says("set " + key + " 0 0 4 noreply\r\nab");
+        assertThat(client.session.onNoRoomForInput()).isFalse();
+    }
+
+    @Test
     void aWideGetPassesPipelinesThatWaitForADeadPartition() {
         IntStream.range(0, 50).forEach(i -> side.client().says(("delete " + key + "\r\n").repeat(1_000)));
         side.asked.clear();
