@@ -5,17 +5,18 @@ set -eu
 out=${1:?name the directory for the jars}
 package=io/ringleader/raft
 version=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml)
+quick=-J-XX:TieredStopAtLevel=1 # these short runs are faster without the optimising compiler
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$out" "$work/classes/META-INF"
 
 # The compiler sees no other package of the project, and no module but java.base.
-javac --release 17 --limit-modules java.base -cp "$work/classes" -encoding UTF-8 -g -parameters -Xlint:all -Werror \
-    -d "$work/classes" src/main/java/$package/*.java
+javac $quick --release 17 --limit-modules java.base -cp "$work/classes" -encoding UTF-8 -g -parameters \
+    -Xlint:all -Werror -d "$work/classes" src/main/java/$package/*.java
 cp LICENSE src/main/java/$package/README.md "$work/classes/META-INF"
 
 # -missing: a comment that says "Returns ..." needs no @return, and a parameter with a clear name needs no @param.
-javadoc -quiet -Werror -Xdoclint:all,-missing -notimestamp --release 17 -cp "$work/classes" -encoding UTF-8 \
+javadoc $quick -quiet -Werror -Xdoclint:all,-missing -notimestamp --release 17 -cp "$work/classes" -encoding UTF-8 \
     -docencoding UTF-8 -windowtitle "ringleader-raft $version" -d "$work/javadoc" src/main/java/$package/*.java
 jar --create --file "$out/ringleader-raft-javadoc.jar" -C "$work/javadoc" .
 jar --create --file "$out/ringleader-raft-sources.jar" -C src/main/java $package
