@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
 import java.util.Arrays;
 
 /**
@@ -42,7 +43,7 @@ final class ExpiryIndex {
     private int blockCount;
 
     ExpiryIndex(ItemPages pages) {
-        this(pages, DEFAULT_BLOCK_ITEMS);
+        this(pages, Marks.size("items in a block of the index of expiry", 4, DEFAULT_BLOCK_ITEMS));
     }
 
     /** @param blockItems the most items in one block; at least 4 */

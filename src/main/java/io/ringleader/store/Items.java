@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
+
 /**
  * Contains the items of a partition, and data that must match them: their total size, the order in which they expire,
  * the partition's time and its last cas id. This class is not thread-safe.
@@ -247,7 +249,7 @@ final class Items {
      * caller must not use any {@link Item} that it got before, because the item may have moved.
      */
     void compact() {
-        long left = freedBytes * MOVED_PER_FREED + MOVED_BYTES;
+        long left = freedBytes * MOVED_PER_FREED + Marks.size("bytes of items that an entry moves", 64, MOVED_BYTES);
         freedBytes = 0;
         for (long from = pages.nextToMove(); from != 0 && left > 0; from = pages.nextToMove()) {
             Item moved = itemAt(pages.copy(from));

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.TransactionRecord.State;
 import java.nio.ByteBuffer;
@@ -225,6 +226,7 @@ final class Transactions {
                         this::isInTheWay,
                         results);
         if (obstacle != RunExecutor.NONE) {
+            Marks.reached("a partition cannot take all commands of a run");
             counters.count(Counter.RUNS_CUT);
             results.truncate(start);
             ResultWriter.vote(results, Vote.BUSY, obstacle);

@@ -149,6 +149,7 @@ public final class Simulation {
         cluster.start().awaitLeaders().awaitVoters();
         cluster.runMillis(CONNECTED_MILLIS + plan.cluster.lookUpsMillis());
         new ZoneWatch(cluster).watch();
+        heaps.keepBudgets();
         clients.addAll(
                 Workload.create(plan.workloads, scene, coverage, history, plan.letterBytes(), plan.load.keepsUp()));
         if (plan.steady != null) {
@@ -177,7 +178,8 @@ public final class Simulation {
 
     /** Heals a majority twice. The second time, the new faults hit a cluster that has settled. */
     private void requireProgress() {
-        Progress progress = new Progress(scene, answers, plan.syncMillis, plan.load.keepsUp());
+        Progress progress = new Progress(
+                scene, answers, plan.syncMillis, plan.load.keepsUp(), () -> clients.forEach(Clients::stop));
         for (int round = 1; round <= 2; round++) {
             progress.end();
             for (int faults = pick(random, 0, 1, 1, 2, 3); faults > 0; faults--) {

@@ -1,5 +1,6 @@
 package io.ringleader.node.routing;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.Encodable;
@@ -134,7 +135,7 @@ final class PartitionQueue {
      * Returns whether another command fits into the batch that is being filled. For the sizes, see {@link Router#ask}.
      */
     boolean hasRoomFor(long commandBytes, long resultBytes, RouterSettings settings) {
-        return gathering.commandCount() < MAX_COMMANDS
+        return gathering.commandCount() < Marks.size("commands of a batch", 4, MAX_COMMANDS)
                 && commands.length() + commandBytes <= settings.batchMaxBytes()
                 && resultMaxBytes + mostResultBytes(commandBytes, resultBytes) <= settings.resultMaxBytes();
     }

@@ -1,5 +1,6 @@
 package io.ringleader.node.session;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionPlan;
 import io.ringleader.store.ResultReader;
@@ -176,7 +177,7 @@ final class Runs implements Coordinator.RunClient {
         }
         // A locked key is usually locked by another run that is about to end. So try a short run once more before
         // cutting it. A long run costs more, and is more likely to meet the next lock.
-        isSecondTry = !isSecondTry && commands <= SHORT_RUN;
+        isSecondTry = !isSecondTry && commands <= Marks.size("commands of a short run", 1, SHORT_RUN);
         commandsMax = isSecondTry ? commandsMax : Math.max(0, beforeObstacle);
         steps.endAt(queue.head());
         steps.go();

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** Requires that no node needs more heap than it has, and that no heap keeps growing. */
 public final class HeapWatch {
     private static final long LOOK_MILLIS = 15;
+    private static final long BUDGETS_MILLIS = 200;
     /** Java, the garbage collector and the buffers of connections need the rest of a small heap. */
     private static final int USABLE_PERCENT = 77;
 
@@ -43,6 +44,17 @@ public final class HeapWatch {
 
     public HeapWatch(SimCluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** From now on, requires that no budget of a node exceeds its limit. A process may end before the cluster rests. */
+    public void keepBudgets() {
+        for (int node : cluster.nodes()) {
+            String exceeded = cluster.isUp(node) ? cluster.node(node).ledger().exceeded() : "";
+            if (!exceeded.isEmpty()) {
+                throw cluster.failure("A budget is exceeded: node " + node + " has " + exceeded, null);
+            }
+        }
+        cluster.world().after(BUDGETS_MILLIS, this::keepBudgets);
     }
 
     /** From now on, measures each node again and again, more often while much data moves. */

@@ -39,6 +39,9 @@ public final class Progress {
     /** The cluster has settled when all is well for this long. */
     private static final long SETTLED_MILLIS = 2_000;
 
+    /** How often the bound begins again while a node answers "busy", because it works off what clients have sent. */
+    private static final int EXTENSIONS_MAX = 4;
+
     private static final long PAUSE_MILLIS = 400;
     /** If the disks of the core are fast and all links work, no client waits this long in a settled cluster. */
     private static final long WAIT_MAX_MILLIS = 500;
@@ -55,12 +58,21 @@ public final class Progress {
     private final Set<Integer> core = new TreeSet<>();
     private final Map<Integer, TextClient> probes = new TreeMap<>();
     private List<Long> terms = List.of();
+    private final Runnable unload;
     private int underWay;
+    private int extensions;
+    /** Whether a node that may be too slow for its clients has answered "busy" in the latest round. */
+    private boolean isOverloaded;
+
     /** What went wrong in the latest round of commands; empty if all went well. */
     private String wrong = "";
 
-    /** @param syncMillis how long each healthy disk needs for a sync */
-    public Progress(Scene scene, Answers answers, long syncMillis, boolean keepsUp) {
+    /**
+     * @param syncMillis how long each healthy disk needs for a sync
+     * @param unload stops all other clients
+     */
+    public Progress(Scene scene, Answers answers, long syncMillis, boolean keepsUp, Runnable unload) {
+        this.unload = unload;
         this.scene = scene;
         this.cluster = scene.cluster();
         this.answers = answers;
@@ -83,7 +95,11 @@ public final class Progress {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }
             if (!wrong.isEmpty() && askedMillis > changedMillis + boundMillis) {
-                throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
+                if (!isOverloaded || ++extensions > EXTENSIONS_MAX) {
+                    throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
+                }
+                unload.run();
+                changedMillis = cluster.nowMillis();
             }
             wellMillis = wrong.isEmpty() ? wellMillis : cluster.nowMillis();
         }
@@ -95,8 +111,8 @@ public final class Progress {
         List<Long> before = terms;
         long endMillis = cluster.nowMillis() + millis;
         while (cluster.nowMillis() < endMillis) {
-            if (!round()) {
-                healCore(); // a node has ended because of a fault that was waiting for it
+            if (!round() || isOverloaded) {
+                healCore(); // perhaps a node has ended because of a fault that was waiting for it
                 return;
             } else if (!wrong.isEmpty()) {
                 throw failure("Service does not last. " + wrong);
@@ -136,6 +152,7 @@ public final class Progress {
         List<Integer> up = up();
         core.forEach(scene::start);
         wrong = "";
+        isOverloaded = false;
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             for (int node : cluster.nodes()) {
                 if (mustServe(node, partition)) {
@@ -203,6 +220,7 @@ public final class Progress {
             underWay++;
             client.sendWithin(4 * cluster.options().commandTimeoutMillis, command, answer -> {
                 underWay--;
+                isOverloaded |= !keepsUp && answer.contains("busy, ");
                 long waitedMillis = cluster.nowMillis() - askedMillis;
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";

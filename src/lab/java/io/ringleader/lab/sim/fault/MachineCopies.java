@@ -23,6 +23,7 @@ final class MachineCopies {
                             && hit.scene().atlas().isWhole(hit.node())),
             Fault.of("machine put back to a snapshot", MachineCopies::takeSnapshot)
                     .onlyIf(hit -> hit.scene().atlas().isWhole(hit.node())
+                            && !hit.cluster().rafts(hit.node()).isEmpty()
                             && hit.scene().atlas().mayDamage(hit.node())));
 
     private static final long LOOK_MILLIS = 300;

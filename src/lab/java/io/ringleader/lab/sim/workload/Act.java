@@ -17,7 +17,8 @@ enum Act {
     INCREMENT(crowd -> "incr " + crowd.key() + " 1"),
     GET(crowd -> "get " + crowd.key()),
     GET_SEVERAL(crowd -> "get " + String.join(" ", crowd.keys())),
-    GET_AND_TOUCH(crowd -> "gat " + (crowd.oneIn(2) ? 0 : crowd.seconds()) + " " + String.join(" ", crowd.keys())),
+    GET_AND_TOUCH(
+            crowd -> "gat " + (crowd.oneIn(2) ? 0 : crowd.seconds()) + " " + String.join(" ", crowd.keysOfShortLine())),
     META_GET(crowd -> "mg " + crowd.key() + " v N30 R30 t h l"),
     META(crowd -> switch (crowd.random.nextInt(4)) {
         case 0 -> "mg " + crowd.key() + crowd.flags("v k t c f s u h l N30 T9 R99 E7 O1");

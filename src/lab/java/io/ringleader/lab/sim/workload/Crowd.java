@@ -9,7 +9,9 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Hit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ public final class Crowd extends PausingClients<SimCluster> {
 
     private static final int CHURNED_KEYS = 64;
     private static final int CHURNED_ROUNDS = 5;
+    private static final int KEYS_AT_ONCE = 16;
     private static final int ITEM_BYTES = 100;
     private static final int FILLING_KEYS_MAX = 4_000;
     private static final long EXPIRED_MILLIS = 15_000;
@@ -216,6 +219,11 @@ public final class Crowd extends PausingClients<SimCluster> {
                 .toList();
     }
 
+    /** Only the line of a get may be longer than 2,048 bytes. */
+    List<String> keysOfShortLine() {
+        return keys().stream().limit(2_000 / (prefix.length() + 5)).toList();
+    }
+
     /** Returns a few of these flags, in any order. */
     String flags(String all) {
         return Settings.some(random, List.of(all.split(" ")), random.nextInt(6)).stream()
@@ -290,23 +298,31 @@ public final class Crowd extends PausingClients<SimCluster> {
             return;
         }
         isEmptied = true;
-        sendForAll(node, "touch %s 1");
+        Map<String, Integer> touched = sendForAll(node, "touch %s 1");
         cluster.runMillis(EXPIRED_MILLIS);
         long before = storedBytes();
         sendForAll(node, "delete %s");
         cluster.runMillis(1_000);
         if (before - storedBytes() > cluster.config().limits().memoryBytes() / 10) {
             throw cluster.failure(
-                    "Expired items keep their memory: deleting them frees " + (before - storedBytes()) + " bytes",
+                    "Expired items keep their memory: deleting them frees " + (before - storedBytes())
+                            + " bytes, after " + touched,
                     null);
         }
     }
 
-    private void sendForAll(int node, String command) {
+    /** Returns how often each answer came. */
+    private Map<String, Integer> sendForAll(int node, String command) {
+        Map<String, Integer> answers = new TreeMap<>();
         TextClient client = cluster.client(node);
-        keys.forEach(key -> client.send(command.formatted(key), answer -> {}));
-        cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the items of a crowd are removed");
+        for (int first = 0; first < keys.size(); first += KEYS_AT_ONCE) {
+            keys.subList(first, Math.min(keys.size(), first + KEYS_AT_ONCE))
+                    .forEach(key ->
+                            client.send(command.formatted(key), answer -> answers.merge(answer, 1, Integer::sum)));
+            cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the items of a crowd are removed");
+        }
         client.close();
+        return answers;
     }
 
     private long storedBytes() {
