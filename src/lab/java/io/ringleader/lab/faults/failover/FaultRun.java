@@ -43,7 +43,7 @@ final class FaultRun {
     }
 
     Noticed run(boolean isNewCluster) throws IOException, InterruptedException {
-        if (scenario.replicas() < scenario.nodes()) {
+        if (scenario.members() < scenario.nodes()) {
             Set<Integer> members = Set.copyOf(cluster.ids().subList(0, scenario.members()));
             cluster.changeRing(members, scenario.replicas());
         }

@@ -96,7 +96,7 @@ final class FaultTables implements AutoCloseable {
         }
         close();
         Map<String, Object> settings = new HashMap<>();
-        settings.put("cluster.replicas", needed.nodes());
+        settings.put("cluster.replicas", needed.replicas());
         settings.put("cluster.partitions", 64);
         if (needed.fillMiB() > 0) {
             // more than the items need, because each partition has the same share of the memory, but not of the keys
