@@ -187,7 +187,7 @@ test-failover: build ## Measure what clients notice of faults, as root (ONLY=reg
 package: build ## Make a tarball and a Debian package with a Java of their own, in target/package
 	@deploy/package/make.sh
 
-release-files: build ## Keep what this release writes to disk, for the tests of later ones: once, at its tag
+release-files: build ## Keep what this release writes to disk, for the tests of later ones: once, at its commit
 	@src/lab/bin/release-files.sh
 
 play-copy: $(PLAY) ## Renew docs/play.html, the copy of that page which needs no build
