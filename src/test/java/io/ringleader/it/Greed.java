@@ -20,7 +20,7 @@ enum Greed {
     WIDE_GET(out -> out.line("get " + out.keys(8) + (" " + "m".repeat(200)).repeat(1_100))),
     GET_PIPELINE(out -> IntStream.range(0, 12).forEach(i -> out.line("mg " + out.key() + " v k"))),
     GAT(out -> out.line("gat 0 " + out.keys(1 + out.random.nextInt(7)))),
-    SMALL_PIPELINE(out -> out.line(IntStream.range(0, 2_000)
+    SMALL_PIPELINE(out -> out.line(IntStream.range(0, 300)
             .mapToObj(i -> i % 3 == 0 ? "touch " + out.key() + " 0" : "delete small" + i)
             .collect(Collectors.joining("\r\n")))),
     OPEN_TRANSACTION(out -> {

@@ -34,11 +34,11 @@ public final class ClientEntrance {
         }
     }
 
-    /** While a client waits for this budget, disconnects the clients that do not read their replies. */
+    /** While a client waits for this budget, ends the holders that make no progress. */
     public static void closeStalledWhileShort(ClientServices services, Budget budget) {
         budget.whileShort(() -> {
             long nowNanos = services.clock().monotonicNanos();
-            List.copyOf(services.sessions()).forEach(session -> session.closeIfStalled(nowNanos, budget));
+            List.copyOf(services.sessions()).forEach(session -> session.yieldMemory(nowNanos, budget));
         });
     }
 

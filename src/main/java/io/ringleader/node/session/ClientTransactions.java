@@ -43,10 +43,7 @@ public final class ClientTransactions {
 
     static final int OPEN_MAX = 1_024;
 
-    /**
-     * A transaction waits for memory for only 1 / PATIENCE_SHARE of the command timeout. Its next command holds memory
-     * meanwhile, which the transactions that could end the wait may need for their own next commands.
-     */
+    /** A transaction waits for memory for only 1 / PATIENCE_SHARE of the command timeout, because it holds memory, too. */
     private static final int PATIENCE_SHARE = 5;
 
     private final TransactionText text;

@@ -14,6 +14,7 @@ import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandReader;
 import io.ringleader.store.Result;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +162,32 @@ class SessionMemoryTest extends SessionHarness {
         client.says("begin\r\n");
         IntStream.range(0, 10).forEach(i -> client.says(set(side.key(0, i), 7_900)));
         assertThat(client.heard()).contains("transaction too large");
+        assertThat(ledger.held()).isEmpty();
+    }
+
+    @Test
+    void itemsThatArriveWhenTheirTransactionIsTooLargeAreDropped() {
+        client.says("begin\r\nget " + key + " " + other + "\r\n");
+        Asked tooLarge = side.next();
+        Asked late = side.next();
+        side.respond(BatchResult.ok(tooLarge.request().id(), 1, ClientSide.value(key, ClientSide.OPEN_RESERVE_BYTES)));
+        side.answer(late, Result.MISS);
+        assertThat(client.heard()).isEqualTo("OK\r\nSERVER_ERROR transaction too large\r\n");
+        assertThat(ledger.held()).isEmpty();
+    }
+
+    @Test
+    void transactionsThatNeedMoreThanThereIsEndWithoutAnyTimeout() {
+        String sets =
+                IntStream.range(0, 6).mapToObj(i -> set(side.key(0, i), 7_900)).collect(Collectors.joining());
+        List<Client> clients = IntStream.range(0, 250)
+                .mapToObj(i -> side.client().says("begin\r\n"))
+                .toList();
+        clients.forEach(each -> each.says(sets));
+        clients.forEach(each -> each.says("rollback\r\n"));
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 10);
+        assertThat(clients)
+                .allSatisfy(each -> assertThat(each.heard()).hasLineCount(8).endsWith("OK\r\n"));
         assertThat(ledger.held()).isEmpty();
     }
 
