@@ -18,7 +18,9 @@ public final class Marks {
 
     private Marks() {}
 
-    /** Marks a rare place. The simulator counts how often it gets here, and sometimes injects a fault at this moment. */
+    /**
+     * Marks a rare place. The simulator counts how often it gets here, and sometimes injects a fault at this moment.
+     */
     public static void reached(String place) {
         if (isSimulated()) {
             simulators.get().reached(place);
@@ -26,8 +28,8 @@ public final class Marks {
     }
 
     /**
-     * Returns the usual size of a piece, batch or queue. In many simulated runs it returns a smaller size, so that a few
-     * small commands reach the limit. All nodes of a run get the same size.
+     * Returns the usual size of a piece, batch or queue. In many simulated runs it returns a smaller size, so that a
+     * few small commands reach the limit. All nodes of a run get the same size.
      */
     public static int size(String name, int least, int usual) {
         return isSimulated() ? simulators.get().size(name, least, usual) : usual;

@@ -97,7 +97,9 @@ public final class ClusterOptions implements Cloneable {
     /** Clients need not log in, may not stop a node, and may stay idle forever. */
     public ClientAccess clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, false, false);
 
-    /** Whether each start writes the file with the identity of the node, as a real start does. No node reads the file. */
+    /**
+     * Whether each start writes the file with the identity of the node, as a real start does. No node reads the file.
+     */
     public boolean writesIdentity;
 
     /** Whether each {@link TextClient} first logs in as one of the users of {@link #clientAccess}. */

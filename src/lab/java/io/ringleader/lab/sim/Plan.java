@@ -16,8 +16,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * The random choices that are made before a run begins. The cluster, its speed, its memory, the workloads and the faults
- * are drawn independently of each other, except where a check could not hold.
+ * The random choices that are made before a run begins. The cluster, its speed, its memory, the workloads and the
+ * faults are drawn independently of each other, except where a check could not hold.
  */
 final class Plan {
     /** By how much items may expire too early if the clocks of a machine run too fast or jump ahead. */
@@ -41,7 +41,9 @@ final class Plan {
     }
 
     final ClusterOptions cluster = new ClusterOptions();
-    /** Stretches the time with faults, and the pauses between faults and commands. With 6, partitions are often idle. */
+    /**
+     * Stretches the time with faults, and the pauses between faults and commands. With 6, partitions are often idle.
+     */
     final int tempo;
 
     final long faultMillis;

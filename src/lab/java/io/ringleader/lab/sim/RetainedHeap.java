@@ -18,9 +18,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /**
- * Measures how much heap some objects need, together with everything to which they refer. For example, measures the heap
- * of one simulated node. Does not follow references into the simulator, which all nodes share, except to a
- * {@link Keeper}.
+ * Measures how much heap some objects need, together with everything to which they refer. For example, measures the
+ * heap of one simulated node. Does not follow references into the simulator, which all nodes share, except to a {@link
+ * Keeper}.
  *
  * <p>The sizes of Java's own collections are estimates, because only their public methods are used.
  */

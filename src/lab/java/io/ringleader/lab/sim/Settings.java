@@ -76,7 +76,9 @@ public final class Settings {
         return choices[random.nextInt(choices.length)];
     }
 
-    /** Returns a number up to {@code most}. Usually it is close to {@code most} or to a power of two, where limits are. */
+    /**
+     * Returns a number up to {@code most}. Usually it is close to {@code most} or to a power of two, where limits are.
+     */
     public static int nearBoundary(Random random, int most) {
         int boundary = random.nextInt(3) == 0
                 ? most

@@ -42,7 +42,9 @@ import java.util.stream.Stream;
  * ({@link ZoneWatch}) and the heaps ({@link HeapWatch}).
  */
 public final class Simulation {
-    /** If a node refuses twice because its files are damaged, it gets an empty directory, so the third start succeeds. */
+    /**
+     * If a node refuses twice because its files are damaged, it gets an empty directory, so the third start succeeds.
+     */
     private static final int STARTS = 3;
     /** A client that was told to stop may still wait for this many commands, one after the other. */
     private static final int COMMANDS_IN_A_ROW = 32;
@@ -96,7 +98,9 @@ public final class Simulation {
         return new Simulation(seed, Ears.GOOD, recorder).outcome(seed);
     }
 
-    /** @param ears may change an answer before it is recorded. Tests use this to show that the checks find wrong answers */
+    /**
+     * @param ears may change an answer before it is recorded. Tests use this to show that the checks find wrong answers
+     */
     static Outcome run(long seed, Ears ears) {
         return new Simulation(seed, ears, TraceRecorder.OFF).outcome(seed);
     }

@@ -75,8 +75,8 @@ final class Comparison {
     }
 
     /**
-     * Compares the logs from their ends, down to the entries that this step has not changed. Those entries were compared
-     * before, so only each {@link #WHOLE_LOG_EACH}th new entry causes a comparison of the whole log.
+     * Compares the logs from their ends, down to the entries that this step has not changed. Those entries were
+     * compared before, so only each {@link #WHOLE_LOG_EACH}th new entry causes a comparison of the whole log.
      */
     private static boolean sameLog(Raft raft, Log before, Log log) {
         long last = log.lastIndex();

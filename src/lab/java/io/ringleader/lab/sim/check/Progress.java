@@ -39,9 +39,6 @@ public final class Progress {
     /** The cluster has settled when all is well for this long. */
     private static final long SETTLED_MILLIS = 2_000;
 
-    /** How often the bound begins again while a node answers "busy", because it works off what clients have sent. */
-    private static final int EXTENSIONS_MAX = 4;
-
     private static final long PAUSE_MILLIS = 400;
     /** If the disks of the core are fast and all links work, no client waits this long in a settled cluster. */
     private static final long WAIT_MAX_MILLIS = 500;
@@ -60,8 +57,8 @@ public final class Progress {
     private List<Long> terms = List.of();
     private final Runnable unload;
     private int underWay;
-    private int extensions;
-    /** Whether a node that may be too slow for its clients has answered "busy" in the latest round. */
+    private boolean isUnloaded;
+    /** Whether a node that may be too slow for its clients was behind with their commands in the latest round. */
     private boolean isOverloaded;
 
     /** What went wrong in the latest round of commands; empty if all went well. */
@@ -95,9 +92,11 @@ public final class Progress {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }
             if (!wrong.isEmpty() && askedMillis > changedMillis + boundMillis) {
-                if (!isOverloaded || ++extensions > EXTENSIONS_MAX) {
+                if (!isOverloaded || isUnloaded) {
                     throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
                 }
+                // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many.
+                isUnloaded = true;
                 unload.run();
                 changedMillis = cluster.nowMillis();
             }
@@ -220,7 +219,7 @@ public final class Progress {
             underWay++;
             client.sendWithin(4 * cluster.options().commandTimeoutMillis, command, answer -> {
                 underWay--;
-                isOverloaded |= !keepsUp && answer.contains("busy, ");
+                isOverloaded |= !keepsUp && answer.contains("is behind with what was asked before");
                 long waitedMillis = cluster.nowMillis() - askedMillis;
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Checks that a whole zone may fail at any moment, if {@code ringleader check} says so for every ring so far: the voters
- * in the other zones must always be a majority, even while replicas move.
+ * Checks that a whole zone may fail at any moment, if {@code ringleader check} says so for every ring so far: the
+ * voters in the other zones must always be a majority, even while replicas move.
  */
 public final class ZoneWatch {
     private static final long LOOK_MILLIS = 50;

@@ -93,7 +93,9 @@ public final class NodeFaults {
         });
     }
 
-    /** Cuts the power in the middle of one of the next changes of the disk. If the node is down, it is recovering then. */
+    /**
+     * Cuts the power in the middle of one of the next changes of the disk. If the node is down, it is recovering then.
+     */
     private static void losePowerAtChange(Hit hit) {
         if (hit.isUp() && hit.random().nextInt(3) == 0) {
             hit.cluster().kill(hit.node());

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Clients that put load on the cluster: few or hundreds, with small or large values, on a few hot keys or on enough keys
- * to fill the memory. They do not check what they read. The checks of errors, times and memory judge the effects.
+ * Clients that put load on the cluster: few or hundreds, with small or large values, on a few hot keys or on enough
+ * keys to fill the memory. They do not check what they read. The checks of errors, times and memory judge the effects.
  */
 public final class Crowd extends PausingClients<SimCluster> {
     /** Separates commands that each have an answer. */
@@ -161,7 +161,9 @@ public final class Crowd extends PausingClients<SimCluster> {
         return habits.acts.get(random.nextInt(habits.acts.size())).command.apply(this);
     }
 
-    /** Leaves a transaction open, or asks for much and reads nothing: many values, a backup, or the list of all keys. */
+    /**
+     * Leaves a transaction open, or asks for much and reads nothing: many values, a backup, or the list of all keys.
+     */
     private void beRude(TextClient client) {
         if (oneIn(3)) {
             Stream.of(conversation().split(THEN)).forEach(command -> client.send(command, answer -> {}));

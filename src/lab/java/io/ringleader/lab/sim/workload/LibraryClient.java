@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 /**
  * A client that behaves like a real library. It sends pipelines, in which some commands have no answer. It takes an
  * error for the end of all answers, and gives up if an answer takes too long. Then it closes the connection, although
- * answers may be under way, and connects to another node. There it reads its keys and overwrites them, as a program does
- * that repeats its work. Afterwards it takes new keys.
+ * answers may be under way, and connects to another node. There it reads its keys and overwrites them, as a program
+ * does that repeats its work. Afterwards it takes new keys.
  *
- * <p>No other client writes its keys, so it knows each answer in advance. This shows commands that are lost, repeated or
- * out of order.
+ * <p>No other client writes its keys, so it knows each answer in advance. This shows commands that are lost, repeated
+ * or out of order.
  */
 final class LibraryClient {
     private static final int KEYS = 3;

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Clients that read several keys with quiet meta commands, in the way of client libraries such as Dalli: an error counts
- * as the end of all answers, and the client goes on to use the connection. Each value must belong to a key that the
- * client has asked for last.
+ * Clients that read several keys with quiet meta commands, in the way of client libraries such as Dalli: an error
+ * counts as the end of all answers, and the client goes on to use the connection. Each value must belong to a key that
+ * the client has asked for last.
  */
 final class QuietReads extends PausingClients<SimCluster> {
     private static final int CLIENTS = 2;

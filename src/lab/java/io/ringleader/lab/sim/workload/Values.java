@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Gives the clients of a run their keys and values, and looks at the items at any node. Each value is new, and says when
- * a client has sent it. So a single read can show
+ * Gives the clients of a run their keys and values, and looks at the items at any node. Each value is new, and says
+ * when a client has sent it. So a single read can show
  *
  * <ul>
  *   <li>a command that has taken effect twice: a key has the same value as before, but with another cas id,
