@@ -117,6 +117,7 @@ class MemorySharesTest {
     void operatorsSeeWhichPartitionIsFull() {
         cluster.start().awaitLeaders();
         fill();
+        cluster.awaitEqualReplicas(); // node 1 may be a follower that has not applied the refused set yet
         assertThat(cluster.stats(1, "stats raft")).containsEntry("0:limit_maxbytes", "" + MUCH);
         assertThat(cluster.stats(1, "stats raft")).containsEntry("0:store_no_memory", "1");
     }
