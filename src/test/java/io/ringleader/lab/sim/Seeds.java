@@ -17,6 +17,7 @@ final class Seeds {
                     && plan.lasting == Plan.Lasting.NEVER
                     && plan.greedy == null
                     && plan.cluster.nodes == 3
+                    && plan.cluster.replicas >= 3
                     && plan.cluster.partitions > 1
                     && plan.load.keepsUp();
         });
