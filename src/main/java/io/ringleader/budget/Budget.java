@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
  * budget has a <i>common part</i> and a <i>reserve</i>, and follows four rules:
  *
  * <ol>
- *   <li>Bytes belong to a <i>lane</i>, usually a partition. A lane gets more of the common part only while it holds less
- *       than is free. Suppose a partition is dead: its commands take at most half, and leave the rest to other lanes.
+ *   <li>Bytes belong to a <i>lane</i>, usually a partition. A lane gets more of the common part only while it holds
+ *       less than is free. Suppose a partition is dead: its commands take at most half, and leave the rest to other
+ *       lanes.
  *   <li>A holder that gets nothing waits. The waiters of a lane are served in the order of their arrival.
  *   <li>The oldest waiter gets the whole reserve, which is large enough for any one request. So each waiter gets its
  *       turn, however much the other holders need. A lane that is stuck never gets the reserve.

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Notices that the data of a node does not fit into its heap, before the heap is full. Clients cannot cause this, because
- * leaders refuse their writes much earlier. But a node may restart with a smaller heap, or join a cluster with more data
- * than it can hold. Any thread may use this class.
+ * Notices that the data of a node does not fit into its heap, before the heap is full. Clients cannot cause this,
+ * because leaders refuse their writes much earlier. But a node may restart with a smaller heap, or join a cluster with
+ * more data than it can hold. Any thread may use this class.
  */
 public final class ItemHeap {
     /** Ends the node, which must be started with a larger heap. */

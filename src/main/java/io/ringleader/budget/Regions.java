@@ -1,9 +1,9 @@
 package io.ringleader.budget;
 
 /**
- * How much heap an array takes with the collector that {@code bin/ringleader} chooses: G1 with regions of 1 MiB. An array
- * of more than half a region gets whole regions, and no smaller array continues in the next region. So an array takes up
- * to twice its length.
+ * How much heap an array takes with the collector that {@code bin/ringleader} chooses: G1 with regions of 1 MiB. An
+ * array of more than half a region gets whole regions, and no smaller array continues in the next region. So an array
+ * takes up to twice its length.
  */
 public final class Regions {
     public static final int REGION_BYTES = 1 << 20;

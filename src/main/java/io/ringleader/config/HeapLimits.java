@@ -137,7 +137,10 @@ public final class HeapLimits {
                 : itemHeap + itemHeap / LOG_SHARE + inForce.budgets().heapBytes(partitions, peers) * 2 / 3;
     }
 
-    /** Returns how many MiB of heap a node needs, so that values may be as large as configured and items may take this much. */
+    /**
+     * Returns how many MiB of heap a node needs, so that values may be as large as configured and items may take this
+     * much.
+     */
     public static long heapMiBFor(Limits written, long partitions, int peers, long itemHeapBytes) {
         long heapMiB = 1 + itemHeapBytes / MIB;
         while (itemHeapBytes(written, written.itemMaxBytes(), partitions, peers, heapMiB * MIB)

@@ -38,8 +38,8 @@ public interface Protocol {
     int consume(ByteBuffer in, RequestHandler handler);
 
     /**
-     * Called when there is no memory for the value that {@link #consume} needs. Returns true if the next call refuses the
-     * request as busy and drops its value. Returns false if the request has no value, or its client gets no errors.
+     * Called when there is no memory for the value that {@link #consume} needs. Returns true if the next call refuses
+     * the request as busy and drops its value. Returns false if the request has no value, or its client gets no errors.
      */
     default boolean refuseValue() {
         return false;

@@ -103,8 +103,8 @@ final class RecordFormat {
     }
 
     /**
-     * Whether a valid header begins at position {@code at} of the bytes, and its record ends at the offset {@code limit}
-     * of the file or before. A header is valid only at the {@code offset} for which it was written.
+     * Whether a valid header begins at position {@code at} of the bytes, and its record ends at the offset {@code
+     * limit} of the file or before. A header is valid only at the {@code offset} for which it was written.
      */
     static boolean hasValidHeader(ByteBuffer bytes, int at, int offset, int limit, SegmentHeader segment) {
         int length = length(bytes, at);

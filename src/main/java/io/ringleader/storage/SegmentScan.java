@@ -8,7 +8,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads the valid records of one segment, one after the other, and then examines the bytes behind them. Only a piece of
- * the segment is in memory at a time, so a segment may be larger than the heap. The header of the segment must be valid.
+ * the segment is in memory at a time, so a segment may be larger than the heap. The header of the segment must be
+ * valid.
  */
 final class SegmentScan {
     /** The size of a piece, unless a record is larger. */
@@ -170,8 +171,8 @@ final class SegmentScan {
 
     /**
      * Returns the offset of a header behind the first damage, whose batch also began behind the damage; -1 if there is
-     * none. A batch is begun only when the previous batch is durable. So such a header proves that the damaged bytes were
-     * durable, even if the payload behind the header is damaged, too.
+     * none. A batch is begun only when the previous batch is durable. So such a header proves that the damaged bytes
+     * were durable, even if the payload behind the header is damaged, too.
      */
     int laterBatch() {
         return laterBatch;
@@ -182,8 +183,8 @@ final class SegmentScan {
     }
 
     /**
-     * Reads the bytes behind the valid records once more. Returns an offset at which they differ from the first time; -1
-     * if they are the same.
+     * Reads the bytes behind the valid records once more. Returns an offset at which they differ from the first time;
+     * -1 if they are the same.
      */
     int differenceWhenReadAgain() throws IOException {
         ByteBuffer again = ByteBuffer.allocate(damaged.length);

@@ -14,9 +14,9 @@ public final class ByteWriter {
     public static final int MAX_LENGTH_BYTES = Integer.MAX_VALUE - 8;
 
     /**
-     * The largest array that {@link #clear} keeps, unless {@link #keeping} has set another size. Suppose each of many writers
-     * once had to take a value of 64 MiB. Without this limit, they would keep this memory for as long as the process
-     * runs.
+     * The largest array that {@link #clear} keeps, unless {@link #keeping} has set another size. Suppose each of many
+     * writers once had to take a value of 64 MiB. Without this limit, they would keep this memory for as long as the
+     * process runs.
      */
     static final int KEPT_BYTES = 256 << 10;
 

@@ -83,7 +83,9 @@ final class Items {
         this(partition, partitions, timeMillis, lastCas, flushAtMillis, ItemTable.SHARDS);
     }
 
-    /** Creates an empty collection for the few items of a transaction. It takes little memory, and cannot be captured. */
+    /**
+     * Creates an empty collection for the few items of a transaction. It takes little memory, and cannot be captured.
+     */
     static Items few(long timeMillis, long lastCas) {
         return new Items(0, 1, timeMillis, lastCas, NO_FLUSH, 1);
     }

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Random mixtures of greedy clients press real nodes with small heaps, because the simulator cannot see the real heap. No
- * node may end, each polite client must get its replies, and the live heap must stay within the table of budgets.
+ * Random mixtures of greedy clients press real nodes with small heaps, because the simulator cannot see the real heap.
+ * No node may end, each polite client must get its replies, and the live heap must stay within the table of budgets.
  *
  * <p>Each seed is one cluster. {@code -Dringleader.greedy.seconds=3600} runs more seeds, and
  * {@code -Dringleader.greedy.seed=N} sets the first one.

@@ -82,7 +82,9 @@ final class ProcessNode {
         return this;
     }
 
-    /** Collects the garbage of a node {@link #withRealCollector}. Returns the most heap that a full collection has left. */
+    /**
+     * Collects the garbage of a node {@link #withRealCollector}. Returns the most heap that a full collection has left.
+     */
     long liveBytes() throws IOException {
         processes.run(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid()), "GC.run"));

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Claims memory for the results of reads until their receivers have them. Suppose three nodes each ask 16 partitions for
- * a value of 1 MiB. Without a limit, the store would copy all 48 values before the first one is sent.
+ * Claims memory for the results of reads until their receivers have them. Suppose three nodes each ask 16 partitions
+ * for a value of 1 MiB. Without a limit, the store would copy all 48 values before the first one is sent.
  */
 final class ReadResults {
     /** Each node has one batch of reads under way for each partition, so results of this size need no claim. */

@@ -5,8 +5,8 @@ import io.ringleader.raft.Message.AppendEntries;
 import java.util.ArrayDeque;
 
 /**
- * Claims memory for the entries that this node receives as a follower, until they are on its disk. A leader commits with
- * the faster followers, so nothing else slows the leader down to the speed of this disk.
+ * Claims memory for the entries that this node receives as a follower, until they are on its disk. A leader commits
+ * with the faster followers, so nothing else slows the leader down to the speed of this disk.
  */
 final class Unsynced {
     /** The entries of one message. These objects are used again. */

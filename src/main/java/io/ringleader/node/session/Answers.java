@@ -5,20 +5,20 @@ import io.ringleader.budget.Regions;
 import io.ringleader.store.RunExecutor;
 
 /**
- * Claims memory for the results and the unread replies of one session. A result counts from the moment at which its size
- * is known until the client has read its reply:
+ * Claims memory for the results and the unread replies of one session. A result counts from the moment at which its
+ * size is known until the client has read its reply:
  *
  * <ul>
- *   <li>A write that returns a value, such as {@code gat}, cannot be repeated. So the session claims room for the largest
- *       value before it sends the write.
- *   <li>A read is sent without a claim. If its result has no room, the session remembers only its size, claims that much,
- *       and reads again. It does so for all keys of a get together, so that they are read at one moment.
+ *   <li>A write that returns a value, such as {@code gat}, cannot be repeated. So the session claims room for the
+ *       largest value before it sends the write.
+ *   <li>A read is sent without a claim. If its result has no room, the session remembers only its size, claims that
+ *       much, and reads again. It does so for all keys of a get together, so that they are read at one moment.
  * </ul>
  */
 final class Answers {
     /**
-     * A connection sends its output from buffers of this size, which are outside the heap. The first buffer is a part of
-     * the connection, so short replies need no claim.
+     * A connection sends its output from buffers of this size, which are outside the heap. The first buffer is a part
+     * of the connection, so short replies need no claim.
      */
     static final int FIRST_BUFFER_BYTES = 16 << 10;
 
@@ -146,7 +146,8 @@ final class Answers {
     }
 
     /**
-     * Claims room for the values that a run returns, if there is spare room. The last command of the run holds the claim.
+     * Claims room for the values that a run returns, if there is spare room. The last command of the run holds the
+     * claim.
      *
      * @param partitions how many partitions of the run return values
      */

@@ -6,8 +6,8 @@ import io.ringleader.node.routing.Router;
 import java.util.ArrayDeque;
 
 /**
- * The memory that all sessions of a node share. The lanes of its budgets are the partitions, and one more lane is for the
- * commands of several partitions.
+ * The memory that all sessions of a node share. The lanes of its budgets are the partitions, and one more lane is for
+ * the commands of several partitions.
  *
  * <p>A session waits for a budget only for its first command. It reads further commands, and keeps their results, only
  * while there is spare room. So a session that waits holds nothing that it could give up.

@@ -43,7 +43,9 @@ public final class ClientTransactions {
 
     static final int OPEN_MAX = 1_024;
 
-    /** A transaction waits for memory for only 1 / PATIENCE_SHARE of the command timeout, because it holds memory, too. */
+    /**
+     * A transaction waits for memory for only 1 / PATIENCE_SHARE of the command timeout, because it holds memory, too.
+     */
     private static final int PATIENCE_SHARE = 5;
 
     private final TransactionText text;
@@ -51,7 +53,10 @@ public final class ClientTransactions {
     private final Coordinator coordinator;
     private final Clock clock;
     private final int itemMaxBytes;
-    /** For all open {@linkplain Conversation conversations}: what they have read and written, and their waiting commands. */
+    /**
+     * For all open {@linkplain Conversation conversations}: what they have read and written, and their waiting
+     * commands.
+     */
     public final Budget open;
 
     private int openCount;

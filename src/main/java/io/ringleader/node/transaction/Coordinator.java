@@ -242,7 +242,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         return "busy, too many transactions are under way in partitions " + Arrays.toString(plan.partitions());
     }
 
-    /** Returns the partition for which most unfinished transactions wait. It is the transaction's lane in the budget. */
+    /**
+     * Returns the partition for which most unfinished transactions wait. It is the transaction's lane in the budget.
+     */
     private int slowest(TransactionPlan plan) {
         int slowest = Budget.ANY;
         for (int partition : plan.partitions()) {
