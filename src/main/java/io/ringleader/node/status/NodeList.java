@@ -36,7 +36,7 @@ final class NodeList {
         int moved = 0;
         boolean isElsewhere = file.isElsewhereThan(ring, self);
         for (Member member : ring.nodes()) {
-            if (isElsewhere && !peers.containsKey(member.id())) {
+            if (isElsewhere && member.id() != self && !peers.containsKey(member.id())) {
                 continue; // this node may be a copy, whose clients must not find the real cluster
             }
             HostPort peer = peers.getOrDefault(member.id(), member.peer());
