@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>its moment: any time, directly after a client has sent a command, or when a node reaches a rare place,
  *   <li>its victims: one node, often a leader, or a zone, a random set, or all nodes,
- *   <li>how long it lasts, from a moment to for ever,
+ *   <li>how long it lasts, from a moment to forever,
  *   <li>and whether it repeats, or another fault follows closely.
  * </ul>
  */
@@ -63,7 +63,7 @@ public final class Faults {
     private final double closeShare;
     /** The probability of a fault when a node reaches a rare place for the first time. */
     private final double markShare;
-    /** The probability that a fault lasts longer than any command, or for ever. */
+    /** The probability that a fault lasts longer than any command, or forever. */
     private final double longShare;
     /** The faults that are due, and wait for the next command of a client. */
     private final ArrayDeque<Fault> waiting = new ArrayDeque<>();
