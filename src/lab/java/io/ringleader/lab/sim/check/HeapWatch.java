@@ -30,8 +30,8 @@ public final class HeapWatch {
     /** A node may need this much more memory after each step, because it shortens its log only sometimes. */
     private static final long GROWTH_BYTES = 4 << 10;
     /**
-     * A node may need this many times the bytes that it counts for items, uncommitted entries and transactions. These
-     * have a limit, so their growth is no fault. For example, a leader that can commit nothing gathers entries until it
+     * A node may need this many times the bytes that it counts for items, entries and transactions. These have a
+     * limit, so their growth is no fault. For example, a leader that can commit nothing gathers entries until it
      * reaches the limit for uncommitted entries, and its followers do the same.
      */
     private static final int HEAP_PER_COUNTED_BYTE = 2;
@@ -127,6 +127,9 @@ public final class HeapWatch {
                 .mapToLong(NodeFacts.Queue::bytes)
                 .sum();
         for (Raft raft : cluster.rafts(id).values()) {
+            // With the limits of a real node, a log may grow for many minutes before a snapshot is due.
+            bytes += Math.min(
+                    raft.logBytesAfterSnapshot(), cluster.config().limits().snapshotLogBytes());
             for (long index = raft.commitIndex() + 1; !raft.isLeader() && index <= raft.lastIndex(); index++) {
                 bytes += raft.entry(index).sizeBytes();
             }
