@@ -46,6 +46,8 @@
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
+    <!-- most tests end before the optimising compiler pays off -->
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
 
   <dependencyManagement>
@@ -432,6 +434,7 @@
     <profile>
       <id>long</id>
       <properties>
+        <argLine/>
         <test.groups>long</test.groups>
         <test.excluded.groups/>
         <integration.tests>%regex[.*/(?!Crash)\w+IT.class]</integration.tests>
@@ -446,6 +449,7 @@
         </property>
       </activation>
       <properties>
+        <argLine/>
         <test.excluded.groups/>
       </properties>
     </profile>
