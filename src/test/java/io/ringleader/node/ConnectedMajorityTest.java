@@ -96,6 +96,20 @@ class ConnectedMajorityTest {
         }
     }
 
+    /** Such a leader still commits entries, but answers no client. */
+    @Test
+    void aLeaderWhoseStoreLoopHangsIsReplaced() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 2);
+        int hanging = cluster.leaderOf(0);
+        List<Integer> others =
+                cluster.nodes().stream().filter(node -> node != hanging).toList();
+        List<SteadyWriter> writers = writers(cluster, others, 20);
+        cluster.stallLoop(hanging, "store", FOR_EVER_MILLIS);
+        cluster.runMillis(40_000);
+        assertServed(writers, 12 * ELECTION_MILLIS);
+        assertThat(cluster.leaderOf(0)).isNotIn(0, hanging);
+    }
+
     private static void assertThatAHangingLeaderIsReplaced(OneThreadCluster cluster, long syncMillis, int percent) {
         varySyncs(cluster, syncMillis, percent);
         List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 20);
