@@ -4,8 +4,8 @@
 MVN ?= mvn -q -B
 ARGS ?=
 JAR := target/ringleader.jar
-# A program of src/lab follows after a dot. The jar supplies the libraries.
-LAB := java -cp target/classes:$(JAR) io.ringleader.lab
+# A program of src/lab follows after a dot. The jar supplies the libraries. Logback would warn that it finds its file twice.
+LAB := java -Dlogback.configurationFile=target/classes/logback.xml -cp target/classes:$(JAR) io.ringleader.lab
 # the same, for programs that run tests
 LAB_WITH_TESTS = java -cp target/test-classes:target/classes:$$(cat target/test.classpath) io.ringleader.lab
 # the value of a variable as it was typed, as one word for the shell. Otherwise, make would replace the "$|" in ROWS="p50$|p99$"
