@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *     {@code peerSecret}
  * @param clientAccess rules for clients; may differ between nodes
  * @param reads how a leader makes sure that it still leads before it answers a read
+ * @param cache which items may be evicted
  * @param nodes sorted by id
  * @param warnings about settings that are valid but probably unwise
  */
@@ -37,6 +38,7 @@ public record ClusterConfig(
         Timeouts timeouts,
         ReadPolicy reads,
         Limits limits,
+        CacheConfig cache,
         List<NodeConfig> nodes,
         List<ConfigProblem> warnings) {
     /**
@@ -138,6 +140,7 @@ public record ClusterConfig(
                 timeouts,
                 reads,
                 otherLimits,
+                cache,
                 otherNodes,
                 otherWarnings);
     }
@@ -148,7 +151,7 @@ public record ClusterConfig(
         return "ClusterConfig[name=" + name + ", partitions=" + partitions + ", replicas=" + replicas + ", peerSecret="
                 + (peerSecret.isPresent() ? "set" : "none") + ", allowUnauthenticatedPeers=" + allowUnauthenticatedPeers
                 + ", clientAccess=" + clientAccess + ", ringConfig=" + ringConfig + ", timeouts=" + timeouts
-                + ", reads=" + reads + ", limits=" + limits + ", nodes=" + nodes
+                + ", reads=" + reads + ", limits=" + limits + ", cache=" + cache + ", nodes=" + nodes
                 + ", warnings=" + warnings + "]";
     }
 }

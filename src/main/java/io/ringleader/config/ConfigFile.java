@@ -135,6 +135,7 @@ public final class ConfigFile {
                 new ReadPolicy(cluster.text("reads", ConfigFile::isLease).orElse(false), (int)
                         timeouts.number(Schema.CLOCK_DRIFT)),
                 limits(limits),
+                CacheConfig.read(table("cache"), problems),
                 nodes.stream()
                         .map(WrittenNode::node)
                         .sorted(Comparator.comparingInt(NodeConfig::id))

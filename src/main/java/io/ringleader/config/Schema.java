@@ -72,6 +72,7 @@ final class Schema {
                             "refused_set_removes",
                             "plain_version",
                             "refuse_flush_all"),
+            "cache", List.of("prefixes"),
             "ring", List.of("version", "virtual_nodes", "load_factor", "placement"),
             "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, CLOCK_DRIFT),
             "limits",

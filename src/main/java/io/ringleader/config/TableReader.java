@@ -1,6 +1,7 @@
 package io.ringleader.config;
 
 import io.ringleader.config.ConfigFile.BadValueException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -116,13 +117,30 @@ final class TableReader {
     /** Returns the parsed string, or empty if it is missing or wrong. */
     <T> Optional<T> text(String key, Parser<T> parser) {
         Optional<String> text = value(key, String.class, "a string", found -> true, "Put the value in quotes.");
-        if (text.isEmpty()) {
-            return Optional.empty();
+        return text.flatMap(found -> parse(key, found, parser));
+    }
+
+    /** Returns the parsed strings of a list, without the wrong ones; empty if the list is missing. */
+    <T> List<T> texts(String key, String example, Parser<T> parser) {
+        String remedy = "Write a list of strings, such as " + example + ".";
+        List<T> values = new ArrayList<>();
+        for (Object element : value(key, TomlArray.class, "a list", found -> true, remedy)
+                .map(TomlArray::toList)
+                .orElse(List.of())) {
+            if (element instanceof String text) {
+                parse(key, text, parser).ifPresent(values::add);
+            } else {
+                problems.error(path(key), describe(element) + " is not a string.", remedy);
+            }
         }
-        String found = TextFile.oddity(text.get());
+        return values;
+    }
+
+    private <T> Optional<T> parse(String key, String text, Parser<T> parser) {
+        String found = TextFile.oddity(text);
         String oddity = found.isEmpty() || !key.endsWith("peer_secret") ? found : TextFile.SECRET_ODDITY;
         try {
-            T value = parser.parse(text.get());
+            T value = parser.parse(text);
             if (!oddity.isEmpty()) {
                 problems.warn(path(key), oddity, "This belongs to the value. Delete it if an editor has added it.");
             }

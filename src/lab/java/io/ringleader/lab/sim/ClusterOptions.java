@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.config.CacheConfig;
 import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
@@ -107,6 +108,9 @@ public final class ClusterOptions implements Cloneable {
 
     public ReadPolicy reads = ReadPolicy.INDEX;
 
+    /** Items with these prefixes may be evicted. */
+    public List<String> cachePrefixes = List.of();
+
     /**
      * The ring in the configuration. If it is null, the configuration gets a new ring with {@link #nodes} and
      * {@link #replicas}.
@@ -205,6 +209,7 @@ public final class ClusterOptions implements Cloneable {
                 file.timeouts(),
                 file.reads(),
                 file.limits(),
+                file.cache(),
                 file.nodes().stream()
                         .map(node -> node.id() == machine.id() ? nodeConfig(machine, node.leads()) : node)
                         .toList(),
@@ -249,6 +254,7 @@ public final class ClusterOptions implements Cloneable {
                         stopMillis),
                 reads,
                 limits(),
+                new CacheConfig(cachePrefixes),
                 all,
                 List.of());
     }
