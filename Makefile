@@ -163,7 +163,7 @@ bench: build ## Measure beside memcached, Redis and etcd for more than 90 minute
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)
 	@src/lab/bin/install-databases.sh
-	@$(MEASURE).MemoryComparison --items $(ITEMS)
+	@$(MEASURE).MemoryComparison --items $(ITEMS) $(ARGS)
 	@$(MEASURE).Capacity
 	@$(MEASURE).FullNodes
 	@java -Xmx4g -XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:G1HeapRegionSize=1m -XX:MaxNewSize=32m \
@@ -179,7 +179,7 @@ bench-micro: ## Measure single parts with JMH: time and bytes allocated per oper
 	@java -cp target/bench-micro-classes:target/classes:$$(cat target/bench-micro.classpath) org.openjdk.jmh.Main '$(MICRO)' \
 		-bm avgt -tu ns -prof gc -foe true $(MICRO_ARGS)
 
-test-failover: build ## Measure what clients notice of faults, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: tables into docs)
+test-failover: build ## Measure what clients notice of faults, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: table into docs)
 	@$(LAB).faults.failover.Failover --only=$(call typed,ONLY) --seconds $(or $(SECONDS),15) $(ARGS)
 
 ##@ Release

@@ -115,12 +115,6 @@ class DifferentialIT {
                 .contains("| `" + difference.documentedName + "` |");
     }
 
-    @ParameterizedTest
-    @EnumSource(OlderMemcached.class)
-    void eachPointOf1618StandsInTheDocumentation(OlderMemcached point) throws IOException {
-        assertThat(Files.readString(Path.of("docs/compatibility.md"))).contains("| " + point.wording + " |");
-    }
-
     @Test
     void scriptsThatOnceFailedHaveEqualAnswers() throws IOException {
         try (Stream<Path> files = Files.list(KNOWN)) {

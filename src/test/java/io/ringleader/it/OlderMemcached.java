@@ -160,7 +160,7 @@ enum OlderMemcached {
     /** The version that this table describes. */
     static final String VERSION = "1.6.18";
 
-    final String wording;
+    private final String wording;
     final String example;
     final List<String> older;
     final List<String> current;
@@ -173,6 +173,11 @@ enum OlderMemcached {
         this.older = older;
         this.current = current;
         this.touched = touched;
+    }
+
+    @Override
+    public String toString() {
+        return wording;
     }
 
     /** Removes all commands that an older memcached answers differently. */

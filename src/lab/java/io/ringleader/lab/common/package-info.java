@@ -1,2 +1,2 @@
-/** What programs and tests with real nodes share: a small client, and waiting for a condition. */
+/** What programs and tests with real nodes share: a small client, waiting for a condition, writing into the manual. */
 package io.ringleader.lab.common;

@@ -2,6 +2,7 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchException;
 import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.common.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,11 @@ final class MemoryComparison implements Callable<Integer> {
     @Option(names = "--work", defaultValue = "target/bench", description = "For data.")
     private Path work;
 
+    @Option(names = "--write", description = "Writes the result into docs/performance.md.")
+    private boolean writes;
+
+    private final StringBuilder table = new StringBuilder("| system | what | bytes per item |\n| --- | --- | ---: |\n");
+
     /** @param args see {@code --help} */
     public static void main(String[] args) {
         System.exit(new CommandLine(new MemoryComparison()).execute(args));
@@ -51,6 +57,17 @@ final class MemoryComparison implements Callable<Integer> {
         } else {
             measure(memcached, false);
         }
+        if (writes) {
+            String method = String.format(
+                    Locale.ROOT,
+                    "`make bench-memory ARGS=--write` stores %,d items with keys of %d and values of %d bytes."
+                            + "\nThe machine: %s.\n\n",
+                    items,
+                    KEY_BYTES,
+                    VALUE_BYTES,
+                    ManualPage.machine());
+            ManualPage.write(Path.of("docs/performance.md"), "memory", method + table);
+        }
         return 0;
     }
 
@@ -67,7 +84,7 @@ final class MemoryComparison implements Callable<Integer> {
             if (isJava) {
                 long heap = heapBytes(pid) - heapBefore;
                 print(candidate.name, "heap in use after a full collection", heap);
-                print(candidate.name, "resident memory after it", residentBytes(pid) - residentBefore);
+                print(candidate.name, "resident memory after the collection", residentBytes(pid) - residentBefore);
             }
         } finally {
             candidate.stop();
@@ -75,6 +92,7 @@ final class MemoryComparison implements Callable<Integer> {
     }
 
     private void print(String name, String what, long bytes) {
+        table.append("| " + name + " | " + what + " | " + Math.round((double) bytes / items) + " |\n");
         System.out.printf(
                 Locale.ROOT,
                 "%-16s %-38s %8.1f bytes per item (%,d MiB)%n",

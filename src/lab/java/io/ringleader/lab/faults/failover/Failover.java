@@ -1,6 +1,8 @@
 package io.ringleader.lab.faults.failover;
 
+import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ final class Failover implements Callable<Integer> {
     @Option(names = "--seconds", description = "How long each fault lasts.")
     private int seconds = 15;
 
-    @Option(names = "--write", description = "Writes the tables into docs/failover.md.")
+    @Option(names = "--write", description = "Writes a short table of the chosen faults into docs/failover.md.")
     private boolean writes;
 
     public static void main(String[] arguments) {
@@ -33,18 +35,23 @@ final class Failover implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Predicate<String> isChosen = only.asPredicate();
-        Page page = new Page(writes);
+
         List<String> failures = new ArrayList<>();
         try {
-            try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds), page)) {
-                failures.addAll(tables.run("failover", Scenario.faults()));
-                failures.addAll(tables.run("ring", Scenario.rings()));
+            try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
+                failures.addAll(tables.run(Scenario.faults()));
+                failures.addAll(tables.run(Scenario.rings()));
+                if (writes && !tables.measured().isEmpty()) {
+                    String machine = "\nNodes and clients shared one machine: " + ManualPage.machine() + ".\n";
+                    ManualPage.write(
+                            Path.of("docs/failover.md"), "failover", Noticed.summary(tables.measured()) + machine);
+                }
             }
             if (isChosen.test("overload")) {
-                failures.addAll(Overload.run(page));
+                failures.addAll(Overload.run());
             }
             if (isChosen.test("fairness")) {
-                failures.addAll(Fairness.run(page));
+                failures.addAll(Fairness.run());
             }
             if (isChosen.test("kubernetes")) {
                 failures.addAll(PodChanges.run());

@@ -80,40 +80,32 @@ final class Fairness {
     }
 
     /** Returns what failed. */
-    static List<String> run(Page page) throws Exception {
+    static List<String> run() throws Exception {
         try (NamespaceCluster cluster = NamespaceCluster.started(3, Map.of())) {
-            return new Fairness(cluster).measure(page);
+            return new Fairness(cluster).measure();
         }
     }
 
-    private List<String> measure(Page page) throws Exception {
+    private List<String> measure() throws Exception {
         List<String> failures = new ArrayList<>();
-        StringBuilder table = new StringBuilder(HEAD);
         System.out.print(HEAD);
         Victims.run(cluster.nodes(), MEASURED);
         List<NamespaceNode> all = cluster.nodes();
-        compare("sets " + HUGE_PER_SECOND + " values of 1 MiB per second", this::huge, all, NO_HARM, table, failures);
-        compare("sets values of 1 MiB as fast as it can", this::hugeStream, all, A_SHARE, table, failures);
+        compare("sets " + HUGE_PER_SECOND + " values of 1 MiB per second", this::huge, all, NO_HARM, failures);
+        compare("sets values of 1 MiB as fast as it can", this::hugeStream, all, A_SHARE, failures);
         String slow = "asks for values of 1 MiB and does not read the answers";
-        compare(slow, this::slowReader, all, NO_HARM, table, failures);
+        compare(slow, this::slowReader, all, NO_HARM, failures);
         int follower = leastLeader();
         List<NamespaceNode> others =
                 all.stream().filter(node -> node.id() != follower).toList();
         Offence pause = () -> fault(new Fault.Paused(follower));
-        compare("is a follower that stands still", pause, others, NO_HARM, table, failures);
+        compare("is a follower that stands still", pause, others, NO_HARM, failures);
         Offence kill = () -> fault(new Fault.Killed(follower));
-        compare("is a follower that is dead", kill, others, NO_HARM, table, failures);
-        page.write("fairness", table.toString());
+        compare("is a follower that is dead", kill, others, NO_HARM, failures);
         return failures;
     }
 
-    private void compare(
-            String what,
-            Offence offence,
-            List<NamespaceNode> nodes,
-            Bound bound,
-            StringBuilder table,
-            List<String> failures)
+    private void compare(String what, Offence offence, List<NamespaceNode> nodes, Bound bound, List<String> failures)
             throws Exception {
         String broken = "not measured";
         for (int attempt = 1; !broken.isEmpty() && attempt <= ATTEMPTS; attempt++) {
@@ -121,9 +113,7 @@ final class Fairness {
             try (Offender offender = offence.begin()) {
                 Stage.pause(SETTLED);
                 Victims.Result then = Victims.run(nodes, MEASURED);
-                String row = row(what, offender.done(), quiet, then);
-                System.out.print(row);
-                table.append(row);
+                System.out.print(row(what, offender.done(), quiet, then));
                 broken = bound.broken(quiet, then);
                 if (then.errors() > 0) {
                     failures.add("One " + what + ": " + then.errors() + " errors of others");

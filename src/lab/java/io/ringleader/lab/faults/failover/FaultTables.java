@@ -22,17 +22,21 @@ final class FaultTables implements AutoCloseable {
 
     private final Predicate<String> isChosen;
     private final Duration hold;
-    private final Page page;
+    private final List<Noticed> measured = new ArrayList<>();
     private NamespaceCluster cluster;
     private Shape shape;
     /** The longest wait in the scenario without a fault; 0 if that scenario was not chosen. */
     private long nothingMillis;
 
     /** @param hold the duration of each fault */
-    FaultTables(Predicate<String> isChosen, Duration hold, Page page) {
+    FaultTables(Predicate<String> isChosen, Duration hold) {
         this.isChosen = isChosen;
         this.hold = hold;
-        this.page = page;
+    }
+
+    /** The results so far, without the scenarios that could not be measured. */
+    List<Noticed> measured() {
+        return List.copyOf(measured);
     }
 
     /** Removes the cluster. */
@@ -44,27 +48,21 @@ final class FaultTables implements AutoCloseable {
         }
     }
 
-    /**
-     * @param table its name in the documentation
-     * @return what failed
-     */
-    List<String> run(String table, List<Scenario> scenarios) throws Exception {
+    /** Returns what failed. */
+    List<String> run(List<Scenario> scenarios) throws Exception {
         List<Scenario> chosen = scenarios.stream()
                 .filter(scenario -> isChosen.test(scenario.name()))
                 .toList();
         if (chosen.isEmpty()) {
             return List.of();
         }
-        StringBuilder rows = new StringBuilder(Noticed.HEAD);
+
         System.out.print(Noticed.HEAD);
         List<String> failures = new ArrayList<>();
         int number = 0;
         for (Scenario scenario : chosen) {
-            String row = row(++number, scenario, failures);
-            System.out.println(row);
-            rows.append(row).append('\n');
+            System.out.println(row(++number, scenario, failures));
         }
-        page.write(table, rows.toString());
         return failures;
     }
 
@@ -73,6 +71,7 @@ final class FaultTables implements AutoCloseable {
             NamespaceCluster before = cluster;
             prepare(scenario);
             Noticed noticed = new FaultRun(number, scenario, cluster, hold).run(cluster != before);
+            measured.add(noticed);
             failures.addAll(noticed.violations());
             cluster.awaitReady();
             if (scenario.name().equals(Scenario.NOTHING)) {

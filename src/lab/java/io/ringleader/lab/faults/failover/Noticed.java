@@ -31,18 +31,35 @@ record Noticed(
 
     private static final int SHOWN_MAX = 10;
 
-    /** @param nothingMillis the longest time without an answer in the scenario without a fault */
-    String row(long nothingMillis) {
+    /** The table for the manual, with only the columns that matter to a user. */
+    static String summary(List<Noticed> all) {
+        StringBuilder table = new StringBuilder("""
+                | fault | longest wait for a success, ms | errors | unknown | lost, doubled, gone back |
+                | --- | ---: | --- | ---: | --- |
+                """);
+        for (Noticed each : all) {
+            table.append(
+                    "| " + each.scenario + " | " + Math.round(each.gapMillis[2]) + " | " + each.outcomes() + " |\n");
+        }
+        return table.toString();
+    }
+
+    /** Three cells: the errors, the unknown outcomes, and the effects that must never occur. */
+    private String outcomes() {
         String shownErrors = errors.isEmpty()
                 ? "none"
                 : errors.entrySet().stream()
                         .map(error -> error.getValue() + " " + error.getKey())
                         .collect(Collectors.joining(", "));
+        return shownErrors + " | " + verdict.unknown() + " | " + verdict.lost().size() + ", "
+                + verdict.doubled().size() + ", " + verdict.wentBack().size();
+    }
+
+    /** @param nothingMillis the longest time without an answer in the scenario without a fault */
+    String row(long nothingMillis) {
         return "| " + scenario.name() + " | " + show(gapMillis) + " | " + (long) latencyMillis[3] + " | "
                 + Math.round(rateShare * 100) + " % | "
-                + show(latencyMillis) + " | " + shownErrors + " | " + verdict.unknown() + " | "
-                + verdict.lost().size() + ", " + verdict.doubled().size() + ", "
-                + verdict.wentBack().size() + " | +" + growth.inAll() + ", +" + growth.settled() + " | "
+                + show(latencyMillis) + " | " + outcomes() + " | +" + growth.inAll() + ", +" + growth.settled() + " | "
                 + goals(nothingMillis)
                 + " |";
     }

@@ -42,13 +42,13 @@ final class Overload {
     }
 
     /** Returns what failed. */
-    static List<String> run(Page page) throws Exception {
+    static List<String> run() throws Exception {
         try (NamespaceCluster cluster = NamespaceCluster.started(3, Map.of("cluster.partitions", 64))) {
-            return new Overload(cluster).measure(page);
+            return new Overload(cluster).measure();
         }
     }
 
-    private List<String> measure(Page page) throws Exception {
+    private List<String> measure() throws Exception {
         Load.Result peak = peak();
         double quietMillis = Victims.run(cluster.nodes(), QUIET).latencyMillis()[1];
         long memoryBefore = residentMiB();
@@ -89,7 +89,6 @@ final class Overload {
                         AS_BEFORE,
                         recovered < 0 ? "more than " + RECOVERY_SAMPLES : recovered);
         System.out.print(table);
-        page.write("overload", table);
         List<String> failures = new ArrayList<>();
         if (over.perSecond() < GOODPUT_LEAST * best) {
             failures.add("An overload lowers the rate of successful commands.");

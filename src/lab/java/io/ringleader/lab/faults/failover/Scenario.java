@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One row of a table in docs/failover.md.
+ * A fault or a change of the ring, whose effects on clients are measured.
  *
  * @param members the number of nodes that have the data at first. The other nodes only serve clients
  * @param replicas the number of replicas of each partition at first

@@ -1,0 +1,38 @@
+package io.ringleader.lab.common;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Writes measured figures into the manual. Stateless. */
+public final class ManualPage {
+    private ManualPage() {}
+
+    /** Replaces the lines between {@code <!-- name: begin -->} and {@code <!-- name: end -->}. */
+    public static void write(Path page, String name, String lines) throws IOException {
+        String text = Files.readString(page);
+        String begin = "<!-- " + name + ": begin -->\n";
+        String end = "<!-- " + name + ": end -->";
+        int from = text.indexOf(begin);
+        int to = text.indexOf(end);
+        if (from < 0 || to < from) {
+            throw new IOException(page + " needs the lines " + begin.strip() + " and " + end + ".");
+        }
+        Files.writeString(page, text.substring(0, from + begin.length()) + lines + text.substring(to));
+    }
+
+    /** Describes this machine, for example as "2 processors (AMD EPYC), Java 17". */
+    public static String machine() throws IOException {
+        Path info = Path.of("/proc/cpuinfo");
+        String model = !Files.exists(info)
+                ? ""
+                : Files.readAllLines(info).stream()
+                        .filter(line -> line.startsWith("model name"))
+                        .map(line ->
+                                " (" + line.substring(line.indexOf(':') + 1).strip() + ")")
+                        .findFirst()
+                        .orElse("");
+        return Runtime.getRuntime().availableProcessors() + " processors" + model + ", Java "
+                + Runtime.version().feature();
+    }
+}
