@@ -70,7 +70,7 @@ final class HealthReports {
             others.announceHealth(now);
         }
         if (!now.stopping() && (now.diskFull() != before.diskFull() || now.syncs() != before.syncs())) {
-            String trouble = now.diskFull() ? "is full" : now.hasDisk() ? "is slow" : "hangs";
+            String trouble = now.diskFull() ? "is full" : now.hasDisk() ? "is slow" : "or its store loop hangs";
             log.info(
                     now.hasFastDisk() ? "This node may lead again" : "Transfers its leaderships: its disk {}", trouble);
         }

@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
 public final class Answers {
     private static final String ERROR = "SERVER_ERROR ";
     private static final Pattern UNAVAILABLE = Pattern.compile("(not applied|not read|outcome unknown)[:,].*");
-    private static final Pattern SILENT = Pattern.compile(" noreply\r\n| q\r\n");
     /** These commands wait for disks or for each other, so the command timeout does not apply. */
     private static final Pattern UNTIMED =
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
@@ -120,7 +119,7 @@ public final class Answers {
 
         @Override
         public void sent(String text, boolean isAnswered) {
-            silent += (int) SILENT.matcher(text).results().count();
+            silent += count(text, " noreply\r\n") + count(text, " q\r\n");
             mayBeClosed |= silent > 0;
             hasBegunTransaction |= text.startsWith("begin");
             sentMillis = waiting.isEmpty() ? cluster.nowMillis() : sentMillis;
@@ -211,6 +210,14 @@ public final class Answers {
                             + "\". Recent troubles: " + scene.harmSince(sentMillis - UNREST_MILLIS),
                     null);
         }
+    }
+
+    private static int count(String text, String part) {
+        int count = 0;
+        for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
+            count++;
+        }
+        return count;
     }
 
     private static String brief(String text) {
