@@ -290,6 +290,21 @@ class ConnectedMajorityTest {
         assertServed(writers, 10 * ELECTION_MILLIS);
     }
 
+    /** The router repeats each write before its result arrives, so the relay must return late results. */
+    @Test
+    void aRelayedWriteSucceedsEvenIfItTakesLongerThanSeveralAttempts() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.commandTimeoutMillis = 30_000;
+        });
+        int far = cluster.otherThan(cluster.leaderOf(0));
+        cut(cluster, cluster.leaderOf(0), far);
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 2_000));
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 20);
+        cluster.runMillis(40_000);
+        assertServed(writers, 10 * ELECTION_MILLIS + 5 * 2_000);
+    }
+
     /** The links form a chain: two nodes without a replica, the two followers, and the leader. */
     @Test
     void aCommandPassesThreeRelaysOnItsWayToTheLeader() {

@@ -8,6 +8,7 @@ import io.ringleader.node.apply.ResultSender;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.routing.Router;
 import io.ringleader.ring.Ring;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,9 @@ import java.util.Map;
  * of other nodes. Suppose node 1 cannot reach node 2. Then node 1 sends its requests for node 2 to this node, which
  * passes them on to node 2 and returns the results. If this node cannot reach node 2 either, it tries another relay.
  *
- * <p>This class remembers which requests it has passed on, so that it can return the results. For each partition, a
- * router has three queues, and each queue waits for the result of its newest request only. So when a newer request
- * arrives, this class forgets the older request of the same queue. There are at most nodes × partitions × 3 requests to
- * remember.
+ * <p>This class remembers which requests it has passed on, so that it can return the results. A router repeats a request
+ * that gets no result, and accepts the result of any attempt. Suppose a write takes longer than an attempt: only late
+ * results ever arrive. So this class remembers the last few requests of each queue of each router.
  */
 public final class Relay implements Router.Sender {
     /**
@@ -35,6 +35,8 @@ public final class Relay implements Router.Sender {
     /** Enough for a node that reaches one voter only through another node, even if this voter misses the leader. */
     private static final int RELAYS_MAX = 3;
 
+    private static final int ATTEMPTS_MAX = 16;
+
     private record Source(int origin, int partition, boolean write, boolean ofTransactions) {}
 
     private record Passed(Source source, int from, long requestId, int target, int next) {}
@@ -45,7 +47,8 @@ public final class Relay implements Router.Sender {
     private final RaftHost replicas;
     private final ResultSender resultSender;
     private final Map<Long, Passed> passed = new HashMap<>();
-    private final Map<Source, Long> newest = new HashMap<>();
+    /** The ids of the requests without a result, the oldest first. */
+    private final Map<Source, ArrayDeque<Long>> attempts = new HashMap<>();
     /** By target: how many further relays have failed to reach the target. */
     private final Map<Integer, Integer> failedRelays = new HashMap<>();
 
@@ -82,9 +85,8 @@ public final class Relay implements Router.Sender {
         int origin = isFirst ? request.from() : (int) (request.id() >>> ORIGIN_SHIFT) & Ring.MAX_NODE_ID;
         long relays = 1 + (isFirst ? 0 : (request.id() >>> RELAYS_SHIFT) & RELAYS_MAX);
         Source source = new Source(origin, request.partition(), request.write(), request.isOfTransactions());
-        Passed older = passed.remove(newest.remove(source));
-        if (older != null) {
-            onFailure(older);
+        if (attempts.containsKey(source)) {
+            onFailure(passed.get(attempts.get(source).getLast()));
         }
         int next = peers.isReached(target) ? target : nextRelay(source, request.from(), target);
         if (next == Servers.NO_NODE || (next != target && relays >= RELAYS_MAX)) {
@@ -95,7 +97,11 @@ public final class Relay implements Router.Sender {
                 | (relays << RELAYS_SHIFT)
                 | ((long) origin << ORIGIN_SHIFT)
                 | (nextId++ & ((1L << ORIGIN_SHIFT) - 1));
-        newest.put(source, id);
+        ArrayDeque<Long> ids = attempts.computeIfAbsent(source, key -> new ArrayDeque<>(2));
+        ids.add(id);
+        if (ids.size() > ATTEMPTS_MAX) {
+            passed.remove(ids.poll());
+        }
         passed.put(id, new Passed(source, request.from(), request.id(), target, next));
         BatchRequest own = new BatchRequest(
                 self, id, request.partition(), request.write(), request.commandCount(), request.bytes());
@@ -116,6 +122,18 @@ public final class Relay implements Router.Sender {
         return relays.isEmpty() ? Servers.NO_NODE : relays.get(Math.floorMod(turn, relays.size()));
     }
 
+    /** Forgets the request that this result answers. A success ends all earlier attempts, too. */
+    private void forget(Source source, BatchResult result) {
+        ArrayDeque<Long> ids = attempts.get(source);
+        while (result.status() == BatchResult.Status.OK && ids.getFirst() != result.requestId()) {
+            passed.remove(ids.poll());
+        }
+        ids.remove(result.requestId());
+        if (ids.isEmpty()) {
+            attempts.remove(source);
+        }
+    }
+
     private void onFailure(Passed request) {
         if (nextRelay(request.source, request.from, request.target) == request.next) {
             failedRelays.merge(request.target, 1, Integer::sum);
@@ -133,7 +151,7 @@ public final class Relay implements Router.Sender {
         }
         Passed request = passed.remove(result.requestId());
         if (request != null) {
-            newest.remove(request.source);
+            forget(request.source, result);
             if (result.status() == BatchResult.Status.UNREACHABLE) {
                 onFailure(request);
             }
