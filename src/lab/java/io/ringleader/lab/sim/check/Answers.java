@@ -186,11 +186,12 @@ public final class Answers {
             boolean isKnown = UNAVAILABLE.matcher(error).matches()
                     || error.equals("busy, too many transactions are open")
                     || error.equals("too many open connections")
-                    || error.startsWith("this node serves nothing now");
+                    || error.startsWith("this node serves nothing now")
+                    || (error.equals("this node is stopping") && command.startsWith("version"));
             return isKnown && !mustServe(node, askedMillis);
         }
 
-        /** A read that needs the log takes two command timeouts, and each silent command before it may take another. */
+        /** A command may take two command timeouts. So may each key of a gat. A silent command before it adds one. */
         private boolean isLate(Asked asked, long askedMillis, long waitedMillis) {
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
@@ -198,7 +199,11 @@ public final class Answers {
                     && scene.harmSince(askedMillis - UNREST_MILLIS).isEmpty()) {
                 return true;
             }
-            return waitedMillis > (2 + asked.silent) * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
+            int commands =
+                    asked.command.startsWith("gat") ? asked.command.trim().split(" ").length - 2 : 1;
+            return waitedMillis
+                            > (2L * Math.max(1, commands) + asked.silent)
+                                    * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
                     && scene.harmSince(askedMillis - UNREST_MILLIS).stream()
                             .noneMatch(each ->
                                     each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(node)));
