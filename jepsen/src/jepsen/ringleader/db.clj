@@ -110,6 +110,10 @@
        "command_timeout_millis = 2000\n"
        "[limits]\n"
        "memory_bytes = " (bit-shift-left 128 20) "\n"
+       ; Half of the tests run with the threads of a large machine, and half with those of a small machine.
+       (if (odd? (hash (str (:start-time test))))
+         "loop_threads = 3\nsocket_threads = 2\n"
+         "loop_threads = 1\nsocket_threads = 1\n")
        (str/join
          (for [node nodes
                :let [ip (cn/ip node)]]

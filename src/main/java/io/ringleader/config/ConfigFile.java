@@ -207,7 +207,7 @@ public final class ConfigFile {
     private Limits limits(TableReader table) {
         long itemMaxBytes = table.number(Schema.ITEM_MAX);
         // the limits that the largest item needs
-        Limits least = Limits.of(0, itemMaxBytes, 0, 0, 0, 0, 0, 0, 0);
+        Limits least = Limits.of(0, itemMaxBytes, 0, 0, 0, 0, 0, 0, 0, 0);
         Schema.Number uncommitted = Schema.UNCOMMITTED_MAX;
         if (table.has(Schema.UNCOMMITTED_NODE_MAX.name())) {
             if (table.has(uncommitted.name())) {
@@ -227,6 +227,7 @@ public final class ConfigFile {
                 table.number(Schema.SNAPSHOT_LOG),
                 table.number(Schema.WAL_MAX),
                 (int) table.number(Schema.LOOP_THREADS),
+                (int) table.number(Schema.SOCKET_THREADS),
                 0);
     }
 

@@ -100,7 +100,7 @@ public final class HeapLimits {
         long walMax = written.walMaxBytes() > 0
                 ? Math.max(written.walMaxBytes(), walLeastBytes(written, partitions))
                 : walMaxBytes(written, partitions, memory);
-        Limits usual = Limits.of(0, written.itemMaxBytes(), 0, buffersMax, 0, snapshotLog, walMax, 0, 0);
+        Limits usual = Limits.of(0, written.itemMaxBytes(), 0, buffersMax, 0, snapshotLog, walMax, 0, 0, 0);
         return new Limits(
                 memory,
                 itemMax,
@@ -122,6 +122,7 @@ public final class HeapLimits {
                 usual.frameMaxBytes(),
                 usual.peerBacklogMaxBytes(),
                 written.loopThreads(),
+                written.socketThreads(),
                 itemHeap);
     }
 

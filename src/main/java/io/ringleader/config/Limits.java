@@ -1,7 +1,7 @@
 package io.ringleader.config;
 
 /**
- * The limits of a node. Everything that can grow in a node has a limit. Users choose eight limits in the configuration
+ * The limits of a node. Everything that can grow in a node has a limit. Users choose nine limits in the configuration
  * file; {@link #of} derives the other limits.
  *
  * @param memoryBytes greatest size of all items of a node, with a fixed overhead for each item. All partitions of the
@@ -37,6 +37,8 @@ package io.ringleader.config;
  *     messages, which Raft allows
  * @param loopThreads number of threads that serve clients, peers and items. 3: one thread for each; 2: one for clients
  *     and one for the rest; 1: one for all; 0: the node chooses 1 or 3, depending on the number of processors
+ * @param socketThreads number of threads that read and write the sockets of clients. 1: the thread that serves the
+ *     clients; 0: the node chooses, depending on the number of processors
  * @param itemHeapBytes how much heap the items may take, including the holes that removed items leave.
  *     {@link HeapLimits#fit} computes it; 0 if it is unknown
  */
@@ -61,6 +63,7 @@ public record Limits(
         long frameMaxBytes,
         long peerBacklogMaxBytes,
         int loopThreads,
+        int socketThreads,
         long itemHeapBytes) {
     /**
      * A log may grow to this many times the size that triggers a snapshot, while other snapshots of the node are
@@ -103,6 +106,7 @@ public record Limits(
             long snapshotLogBytes,
             long walMaxBytes,
             int loopThreads,
+            int socketThreads,
             long itemHeapBytes) {
         long commandMax = itemMaxBytes + COMMAND_OVERHEAD_BYTES;
         long batchMax = Math.max(2 * MIB, commandMax);
@@ -134,6 +138,7 @@ public record Limits(
                 frameMax,
                 Math.max(Math.min(8 * frameMax, buffersMax), frameMax + FRAME_OVERHEAD_BYTES),
                 loopThreads,
+                socketThreads,
                 itemHeapBytes);
     }
 
@@ -152,6 +157,7 @@ public record Limits(
                 snapshotLogBytes,
                 walMaxBytes,
                 loopThreads,
+                socketThreads,
                 itemHeapBytes);
     }
 }

@@ -54,6 +54,7 @@ final class Schema {
     static final Number WAL_MAX = limit("wal_max_bytes", 0, MIB, ANY_MAX);
 
     static final Number LOOP_THREADS = limit("loop_threads", 0, 0, 3);
+    static final Number SOCKET_THREADS = limit("socket_threads", 0, 0, 16);
 
     static final Number NODE_ID = new Number("node", "id", 0, 1, Ring.MAX_NODE_ID);
 
@@ -85,6 +86,7 @@ final class Schema {
                             SNAPSHOT_LOG,
                             WAL_MAX,
                             LOOP_THREADS,
+                            SOCKET_THREADS,
                             UNCOMMITTED_NODE_MAX),
             "node",
                     List.of(

@@ -23,6 +23,10 @@ final class OutputQueue {
     private int head;
     private int tail;
     private long pendingBytes;
+    /** How many buffers at the head another thread is sending. The queue does not touch these buffers. */
+    private int lent;
+
+    private final ByteBuffer[] onlyOne = new ByteBuffer[1];
 
     OutputQueue(BufferPool pool) {
         this.pool = pool;
@@ -48,7 +52,7 @@ final class OutputQueue {
     }
 
     private ByteBuffer chunkWithSpace() {
-        if (tail > head) {
+        if (tail > head + lent) {
             ByteBuffer last = chunks[tail - 1];
             if (last.limit() < last.capacity()) {
                 return last;
@@ -93,6 +97,24 @@ final class OutputQueue {
         return totalBytes;
     }
 
+    /** Returns the first buffers, for another thread that sends them. The queue must not be empty. */
+    ByteBuffer[] lend(long buffersMax) {
+        lent = (int) Math.min(tail - head, Math.min(buffersMax, GATHER_MAX));
+        if (lent > 1) {
+            return Arrays.copyOfRange(chunks, head, head + lent);
+        }
+        onlyOne[0] = chunks[head];
+        return onlyOne;
+    }
+
+    /** Called when the other thread has sent this many bytes of the lent buffers, and no longer uses them. */
+    void takeBack(long sentBytes) {
+        lent = 0;
+        onlyOne[0] = null;
+        pendingBytes -= sentBytes;
+        releaseSent();
+    }
+
     private void releaseSent() {
         while (head < tail && !chunks[head].hasRemaining()) {
             releaseHead();
@@ -110,12 +132,15 @@ final class OutputQueue {
         }
     }
 
-    /** Drops everything and returns all buffers to the pool. */
+    /** Drops everything, and returns all buffers to the pool that are not lent. */
     void clear() {
-        while (head < tail) {
-            releaseHead();
+        while (tail > head + lent) {
+            pool.give(chunks[--tail]);
+            chunks[tail] = null;
         }
-        empty();
+        if (lent == 0) {
+            empty();
+        }
         pendingBytes = 0;
     }
 

@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -43,7 +44,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private static final long CLOSE_GRACE_NANOS = 250_000_000L;
 
     /** Attached to each selection key. */
-    sealed interface Pollable permits TcpConnection, Acceptor {
+    sealed interface Pollable permits TcpConnection, HandedSocket, Acceptor {
         void onReady(SelectionKey key);
     }
 
@@ -59,6 +60,12 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private volatile Thread thread;
     /** The loop that shares the thread of this loop; null if there is none. */
     private DiskLoop guest;
+
+    private final List<TcpNetwork> networks = new CopyOnWriteArrayList<>();
+    /** The socket loops of these networks. */
+    private final List<SocketLoop> socketLoops = new CopyOnWriteArrayList<>();
+    /** The mail with new events for other loops. */
+    private final List<Mail> toPost = new ArrayList<>();
 
     private final Consumer<SelectionKey> onReady = this::onReady;
 
@@ -109,6 +116,11 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     /** Gives the guest a turn after each turn of this loop. Must be called before the start. */
     void share(DiskLoop guest) {
         this.guest = guest;
+    }
+
+    void add(TcpNetwork network) {
+        networks.add(network);
+        socketLoops.addAll(network.socketLoops());
     }
 
     /** Starts the thread. May be called once. */
@@ -220,6 +232,13 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         return true;
     }
 
+    /** Runs one turn on the calling thread, without waiting. So a test decides in which order several loops run. */
+    void step() throws IOException {
+        thread = Thread.currentThread();
+        workLeft = true;
+        turn();
+    }
+
     /**
      * Runs one turn of this loop.
      *
@@ -241,14 +260,17 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         Thread.interrupted();
         int bursts = 0;
         boolean handled;
+        // Socket loops get their output after each burst. Otherwise they would be idle while this loop works, and then
+        // this loop would be idle while they work.
+        boolean gathers = socketLoops.isEmpty();
         do {
             do {
                 tasks.runBurst();
                 tasks.runHooks();
                 bursts++;
-            } while (bursts < BURSTS_PER_TURN_MAX && tasks.isPending());
+            } while (gathers && bursts < BURSTS_PER_TURN_MAX && tasks.isPending());
             handled = flush();
-        } while (handled && bursts < BURSTS_PER_TURN_MAX);
+        } while ((handled || tasks.isPending()) && bursts < BURSTS_PER_TURN_MAX);
         return handled;
     }
 
@@ -258,12 +280,21 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     }
 
     /**
-     * Passes the output of all connections to the kernel, and notifies their handlers.
+     * Passes the output of all connections to the kernel, notifies their handlers, and posts the mail for other loops.
      *
      * @return whether there was output. If so, a handler may have left work for the hooks, or new output for another
      *     flush
      */
     private boolean flush() {
+        boolean handled = flushConnections();
+        for (int i = 0; i < toPost.size(); i++) {
+            toPost.get(i).post();
+        }
+        toPost.clear();
+        return handled;
+    }
+
+    private boolean flushConnections() {
         if (toFlush.isEmpty()) {
             return false;
         }
@@ -290,25 +321,20 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         for (SelectionKey key : selector.keys()) {
             if (key.attachment() instanceof Acceptor acceptor) {
                 acceptor.close();
-            } else if (key.attachment() instanceof TcpConnection connection) {
-                connection.closeAfterOutput(); // and read no more
             }
         }
+        connections().forEach(TcpConnection::closeAfterOutput); // and read no more
         flush();
         long deadlineNanos = System.nanoTime() + CLOSE_GRACE_NANOS;
-        while (anyOutputPending()) {
-            long leftNanos = deadlineNanos - System.nanoTime();
-            if (leftNanos <= 0) {
+        while (connections().stream().anyMatch(connection -> connection.pendingOutputBytes() > 0)) {
+            if (deadlineNanos - System.nanoTime() <= 0) {
                 break;
             }
-            selector.select(onReady, (leftNanos + 999_999) / 1_000_000);
+            selector.select(onReady, 1); // mail does not wake a loop that runs no tasks
+            socketLoops.forEach(socketLoop -> socketLoop.toHandlers.deliver());
             flush();
         }
-        for (SelectionKey key : selector.keys()) {
-            if (key.attachment() instanceof TcpConnection connection) {
-                connection.closeWithLoop("the node stops");
-            }
-        }
+        connections().forEach(connection -> connection.closeWithLoop("the node stops"));
         int bursts = 0;
         do {
             tasks.runBurst(); // notifies the handlers of connections that were closed above
@@ -317,23 +343,35 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         closeAllQuietly();
     }
 
-    private boolean anyOutputPending() {
-        for (SelectionKey key : selector.keys()) {
-            if (key.attachment() instanceof TcpConnection connection && connection.pendingOutputBytes() > 0) {
-                return true;
-            }
-        }
-        return false;
+    private List<TcpConnection> connections() {
+        return networks.stream()
+                .flatMap(network -> network.connections().stream())
+                .toList();
     }
 
-    private void closeAllQuietly() {
-        for (SelectionKey key : selector.keys()) {
-            closeQuietly(key.channel());
+    /** Closes all sockets without notifying their handlers. */
+    void closeAllQuietly() {
+        closeSockets();
+        for (SocketLoop socketLoop : socketLoops) {
+            socketLoop.loop.execute(() -> {
+                socketLoop.toSockets.deliver(); // it may have new sockets
+                socketLoop.loop.closeSockets();
+            });
         }
         closeQuietly(selector);
         if (resolver != null) {
             resolver.execute(() -> resolver.close()); // not on this thread, which would wait for a blocked look-up
         }
+    }
+
+    private void closeSockets() {
+        for (SelectionKey key : selector.keys()) {
+            closeQuietly(key.channel());
+        }
+    }
+
+    void postAtEndOfBurst(Mail mail) {
+        toPost.add(mail);
     }
 
     void flushAtEndOfBurst(TcpConnection connection) {

@@ -12,12 +12,12 @@ class LimitsTest {
     private static final long MIB = 1L << 20;
 
     private static Limits chosen(long itemMaxBytes, long othersBytes) {
-        return Limits.of(0, itemMaxBytes, 10_000, othersBytes, othersBytes, othersBytes, othersBytes, 0, 0);
+        return Limits.of(0, itemMaxBytes, 10_000, othersBytes, othersBytes, othersBytes, othersBytes, 0, 0, 0);
     }
 
     @Test
     void theUsualSettingsMakeTheUsualLimits() {
-        assertThat(Limits.of(0, MIB, 10_000, 256 * MIB, 256 * MIB, 4 * MIB, 1_024 * MIB, 0, 0))
+        assertThat(Limits.of(0, MIB, 10_000, 256 * MIB, 256 * MIB, 4 * MIB, 1_024 * MIB, 0, 0, 0))
                 .isEqualTo(new Limits(
                         0,
                         MIB,
@@ -38,6 +38,7 @@ class LimitsTest {
                         256 * KIB,
                         8 * MIB,
                         64 * MIB,
+                        0,
                         0,
                         0));
     }
@@ -69,7 +70,7 @@ class LimitsTest {
             @ForAll @LongRange(min = 4 << 10, max = 1 << 30) long snapshotLogBytes,
             @ForAll @LongRange(min = 1, max = 4_096) long partitions) {
         long least = HeapLimits.walLeastBytes(chosen(itemMaxBytes, snapshotLogBytes), partitions);
-        Limits limits = Limits.of(0, itemMaxBytes, 1, 0, 0, snapshotLogBytes, least, 0, 0);
+        Limits limits = Limits.of(0, itemMaxBytes, 1, 0, 0, snapshotLogBytes, least, 0, 0, 0);
         long logged = partitions * Limits.LOG_GROWTH_MAX * snapshotLogBytes;
         assertThat(limits.walMaxBytes()).isGreaterThanOrEqualTo(logged + 2 * limits.walSegmentBytes());
     }

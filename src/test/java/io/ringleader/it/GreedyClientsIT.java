@@ -86,7 +86,9 @@ class GreedyClientsIT {
                     "cluster.partitions",
                     PARTITIONS,
                     "limits.loop_threads",
-                    pick(1, 1, 3));
+                    pick(1, 1, 3),
+                    "limits.socket_threads",
+                    seed % 2 == 0 ? 1 : 3);
             cluster = random.nextInt(3) == 0
                     ? ProcessCluster.alone(processes, settings)
                     : new ProcessCluster(processes, settings);

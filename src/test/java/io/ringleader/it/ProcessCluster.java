@@ -109,9 +109,11 @@ final class ProcessCluster {
         return new ProcessCluster(processes, settings).start();
     }
 
-    /** A single node that serves clients. */
+    /** A single node with socket loops that serves clients. */
     static ProcessCluster startedAlone(Processes processes) throws IOException {
-        return alone(processes, Map.of()).start();
+        ProcessCluster cluster = alone(processes, Map.of());
+        cluster.node(1).onLargeMachine();
+        return cluster.start();
     }
 
     /** A single node that is not started. */

@@ -34,6 +34,12 @@ final class ProcessNode {
     /** Whether the node logs to a pipe that is full and that nobody reads. */
     private boolean unreadLog;
 
+    /**
+     * Whether the node believes that it has four processors, and so runs all loops and socket loops on threads of their
+     * own. Every second node does, so that the tests cover both arrangements on any machine.
+     */
+    private boolean isOnLargeMachine;
+
     private boolean hasRealCollector;
     /** The login that begins every connection. Empty if the cluster has no users. */
     private String login = "";
@@ -46,6 +52,7 @@ final class ProcessNode {
 
     ProcessNode(int id, int clientPort, int peerPort, Path data, Path config, Processes processes) {
         this.id = id;
+        isOnLargeMachine = id % 2 == 0;
         this.clientPort = clientPort;
         this.peerPort = peerPort;
         this.data = data;
@@ -62,6 +69,11 @@ final class ProcessNode {
     /** The jar for the next start. */
     ProcessNode withJar(Path other) {
         jar = other;
+        return this;
+    }
+
+    ProcessNode onLargeMachine() {
+        isOnLargeMachine = true;
         return this;
     }
 
@@ -122,6 +134,7 @@ final class ProcessNode {
                 "--node",
                 Integer.toString(id),
                 "--exit-with-parent");
+        command.add(1, "-XX:ActiveProcessorCount=" + (isOnLargeMachine ? 4 : 2));
         if (hasRealCollector) {
             command.remove("-XX:+UseSerialGC");
             command.addAll(

@@ -101,10 +101,19 @@ abstract class SelectorLoopHarness {
         };
     }
 
+    int socketLoops() {
+        return 0;
+    }
+
     SelectorLoop loop(NetLimits limits) throws IOException {
         SelectorLoop loop = new SelectorLoop("test-net", (name, cause) -> failure.complete(cause));
         loops.add(loop);
-        network = new TcpNetwork(loop, limits, REFUSAL);
+        List<SelectorLoop> forSockets = new ArrayList<>();
+        while (forSockets.size() < socketLoops()) {
+            forSockets.add(new SelectorLoop("test-sockets", (name, cause) -> failure.complete(cause)).start());
+        }
+        loops.addAll(forSockets);
+        network = new TcpNetwork(loop, limits, REFUSAL, forSockets);
         return loop;
     }
 

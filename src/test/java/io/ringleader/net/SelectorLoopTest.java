@@ -121,6 +121,9 @@ class SelectorLoopTest extends SelectorLoopHarness {
         }
         sent.countDown();
         eventually(loop, () -> received.get() == (long) connections * perConnectionBytes);
+        if (socketLoops() > 0) {
+            return; // their input arrives in tasks, and a burst of tasks has a limit of its own
+        }
         assertThat(mostInTurn.get())
                 .isGreaterThan(8L * LIMITS.readChunkBytes())
                 .isLessThanOrEqualTo(17L * LIMITS.readChunkBytes() + connections * 512L);

@@ -286,6 +286,7 @@ public final class ClusterOptions implements Cloneable {
                 frameMaxBytes,
                 8 * frameMaxBytes,
                 0,
+                0,
                 0);
     }
 }

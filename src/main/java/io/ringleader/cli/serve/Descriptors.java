@@ -30,6 +30,9 @@ record Descriptors(long max, long reserved, long passing) {
      */
     private static final long PER_PEER = 4;
 
+    /** The selector of a socket loop needs this many descriptors. */
+    private static final long PER_SOCKET_LOOP = 2;
+
     /**
      * At most this many descriptors are reserved for files and connections that are open only for a moment. These are
      * snapshots that are written, sent or received, connections before their handshake, and clients that are being
@@ -44,9 +47,9 @@ record Descriptors(long max, long reserved, long passing) {
     private static final long BEYOND_CLIENTS_MIN = 16;
 
     /** Divides {@code max} descriptors between the clients and everything else on a node with this many peers. */
-    static Descriptors of(long max, int peers) {
+    static Descriptors of(long max, int peers, int socketLoops) {
         long passing = Math.min(max / 4, PASSING_MAX);
-        return new Descriptors(max, OWN + PER_PEER * peers + passing, passing);
+        return new Descriptors(max, OWN + PER_PEER * peers + PER_SOCKET_LOOP * socketLoops + passing, passing);
     }
 
     /**
@@ -95,8 +98,8 @@ record Descriptors(long max, long reserved, long passing) {
     }
 
     /** Returns how many descriptors the process needs to serve this many clients. */
-    static long needed(long clients, int peers) {
-        long needed = OWN + PER_PEER * peers + clients;
+    long needed(long clients) {
+        long needed = reserved - passing + clients;
         return needed + Math.min((needed + 2) / 3, PASSING_MAX);
     }
 }

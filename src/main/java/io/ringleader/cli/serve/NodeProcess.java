@@ -54,12 +54,6 @@ public final class NodeProcess implements AutoCloseable {
      */
     public static final int EXIT_LOOP_FAILED = 3;
 
-    /**
-     * If the machine has at least this many processors, there is one thread for clients, one for peers and one for
-     * items. Otherwise one thread does all of this. The configuration can set another number of threads.
-     */
-    private static final int PROCESSORS_FOR_ALL_LOOPS = 4;
-
     /** How long {@link #stop} waits for the disk. */
     private static final long CLOSE_MILLIS = 1_000;
 
@@ -88,8 +82,10 @@ public final class NodeProcess implements AutoCloseable {
      * @throws IOException if the node cannot start; the message says why
      */
     static NodeProcess open(ClusterConfig written, NodeConfig self) throws IOException {
-        Descriptors descriptors =
-                Descriptors.of(Descriptors.maxOfProcess(), written.nodes().size() - 1);
+        Descriptors descriptors = Descriptors.of(
+                Descriptors.maxOfProcess(),
+                written.nodes().size() - 1,
+                threads(written).socketLoops());
         ClusterConfig config = Resources.fit(written, self, descriptors);
         DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
         try {
@@ -114,8 +110,7 @@ public final class NodeProcess implements AutoCloseable {
         this.self = self;
         this.directory = directory;
         stopMillis = config.timeouts().stopMillis();
-        Limits limits = config.limits();
-        int loopThreads = loopThreads(limits);
+        int loopThreads = threads(config).loops();
         SelectorLoop clientLoop = selectorLoop(loopThreads == 1 ? "node" : "client");
         SelectorLoop raftLoop = loopThreads == 1 ? clientLoop : selectorLoop("raft");
         Loop storeLoop = loopThreads < 3 ? raftLoop : threadLoop("store");
@@ -123,7 +118,8 @@ public final class NodeProcess implements AutoCloseable {
         Loop readLoop = threadLoop("read");
         Loop logLoop = loopThreads == 1 ? diskLoop("log", raftLoop) : threadLoop("log");
         peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
-        clientNetwork = new TcpNetwork(clientLoop, clientLimits(config, descriptors.connectionsBeyondClients()), FULL);
+        NetLimits forClients = clientLimits(config, descriptors.connectionsBeyondClients());
+        clientNetwork = new TcpNetwork(clientLoop, forClients, FULL, socketLoops(config));
         ExecutorService snapshotReaders =
                 Executors.newFixedThreadPool(snapshotReaders(), task -> daemon("snapshot-reader", task));
         Environment environment = new Environment(
@@ -162,25 +158,20 @@ public final class NodeProcess implements AutoCloseable {
                             node::inspect,
                             node::watchRaft,
                             config::nodes,
-                            limits,
+                            config.limits(),
                             Version.number(),
                             Version.commit(),
                             clientNetwork::stats,
                             peerNetwork::stats),
                     SystemClock.INSTANCE,
-                    descriptors.forHttp(limits.maxConnections()),
+                    descriptors.forHttp(config.limits().maxConnections()),
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
         }
         node.start(); // last, because clients wait from now on until the loops run
     }
 
-    /**
-     * Returns how many threads serve clients, peers and items. Unless the configuration says otherwise, this depends on
-     * the number of processors: more threads than processors would only slow each other down.
-     */
-    private static int loopThreads(Limits limits) {
-        int processors = Runtime.getRuntime().availableProcessors();
-        return limits.loopThreads() > 0 ? limits.loopThreads() : processors < PROCESSORS_FOR_ALL_LOOPS ? 1 : 3;
+    private static Threads threads(ClusterConfig config) {
+        return Threads.of(config.limits(), Runtime.getRuntime().availableProcessors());
     }
 
     /**
@@ -206,6 +197,14 @@ public final class NodeProcess implements AutoCloseable {
         SelectorLoop loop = new SelectorLoop(name, this::stopAtOnce);
         selectorLoops.add(loop);
         return loop;
+    }
+
+    private List<SelectorLoop> socketLoops(ClusterConfig config) throws IOException {
+        List<SelectorLoop> loops = new ArrayList<>();
+        while (loops.size() < threads(config).socketLoops()) {
+            loops.add(selectorLoop("sockets-" + (loops.size() + 1)));
+        }
+        return loops;
     }
 
     private ThreadLoop threadLoop(String name) {

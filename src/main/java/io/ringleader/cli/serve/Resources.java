@@ -33,8 +33,7 @@ final class Resources {
      *     needs
      */
     static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors) throws IOException {
-        Limits limits =
-                toDescriptors(written.limits(), descriptors, written.nodes().size() - 1);
+        Limits limits = toDescriptors(written.limits(), descriptors);
         return written.withLimits(toHeap(
                 limits, written.ring().replicaCount(self.id()), written.nodes().size() - 1));
     }
@@ -51,13 +50,13 @@ final class Resources {
     }
 
     /** Lowers the limit for clients to what the file descriptors allow. */
-    private static Limits toDescriptors(Limits limits, Descriptors descriptors, int peers) throws IOException {
+    private static Limits toDescriptors(Limits limits, Descriptors descriptors) throws IOException {
         long clientsMax = descriptors.clientsMax(limits.maxConnections());
         if (clientsMax < 1) {
             throw new IOException("This process may open " + descriptors.max()
-                    + " files and sockets, and a node of this cluster needs " + Descriptors.needed(1, peers)
+                    + " files and sockets, and a node of this cluster needs " + descriptors.needed(1)
                     + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd). With "
-                    + Descriptors.needed(limits.maxConnections(), peers)
+                    + descriptors.needed(limits.maxConnections())
                     + ", the node can serve as many clients as limits.max_connections allows.");
         }
         if (clientsMax < limits.maxConnections()) {
@@ -67,7 +66,7 @@ final class Resources {
                     clientsMax,
                     limits.maxConnections(),
                     descriptors.max(),
-                    Descriptors.needed(limits.maxConnections(), peers));
+                    descriptors.needed(limits.maxConnections()));
         }
         return limits.withMaxConnections(clientsMax);
     }

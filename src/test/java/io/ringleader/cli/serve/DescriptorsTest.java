@@ -8,16 +8,17 @@ import org.junit.jupiter.api.Test;
 class DescriptorsTest {
     @Test
     void descriptorsForFilesAreNotGivenToClients() {
-        Descriptors few = Descriptors.of(1_024, 2);
+        Descriptors few = Descriptors.of(1_024, 2, 0);
         assertThat(few.clientsMax(10_000)).isBetween(600L, 800L);
         assertThat(few.clientsMax(10_000) + few.connectionsBeyondClients()).isLessThan(1_024 - 100);
-        assertThat(Descriptors.of(1 << 20, 2).clientsMax(10_000)).isEqualTo(10_000);
+        assertThat(Descriptors.of(1 << 20, 2, 0).clientsMax(10_000)).isEqualTo(10_000);
     }
 
     @Test
     void theRecommendedLimitIsEnough() {
         for (long clients : new long[] {1, 50, 1_000, 10_000}) {
-            assertThat(Descriptors.of(Descriptors.needed(clients, 4), 4).clientsMax(clients))
+            assertThat(Descriptors.of(Descriptors.of(64, 4, 8).needed(clients), 4, 8)
+                            .clientsMax(clients))
                     .isEqualTo(clients);
         }
     }
@@ -36,7 +37,7 @@ class DescriptorsTest {
 
     @Test
     void theHttpPortGetsWhatClientsLeaveOver() {
-        Descriptors descriptors = Descriptors.of(1_024, 2);
+        Descriptors descriptors = Descriptors.of(1_024, 2, 0);
         long clients = descriptors.clientsMax(10_000);
         assertThat(descriptors.forHttp(clients)).isEqualTo(64);
         assertThat(descriptors.forHttp(clients - 100)).isEqualTo(164);

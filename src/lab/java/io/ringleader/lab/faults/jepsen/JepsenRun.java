@@ -118,6 +118,7 @@ final class JepsenRun {
         Map<String, Object> settings = new TreeMap<>(SETTINGS);
         settings.put("cluster.replicas", plan.nemesis().replicas());
         settings.put("limits.loop_threads", 1 + random.nextInt(3));
+        settings.put("limits.socket_threads", 1 + random.nextInt(2));
         return settings;
     }
 

@@ -1,0 +1,26 @@
+package io.ringleader.cli.serve;
+
+import io.ringleader.config.Limits;
+
+/**
+ * How many threads a node runs. Unless the configuration says otherwise, this depends on the number of processors,
+ * because more threads than processors would only slow each other down.
+ *
+ * @param loops how many threads serve clients, peers and items: 1 to 3
+ * @param socketLoops how many more threads read and write the sockets of clients; 0 if the client loop does that
+ */
+record Threads(int loops, int socketLoops) {
+    /** With fewer processors, one thread serves clients, their sockets, peers and items. */
+    private static final int PROCESSORS_FOR_ALL_LOOPS = 4;
+    /** With more socket loops, the client loop would limit the node anyway. */
+    private static final int CHOSEN_SOCKET_LOOPS_MAX = 8;
+
+    /** Sockets are more than half of the work for a command, so they get half of the processors. */
+    static Threads of(Limits limits, int processors) {
+        boolean isLarge = processors >= PROCESSORS_FOR_ALL_LOOPS;
+        int loops = limits.loopThreads() > 0 ? limits.loopThreads() : isLarge ? 3 : 1;
+        int chosen = isLarge && loops > 1 ? Math.min(processors / 2, CHOSEN_SOCKET_LOOPS_MAX) : 1;
+        int sockets = limits.socketThreads() > 0 ? limits.socketThreads() : chosen;
+        return new Threads(loops, sockets == 1 ? 0 : sockets);
+    }
+}

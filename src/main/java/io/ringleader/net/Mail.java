@@ -1,0 +1,48 @@
+package io.ringleader.net;
+
+import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
+
+/**
+ * Carries events from one selector loop to another, in order. All events of a burst arrive in one task, so they wake
+ * the receiving loop only once. A connection has only a few events under way, so the queue needs no limit of its own.
+ */
+final class Mail {
+    private static final int CHUNK_EVENTS = 256;
+
+    private final SelectorLoop from;
+    private final SelectorLoop to;
+    private final SpscUnboundedAtomicArrayQueue<Runnable> events = new SpscUnboundedAtomicArrayQueue<>(CHUNK_EVENTS);
+    private final Runnable deliver = this::deliver;
+    /** Only the sending loop uses this field. */
+    private boolean isPostDue;
+
+    Mail(SelectorLoop from, SelectorLoop to) {
+        this.from = from;
+        this.to = to;
+    }
+
+    /** Called on the sending loop. */
+    void add(Runnable event) {
+        events.offer(event);
+        if (!isPostDue) {
+            isPostDue = true;
+            from.postAtEndOfBurst(this);
+        }
+    }
+
+    /** Called on the sending loop, at the end of a burst. */
+    void post() {
+        isPostDue = false;
+        to.execute(deliver);
+    }
+
+    /** Called on the receiving loop. Runs the events that have arrived so far. */
+    void deliver() {
+        for (int count = events.size(); count > 0; count--) {
+            Runnable event = events.poll();
+            if (event != null) {
+                event.run();
+            }
+        }
+    }
+}
