@@ -232,13 +232,22 @@ final class Checks {
         ReadPolicy reads = config.reads();
         long leaseMillis = reads.leaseMillis(config.timeouts());
         long heartbeatMillis = config.timeouts().heartbeatMillis();
-        if (reads.lease() && leaseMillis < 2 * heartbeatMillis && !problems.any()) {
+        if (reads.mode() == ReadPolicy.Mode.LEASE && leaseMillis < 2 * heartbeatMillis && !problems.any()) {
             problems.error(
                     "cluster.reads",
                     "A lease lasts " + leaseMillis + " ms, which is election_timeout_min_millis ("
                             + config.timeouts().electionTimeoutMinMillis() + ") less clock_drift_max_percent ("
                             + reads.clockDriftMaxPercent() + "): it must be at least twice heartbeat_millis ("
                             + heartbeatMillis + "), or it ends before it is renewed.",
+                    "Set a longer election timeout, or write \"index\".");
+        }
+        long readLeaseMillis = reads.readLeaseMillis(config.timeouts());
+        if (reads.mode() == ReadPolicy.Mode.LOCAL && readLeaseMillis < 2 * heartbeatMillis && !problems.any()) {
+            problems.error(
+                    "cluster.reads",
+                    "A read lease lasts " + readLeaseMillis + " ms, two fifths of election_timeout_min_millis: it must"
+                            + " be at least twice heartbeat_millis (" + heartbeatMillis
+                            + "), or it ends before it is renewed.",
                     "Set a longer election timeout, or write \"index\".");
         }
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param allowUnauthenticatedPeers whether nodes may listen for peers from other machines although there is no
  *     {@code peerSecret}
  * @param clientAccess rules for clients; may differ between nodes
- * @param reads how a leader makes sure that it still leads before it answers a read
+ * @param reads how a replica makes sure that its data is not old before it answers a read
  * @param cache which items may be evicted
  * @param nodes sorted by id
  * @param warnings about settings that are valid but probably unwise
@@ -98,11 +98,10 @@ public record ClusterConfig(
         SortedMap<String, String> agreed = new TreeMap<>();
         agreed.put("cluster.partitions", Integer.toString(partitions));
         agreed.put("the longest message (by limits.item_max_bytes)", Long.toString(limits.frameMaxBytes()));
-        agreed.put("cluster.reads", reads.lease() ? "lease" : "index");
-        if (reads.lease()) {
-            // A lease is safe only if no other node votes for a new leader before the lease ends. The leader computes
-            // the end of the lease from its own timeouts, but the other nodes vote according to theirs. So all nodes
-            // must have the same timeouts.
+        agreed.put("cluster.reads", reads.mode().word());
+        if (reads.reliesOnClocks()) {
+            // A lease is safe only if the other nodes wait until it has ended. Each node computes the length of a lease
+            // from its own settings, so all nodes must have the same settings.
             agreed.put("timeouts.election_timeout_min_millis", Long.toString(timeouts.electionTimeoutMinMillis()));
             agreed.put("timeouts.clock_drift_max_percent", Integer.toString(reads.clockDriftMaxPercent()));
         }

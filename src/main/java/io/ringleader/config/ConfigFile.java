@@ -132,7 +132,7 @@ public final class ConfigFile {
                         ring.decimal("load_factor", Schema.LOAD_FACTOR, Schema.LOAD_FACTOR_MIN, Schema.LOAD_FACTOR_MAX),
                         ring.text("placement", ConfigFile::layout).orElse(Layout.SPREAD)),
                 timeouts(timeouts),
-                new ReadPolicy(cluster.text("reads", ConfigFile::isLease).orElse(false), (int)
+                new ReadPolicy(cluster.text("reads", ConfigFile::readMode).orElse(ReadPolicy.Mode.INDEX), (int)
                         timeouts.number(Schema.CLOCK_DRIFT)),
                 limits(limits),
                 CacheConfig.read(table("cache"), problems),
@@ -411,12 +411,14 @@ public final class ConfigFile {
         }
     }
 
-    private static boolean isLease(String text) throws BadValueException {
+    private static ReadPolicy.Mode readMode(String text) throws BadValueException {
         return switch (text) {
-            case "index" -> false;
-            case "lease" -> true;
+            case "index" -> ReadPolicy.Mode.INDEX;
+            case "lease" -> ReadPolicy.Mode.LEASE;
+            case "local" -> ReadPolicy.Mode.LOCAL;
             default ->
-                throw new BadValueException("There are no \"" + text + "\" reads.", "Write \"index\" or \"lease\".");
+                throw new BadValueException(
+                        "There are no \"" + text + "\" reads.", "Write \"index\", \"local\" or \"lease\".");
         };
     }
 

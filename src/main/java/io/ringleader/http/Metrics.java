@@ -117,6 +117,7 @@ final class Metrics {
                 List.of(
                         histogram(facts.reads(), Labels.of("kind", "read")),
                         histogram(facts.writes(), Labels.of("kind", "write")))));
+        counter("reads_local", "Reads that needed no message, thanks to a read lease.", facts.localReads());
         made.add(new HistogramSnapshot(
                 metadata("quorum_duration_seconds", "From proposing a write at its leader, this node, to its commit."),
                 List.of(histogram(facts.quorum(), Labels.EMPTY))));

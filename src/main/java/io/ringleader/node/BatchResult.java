@@ -44,7 +44,7 @@ public record BatchResult(
         /**
          * The answering node has not served the reads, or does not know whether the writes will be applied. Suppose the
          * leader appended a batch of writes to its log, and then lost its leadership: a later leader may commit the
-         * batch or remove it from the log.
+         * batch or remove it from the log. A follower answers so if an item is due to expire, and names the leader.
          */
         LOST,
         /** Not sent, because there is no connection to the target. */
@@ -131,6 +131,10 @@ public record BatchResult(
                 Servers.NO_NODE,
                 0,
                 nodes.toString().getBytes(US_ASCII));
+    }
+
+    public static BatchResult lost(long requestId, int leader) {
+        return new BatchResult(requestId, Status.LOST, leader, 0, NONE);
     }
 
     public static BatchResult notLeader(long requestId, int leader) {

@@ -35,7 +35,11 @@ public final class Durations {
      * @param counts the number of durations in each bucket: one bucket for each of {@link #BOUNDS_SECONDS}, and one for
      *     all longer durations. Each duration is in one bucket only
      */
-    public record Histogram(List<Long> counts, double sumSeconds) {}
+    public record Histogram(List<Long> counts, double sumSeconds) {
+        public long total() {
+            return counts.stream().mapToLong(Long::longValue).sum();
+        }
+    }
 
     private final long[] counts = new long[BOUNDS_NANOS.length + 1];
     private long sumNanos;

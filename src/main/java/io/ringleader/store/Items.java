@@ -127,12 +127,16 @@ final class Items {
      * flush.
      */
     boolean dueAt(long nowMillis) {
-        if (flushAtMillis > timeMillis && flushAtMillis <= nowMillis) {
+        if (isFlushDueAt(nowMillis)) {
             return true;
         }
         // Expired items that are not removed yet are still in the index, so skip them.
         long next = expiring.nextAfter(timeMillis);
         return next != ExpiryIndex.NONE && next <= nowMillis;
+    }
+
+    boolean isFlushDueAt(long nowMillis) {
+        return flushAtMillis > timeMillis && flushAtMillis <= nowMillis;
     }
 
     /** Returns about how many items have expired and are not removed yet. The result is 0 only if there are none. */

@@ -37,6 +37,7 @@ class Traffic {
   look(now) {
     const sums = { reads: BOUNDS.concat(0).map(() => 0), writes: BOUNDS.concat(0).map(() => 0) };
     let seconds = 0;
+    let local = 0; // reads per second that needed no message
     for (const node of this.cluster.nodes.values()) {
       const state = node.state;
       if (node.past && !this.remembered.has(node.id)) {
@@ -55,6 +56,7 @@ class Traffic {
         seconds = (state.wallMillis - before.wallMillis) / 1000;
         const [reads, writes] = ['reads', 'writes'].map((kind) => state[kind].counts.map((count, k) => Math.max(0, count - before[kind].counts[k])));
         this.add(this.steps, now, reads, writes);
+        local += Math.max(0, state.localReads - before.localReads || 0) / seconds;
         reads.forEach((count, k) => { sums.reads[k] += count / seconds; });
         writes.forEach((count, k) => { sums.writes[k] += count / seconds; });
       }
@@ -62,7 +64,7 @@ class Traffic {
     if (seconds === 0 && this.points.length === 0) { // a rate needs two looks
       return;
     }
-    this.points.push(point(now, sums.reads, sums.writes));
+    this.points.push({ ...point(now, sums.reads, sums.writes), local });
     while (this.points[0].at < now - SECONDS * 1000) {
       this.points.shift();
     }
@@ -74,8 +76,9 @@ class Traffic {
     if (!last) { // the page has just been opened
       return;
     }
+    const local = last.local > 0 ? ', ' + Math.round(100 * last.local / Math.max(last.local, last.reads)) + ' % local' : '';
     document.getElementById('rates').replaceChildren(
-      html('span', { class: 'reads' }, short(last.reads) + ' reads/s'), html('span', { class: 'writes' }, short(last.writes) + ' writes/s'),
+      html('span', { class: 'reads' }, short(last.reads) + ' reads/s' + local), html('span', { class: 'writes' }, short(last.writes) + ' writes/s'),
       html('span', { class: 'latency' }, last.p99 === null ? 'idle' : 'p99 ' + milliseconds(last.p99)));
     const picture = document.getElementById('chart');
     const width = Math.max(280, picture.clientWidth);

@@ -93,7 +93,7 @@ class EarlyElectionTest {
 
     @Test
     void aLeaseIsNeverCutShort() {
-        start(3, new ReadPolicy(true, 1));
+        start(3, new ReadPolicy(ReadPolicy.Mode.LEASE, 1));
         cluster.kill(leader);
         assertThat(writeMillis()).isGreaterThan(ELECTION_TIMEOUT_MILLIS - SHORT_MILLIS);
     }

@@ -237,10 +237,12 @@ public final class TransactionsBesideModel {
     }
 
     private String read(String key) {
-        if (isHidden(key)) {
+        Value value = visible(key);
+        if (value != null && Math.min(value.expiresAt, flushAt) <= real.nowMillis()) {
+            return "WAITS"; // for an entry with the present time
+        } else if (isHidden(key)) {
             return real.nowMillis() < patienceUntil(key) ? "WAITS" : "LOCKED";
         }
-        Value value = visible(key);
         return value == null ? "MISS" : value.text;
     }
 

@@ -48,6 +48,16 @@ class TransactionsTest {
     // ---- locks
 
     @Test
+    void aReadByALeaseStopsEvenAtAKeyThatHasBeenLockedForTooLong() {
+        here.prepare(1, set("k", "v"));
+        here.advanceMillis(3_600_000).plain();
+        assertThat(here.read("k")).containsExactly("LOCKED");
+        byte[] get = Command.encode(List.of(Command.get("k")));
+        assertThat(here.store.readUnlocked(here.nowMillis(), get, 1, new ByteWriter(), 1_000))
+                .isZero();
+    }
+
+    @Test
     void aComparedItemExpiresOnlyAfterTheTransaction() {
         here.plain(Command.set("k", 0, 1, "v"));
         here.prepare(1, part("k").present());

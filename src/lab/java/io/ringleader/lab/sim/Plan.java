@@ -3,6 +3,7 @@ package io.ringleader.lab.sim;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.config.ReadPolicy;
+import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
@@ -104,9 +105,9 @@ final class Plan {
         cluster.partitions = 1 + random.nextInt(pick(random, 2, 3, 4, 8));
         cluster.replicas = pick(random, 1, 2, 3, 3, 3, 3, 3, 5, 7);
         cluster.layout = cluster.nodes > cluster.replicas ? pick(random, Layout.values()) : Layout.SPREAD;
-        cluster.reads = random.nextBoolean()
-                ? new ReadPolicy(true, pick(random, 10, 50, 100))
-                : new ReadPolicy(false, ANY_DRIFT_PERCENT);
+        cluster.reads = random.nextInt(3) == 0
+                ? new ReadPolicy(Mode.INDEX, ANY_DRIFT_PERCENT)
+                : new ReadPolicy(pick(random, Mode.LEASE, Mode.LOCAL, Mode.LOCAL), pick(random, 10, 50, 100));
         cluster.commandTimeoutMillis = pick(random, 700, 1_000, 1_500, 4_000);
         cluster.writesIdentity = random.nextBoolean();
         Settings.drawForNodes(random, cluster);

@@ -109,8 +109,9 @@ public final class Settings {
                 + options.zones + " zones, "
                 + (options.reluctant.isEmpty() ? "" : options.reluctant + " do not lead, ") + options.loopThreads
                 + " loop threads, command timeout " + options.commandTimeoutMillis + " ms, "
-                + (options.reads.lease()
-                        ? "leases for a drift of " + options.reads.clockDriftMaxPercent() + " %, "
+                + (options.reads.reliesOnClocks()
+                        ? options.reads.mode().word() + " reads for a drift of " + options.reads.clockDriftMaxPercent()
+                                + " %, "
                         : "")
                 + (options.lookUpMillis > 0 ? "look-ups take " + options.lookUpMillis + " ms, " : "")
                 + options.clientAccess;

@@ -50,6 +50,7 @@ public class SimCluster implements Target {
     private final long seed;
     private final ClusterOptions options;
     private final List<NodeObserver> observers;
+    private final LeaseHolders leaseHolders = new LeaseHolders();
     private final VirtualWorld world;
     private final ClusterConfig config;
     private final PartitionKeys keys;
@@ -170,6 +171,7 @@ public class SimCluster implements Target {
         all.add(machine.observer(
                 partition, () -> stallSnapshots(machine.id, world.random().nextLong(options.loadMaxMillis))));
         all.add(tracing.of(machine, partition));
+        all.add(leaseHolders.of(machine, partition));
         observers.forEach(observer -> all.add(observer.of(machine.id, partition)));
         return machine.unlessReverted(partition, all);
     }

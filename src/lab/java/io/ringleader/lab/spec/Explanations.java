@@ -40,19 +40,22 @@ final class Explanations {
      *
      * @param server the state before the step
      * @param base the last entry that the log had discarded at the end of the step
+     * @param commitIndex the commit index at the end of the step
      * @param leases whether leaders may have leases
      */
-    static List<List<Action>> of(Step step, Server server, SnapshotPoint base, History history, boolean leases) {
+    static List<List<Action>> of(
+            Step step, Server server, SnapshotPoint base, long commitIndex, History history, boolean leases) {
+        Action commit = Replicating.advanceCommitIndex(commitIndex);
         Reading.Moment now = new Reading.Moment(history.committedIndex(), history.lastLedTerm(), leases);
         if (step instanceof Step.Ticked) {
             return server.isLeader()
-                    ? List.of(NOTHING, List.of(Elections.stepDown()))
+                    ? List.of(NOTHING, List.of(Elections.stepDown()), List.of(commit))
                     : List.of(
                             NOTHING, List.of(Elections.timeout()), List.of(Elections.timeout(), Elections.campaign()));
         } else if (step instanceof Step.Resigned && server.isLeader()) {
             return one(Elections.stepDown());
         } else if (step instanceof Step.Received received) {
-            return ofReceived(received.message(), server, now);
+            return ofReceived(received.message(), server, now, commit);
         } else if (step instanceof Step.Proposed proposed) {
             return proposed.outcome() == Proposed.ACCEPTED
                     ? one(Replicating.clientRequest(proposed.payload()))
@@ -80,7 +83,7 @@ final class Explanations {
         return List.of(NOTHING);
     }
 
-    private static List<List<Action>> ofReceived(Message message, Server server, Reading.Moment now) {
+    private static List<List<Action>> ofReceived(Message message, Server server, Reading.Moment now, Action commit) {
         if (message instanceof Removed removed) {
             return List.of(List.of(Membership.remove(removed)), List.of(Elections.drop()));
         }
@@ -93,10 +96,10 @@ final class Explanations {
         } else if (message.term() < server.currentTerm()) {
             return one(Elections.answerStale(message));
         } else if (message.term() == server.currentTerm()) {
-            return ofCurrentTerm(message, now);
+            return ofCurrentTerm(message, now, commit);
         }
         List<List<Action>> explanations = new ArrayList<>();
-        for (List<Action> actions : ofCurrentTerm(message, now)) {
+        for (List<Action> actions : ofCurrentTerm(message, now, commit)) {
             List<Action> all = new ArrayList<>(List.of(Elections.updateTerm(message)));
             all.addAll(actions);
             explanations.add(all);
@@ -107,7 +110,7 @@ final class Explanations {
         return explanations;
     }
 
-    private static List<List<Action>> ofCurrentTerm(Message message, Reading.Moment now) {
+    private static List<List<Action>> ofCurrentTerm(Message message, Reading.Moment now, Action commit) {
         if (message instanceof RequestVote request) {
             return now.leases()
                     ? List.of(List.of(Elections.handleRequestVote(request)), List.of(Elections.refuseVote(request)))
@@ -125,7 +128,7 @@ final class Explanations {
             return List.of(List.of(Elections.campaignAtOnce(order)), List.of(Elections.drop()));
         } else if (message instanceof AppendReply reply) {
             Action handle = Replicating.handleAppendReply(reply);
-            return List.of(List.of(handle), List.of(handle, Replicating.advanceCommitIndex()));
+            return List.of(List.of(handle), List.of(handle, commit));
         } else if (message instanceof HeartbeatReply reply) {
             return one(Replicating.handleHeartbeatReply(reply));
         } else if (message instanceof ReadIndex question) {

@@ -108,13 +108,14 @@ final class Replicating {
 
     /**
      * If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm:
-     * set commitIndex = N (§5.3, §5.4.2). The leader counts itself only if entry N is on its own disk.
+     * set commitIndex = N (§5.3, §5.4.2). The leader counts itself only if entry N is on its own disk. N need not be
+     * the highest such index.
      */
-    static Action advanceCommitIndex() {
+    static Action advanceCommitIndex(long n) {
         return new Action("AdvanceCommitIndex", server -> {
-            long n = server.leading().matchedByMajority(server.configuration());
-            if (!server.isLeader() || n <= server.commitIndex()) {
-                return disabled("no majority has more than is committed: " + server.leading());
+            long matched = server.leading().matchedByMajority(server.configuration());
+            if (!server.isLeader() || n <= server.commitIndex() || n > matched) {
+                return disabled("no majority has more than is committed, up to " + n + ": " + server.leading());
             }
             return server.log().term(n) == server.currentTerm()
                     ? next(server.committedTo(n))

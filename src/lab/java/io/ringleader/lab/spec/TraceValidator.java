@@ -88,7 +88,8 @@ public final class TraceValidator implements StepObserver {
             mustHaveBeenSent(received.message(), before);
         }
         Comparison.News news = news(node, pending);
-        List<List<Action>> candidates = Explanations.of(step, before, raft.logBase(), history, raft.usesLeases());
+        List<List<Action>> candidates =
+                Explanations.of(step, before, raft.logBase(), raft.commitIndex(), history, raft.usesLeases());
         List<String> reasons = new ArrayList<>(0);
         for (List<Action> actions : candidates) {
             Outcome outcome = Action.run(actions, before);

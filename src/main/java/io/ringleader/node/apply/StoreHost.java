@@ -14,7 +14,6 @@ import io.ringleader.raft.EntryType;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
-import io.ringleader.store.MalformedBytesException;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.StoreCounters;
@@ -36,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies committed entries to the state machines of all partitions of this node, and serves reads. A single thread
- * does this for all partitions, so slow work is done on other loops. Only the store loop uses this class, except where
- * a method says otherwise.
+ * Applies committed entries to the state machines of all partitions of this node. A single thread does this and
+ * serves {@linkplain StoreReads reads} for all partitions, so slow work is done on other loops. Only the store loop uses
+ * this class, except where a method says otherwise.
  */
 public final class StoreHost {
     private static final Logger log = LoggerFactory.getLogger(StoreHost.class);
@@ -118,7 +117,7 @@ public final class StoreHost {
     /** The time of each partition. Any thread may read it. */
     public final PartitionTimes times;
 
-    private final ReadResults readResults;
+    public final StoreReads reads;
     private final ResultSender resultSender;
     private final LoopRef<? extends Ticks> raft;
     private final TreeMap<Integer, Slot> slots = new TreeMap<>();
@@ -157,19 +156,20 @@ public final class StoreHost {
             int partitions,
             Loop loop,
             Clock clock,
-            Budget.Size reads,
+            Budget.Size readSize,
             ResultSender resultSender,
             LoopRef<? extends Ticks> raft) {
         this.partitions = partitions;
         this.loop = loop;
         this.clock = clock;
         times = new PartitionTimes(partitions, clock);
-        readResults = new ReadResults(reads, loop, resultSender);
-        results = ByteWriter.keeping((int) reads.reserveBytes() / 2);
+        results = ByteWriter.keeping((int) readSize.reserveBytes() / 2);
         purging = new Ticker(loop, PURGE_NANOS, this::reportExpired);
         this.resultSender = resultSender;
         this.raft = raft;
         waiters = new LockWaiters(loop, clock, this::storeOf);
+        ReadResults room = new ReadResults(readSize, loop, resultSender);
+        reads = new StoreReads(this::storeOf, times, room, waiters, results, resultSender, raft);
         transactions = new Ticker(loop, TRANSACTIONS_NANOS, this::reportUnsettled);
         loop.atEndOfBurst(this::endOfBurst);
     }
@@ -401,91 +401,8 @@ public final class StoreHost {
             }
         }
         for (ReadWork read : pending.reads) {
-            read(partition, slot, read, true);
+            reads.serve(read);
         }
-    }
-
-    /** Serves a read. All entries up to its read index were passed to {@link #apply} before. */
-    public void read(int partition, ReadWork read) {
-        read(partition, slots.get(partition), read, true);
-    }
-
-    private void read(int partition, Slot slot, ReadWork read, boolean mayWait) {
-        if (readResults.begin()) {
-            readResults.served(serve(partition, slot, read, mayWait));
-            return;
-        }
-        long sinceIndex = slot.store.appliedIndex();
-        readResults.await(new ReadResults.Later() {
-            @Override
-            public int serve() {
-                return hasApplied(partition, sinceIndex)
-                        ? StoreHost.this.serve(partition, slots.get(partition), read, mayWait)
-                        : 0;
-            }
-
-            @Override
-            public void refuse() {
-                BatchRequest request = read.request();
-                resultSender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.BUSY));
-            }
-        });
-    }
-
-    /** Returns the size of the results that were sent. */
-    private int serve(int partition, Slot slot, ReadWork read, boolean mayWait) {
-        // The time may have gone back since the read arrived. Suppose a new leader, whose time is 10 s behind, has
-        // stored an item meanwhile: with the earlier time, the item would seem to be 10 s old.
-        long nowMillis = Math.min(read.nowMillis(), times.millis(partition));
-        if (slot.store.dueAt(nowMillis)) {
-            // Items expire only by the time stamps in the log. So the leader must append an entry with the time of this
-            // read before the read is served. Suppose this replica used its own clock instead: another replica, whose
-            // clock is behind, could still return the item to a later read.
-            raft.run(ticks -> ticks.onTickNeeded(partition, read, nowMillis));
-            return 0;
-        }
-        BatchRequest request = read.request();
-        results.clear();
-        try {
-            int answered = slot.store.read(
-                    nowMillis,
-                    request.bytes(),
-                    0,
-                    request.bytes().length,
-                    request.commandCount(),
-                    results,
-                    readResults.maxBytes());
-            if (answered == 0 && mayWait) {
-                long sinceIndex = slot.store.appliedIndex();
-                waiters.add(partition, slot.store.obstacle(), () -> readAgain(partition, read, sinceIndex));
-            } else {
-                BatchResult result = BatchResult.ok(request.id(), answered, results.toByteArray());
-                resultSender.sendResult(
-                        request.from(),
-                        result.at(slot.store.appliedIndex(), times.millis(partition), slot.store.changes()));
-            }
-        } catch (MalformedBytesException e) {
-            log.warn("Node {} sent a malformed read for partition {}: {}", request.from(), partition, e.getMessage());
-            resultSender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.REFUSED));
-        }
-        return results.length();
-    }
-
-    /**
-     * Serves a read that has waited for a lock, unless the replica was deleted meanwhile. Suppose this node already has
-     * a new, empty replica of the partition: the new replica would not find the key. So the router gets no result, and
-     * asks another node.
-     *
-     * @param sinceIndex the last entry that the replica had applied when the read began to wait
-     */
-    private void readAgain(int partition, ReadWork read, long sinceIndex) {
-        if (hasApplied(partition, sinceIndex)) {
-            read(partition, slots.get(partition), read, false);
-        }
-    }
-
-    private boolean hasApplied(int partition, long index) {
-        return slots.containsKey(partition) && appliedIndex(partition) >= index;
     }
 
     // ---- snapshots
@@ -708,11 +625,11 @@ public final class StoreHost {
         bytes = byteSum;
         results.clear();
         resultSender.flush();
-        readResults.atEndOfBurst();
+        reads.room.atEndOfBurst();
     }
 
     public Budget readBudget() {
-        return readResults.budget;
+        return reads.room.budget;
     }
 
     /** Returns the number of items in all partitions of this node. Any thread may call this. */

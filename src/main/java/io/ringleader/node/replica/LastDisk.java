@@ -76,8 +76,8 @@ final class LastDisk {
             return false;
         }
         long nowNanos = clock.monotonicNanos();
-        if (nowNanos < group.gathering.pausesUntilNanos) {
-            return false;
+        if (nowNanos < group.gathering.pausesUntilNanos || group.leases.isHeld(nowNanos)) {
+            return false; // the leader waits for each holder of a read lease
         }
         if (gathering.isEmpty()) {
             loop.schedule(GATHER_NANOS, this::over);

@@ -53,10 +53,10 @@ final class PartitionQueue {
     long sequence;
 
     /**
-     * Until this time, reads are not sent to this node's own replica, because that replica could not serve an earlier
-     * read.
+     * Until this time, reads are not sent to the {@linkplain Routes#nearReplica near replica}, because that replica
+     * could not serve an earlier read.
      */
-    long avoidOwnReplicaUntilNanos = Long.MIN_VALUE;
+    long avoidNearReplicaUntilNanos = Long.MIN_VALUE;
 
     Batch inFlight;
     /**

@@ -99,6 +99,7 @@ public final class Readiness implements ClusterListener {
         }
     }
 
+    /** Sends a LOOK, which needs the leader. With a GET, idle nodes would hold read leases. */
     private void read(int partition) {
         lastRead = partition;
         if (router.isReading(partition)) {
@@ -107,7 +108,7 @@ public final class Readiness implements ClusterListener {
         router.ask(
                 partition,
                 false,
-                out -> CommandWriter.get(out, KEY, 0, KEY.length),
+                out -> CommandWriter.look(out, KEY, 0, KEY.length),
                 Long.SIZE,
                 0,
                 ResultHandler.IGNORE,

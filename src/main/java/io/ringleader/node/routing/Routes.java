@@ -23,8 +23,17 @@ public final class Routes {
     private final int self;
     private Ring ring;
     private final Clock clock;
+    /** How long a batch avoids a node that did not answer it. */
     private final long avoidNanos;
+    /**
+     * How long requests for a node take a detour after the node did not answer on an open connection. Then the direct
+     * connection is tried again. While the node cannot be reached directly, the detour has no time limit.
+     */
     private final long validNanos;
+
+    private final boolean readsInZone;
+    /** The nodes in the zone of this node; empty without {@link RouterSettings#readsInZone}. */
+    private final Set<Integer> sameZone = new TreeSet<>();
     /** This node, and all nodes that it can reach directly: they are connected and not silent. */
     private final Set<Integer> connected = new TreeSet<>();
 
@@ -32,23 +41,25 @@ public final class Routes {
     /** By node: how many relays have failed to reach the node, see {@link #relayFor}. */
     private final Map<Integer, Integer> failedRelays = new HashMap<>();
 
-    /**
-     * @param avoidNanos how long a batch avoids a node that did not answer it
-     * @param validNanos how long requests for a node take a detour after the node did not answer on an open connection.
-     *     Then the direct connection is tried again. While the node cannot be reached directly, the detour has no time
-     *     limit
-     */
-    Routes(int self, Ring ring, Clock clock, long avoidNanos, long validNanos) {
+    Routes(int self, Ring ring, Clock clock, RouterSettings settings) {
         this.self = self;
-        this.ring = ring;
         this.clock = clock;
-        this.avoidNanos = avoidNanos;
-        this.validNanos = validNanos;
+        avoidNanos = settings.attemptNanos();
+        validNanos = settings.commandTimeoutNanos();
+        readsInZone = settings.readsInZone();
         connected.add(self);
+        adopt(ring);
     }
 
     void adopt(Ring next) {
         ring = next;
+        sameZone.clear();
+        Map<Integer, String> zones = readsInZone ? next.zones() : Map.of();
+        zones.forEach((node, zone) -> {
+            if (zone.equals(zones.get(self))) {
+                sameZone.add(node);
+            }
+        });
     }
 
     /** Whether this node is connected to the given node and has recently heard from it. Each node reaches itself. */
@@ -91,15 +102,26 @@ public final class Routes {
     }
 
     /**
-     * Returns whether to send the reads to this node's own replica, although another node leads the partition. Then the
-     * values need not cross the network.
+     * Returns the follower that should serve the reads, because it is nearer than the leader: this node's own replica,
+     * or with read leases a replica in this node's zone. Returns {@code Servers.NO_NODE} if the leader should be asked.
      */
-    boolean mayUseOwnReplica(PartitionQueue queue, int leader) {
-        return !queue.write
-                && leader != Servers.NO_NODE
-                && leader != self
-                && ring.replicas(queue.partition).contains(self)
-                && clock.monotonicNanos() >= queue.avoidOwnReplicaUntilNanos;
+    int nearReplica(PartitionQueue queue, int leader) {
+        if (queue.write
+                || leader == Servers.NO_NODE
+                || leader == self
+                || clock.monotonicNanos() < queue.avoidNearReplicaUntilNanos) {
+            return Servers.NO_NODE;
+        }
+        List<Integer> replicas = ring.replicas(queue.partition);
+        if (replicas.contains(self)) {
+            return self;
+        }
+        for (int node : sameZone.contains(leader) ? List.<Integer>of() : replicas) {
+            if (sameZone.contains(node) && reaches(node)) {
+                return node;
+            }
+        }
+        return Servers.NO_NODE;
     }
 
     void lost(int node) {

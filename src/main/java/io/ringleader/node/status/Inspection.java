@@ -132,6 +132,7 @@ public final class Inspection {
                 parts.clients().commands(),
                 services.admission().refusals(),
                 parts.router().dispatcher.reads.copy(),
+                parts.store().reads.local(),
                 parts.router().dispatcher.writes.copy(),
                 facts.quorum(),
                 parts.disk().found().syncs(),

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param refusedClients how many clients were refused since the start, because there were too many. The connections
  *     that the port itself refused are not included
  * @param reads how long reads took, without the time for which they waited for earlier commands of their client
+ * @param localReads how many of these reads needed no message, thanks to a read lease
  * @param writes like {@code reads}, but for writes and for the entries of transactions
  * @param quorum how long entries took from their proposal at this node until they were committed
  * @param syncs how long writes to the log took, each with its fsync
@@ -38,6 +39,7 @@ public record NodeFacts(
         List<ClientStats.Commands> commands,
         long refusedClients,
         Histogram reads,
+        long localReads,
         Histogram writes,
         Histogram quorum,
         Histogram syncs,
@@ -59,6 +61,7 @@ public record NodeFacts(
                 commands,
                 refusedClients,
                 reads,
+                localReads,
                 writes,
                 quorum,
                 syncs,

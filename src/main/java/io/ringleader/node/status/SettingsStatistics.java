@@ -58,7 +58,7 @@ record SettingsStatistics(
         values.put("memory_bytes", config.limits().memoryBytes());
         values.put("replicas", replicas);
         values.put("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
-        values.put("reads", config.reads().lease() ? "lease" : "index");
+        values.put("reads", config.reads().mode().word());
         values.put("heartbeat_millis", config.timeouts().heartbeatMillis());
         values.put("election_timeout_min_millis", config.timeouts().electionTimeoutMinMillis());
         values.put("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());

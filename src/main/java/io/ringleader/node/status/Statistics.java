@@ -136,6 +136,8 @@ public final class Statistics implements NodeQueries {
         stat.accept("ring_version", parts.entry().ring().version());
         stat.accept("may_be_stopped", parts.raft().replicas.isNeeded() ? 0L : 1L);
         parts.disk().report(stat);
+        stat.accept("reads_answered", parts.router().dispatcher.reads.copy().total());
+        stat.accept("reads_local", parts.store().reads.local());
         stat.accept("log_watchers", (long) services.watchers().count());
         stat.accept("log_watcher_sent", services.watchers().linesSent());
         stat.accept("log_watcher_skipped", services.watchers().linesSkipped());

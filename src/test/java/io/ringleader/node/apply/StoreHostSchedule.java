@@ -176,7 +176,7 @@ public final class StoreHostSchedule {
         BatchRequest request = new BatchRequest(1, ++requests, PARTITION, false, 1, commands.toByteArray());
         ReadWork work = new ReadWork(request, partitionMillis());
         expected.put(request.id(), valueAt(submitted, key, work.nowMillis()));
-        storeLoop.execute(() -> host.read(PARTITION, work));
+        storeLoop.execute(() -> host.reads.serve(work));
     }
 
     private String valueAt(int index, String key, long nowMillis) {

@@ -158,7 +158,7 @@ class StoreHostTest {
     private void read(int partition, long requestId) {
         byte[] get = Command.encode(List.of(Command.get("k")));
         BatchRequest request = new BatchRequest(1, requestId, partition, false, 1, get);
-        host.read(partition, new ReadWork(request, world.wallMillis()));
+        host.reads.serve(new ReadWork(request, world.wallMillis()));
     }
 
     @Test

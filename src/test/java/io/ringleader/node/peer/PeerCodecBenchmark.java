@@ -7,6 +7,7 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
+import io.ringleader.node.replica.LeaseNote;
 import io.ringleader.node.replica.MemoryShares;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -72,6 +73,9 @@ public class PeerCodecBenchmark {
         public void onMessage(int partition, Message message) {
             sum += partition + message.term();
         }
+
+        @Override
+        public void onLeaseNote(int node, int partition, LeaseNote note) {}
 
         @Override
         public void onRequest(BatchRequest request) {

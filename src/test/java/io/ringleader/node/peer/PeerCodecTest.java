@@ -12,6 +12,7 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
+import io.ringleader.node.replica.LeaseNote;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
@@ -121,6 +122,7 @@ class PeerCodecTest {
                 l.map(t -> new Message.TimeoutNow(FROM, SELF, t)),
                 Combinators.combine(l, b, l, l).as((t, x, ct, ci) -> new Message.Removed(FROM, SELF, t, x, ct, ci)),
                 Combinators.combine(l, l, b, l, l).as(ReplicaStatus::new),
+                Combinators.combine(l, l, point).as(LeaseNote::new),
                 Combinators.combine(l, l).as(ClusterBootstrap.NewNode::new),
                 Combinators.combine(
                                 any,
@@ -163,6 +165,8 @@ class PeerCodecTest {
             PeerCodec.writeRelayed(out, relayed.target(), relayed.request());
         } else if (message instanceof BatchResult response) {
             PeerCodec.write(out, response);
+        } else if (message instanceof LeaseNote note) {
+            PeerCodec.write(out, partition, note);
         } else if (message instanceof ReplicaStatus replica) {
             PeerCodec.write(out, partition, replica);
         } else if (message instanceof ClusterBootstrap.NewNode newNode) {
@@ -187,7 +191,7 @@ class PeerCodecTest {
     private static String expectedCall(int partition, Object message) {
         if (message instanceof Message) {
             return call(partition, message);
-        } else if (message instanceof ReplicaStatus) {
+        } else if (message instanceof ReplicaStatus || message instanceof LeaseNote) {
             return call(NODE, partition, message);
         } else if (message instanceof Relayed relayed) {
             return call(relayed.target(), relayed.request());

@@ -65,7 +65,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest read = follow();
         deliver(new Message.ReadIndexReply(
                 2, 1, 5, sent(Message.ReadIndex.class).get(0).ask(), 1));
-        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.NOT_LEADER);
+        assertThat(statusOf(read)).isEqualTo(BatchResult.Status.LOST);
         assertThat(responses.get(responses.size() - 1).leader()).isEqualTo(2);
     }
 

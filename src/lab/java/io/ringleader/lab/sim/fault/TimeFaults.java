@@ -34,7 +34,7 @@ public final class TimeFaults {
     }
 
     private static boolean hasNoLeases(Hit hit) {
-        return !hit.cluster().config().reads().lease();
+        return !hit.cluster().config().reads().reliesOnClocks();
     }
 
     private static void jump(Hit hit) {

@@ -1,0 +1,175 @@
+package io.ringleader.node.apply;
+
+import io.ringleader.loop.LoopRef;
+import io.ringleader.mark.Marks;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.MalformedBytesException;
+import io.ringleader.store.PartitionStore;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers batches of reads from the stores of this node. A store answers the reads before the first key that is locked,
+ * or whose item is due to expire. The router sends the remaining reads again. Only the store loop uses this class,
+ * except where a method says otherwise.
+ */
+public final class StoreReads {
+    private static final Logger log = LoggerFactory.getLogger(StoreReads.class);
+
+    private final IntFunction<PartitionStore> stores;
+    private final PartitionTimes times;
+    final ReadResults room;
+    private final LockWaiters waiters;
+    private final ByteWriter results;
+    private final ResultSender sender;
+    private final LoopRef<? extends StoreHost.Ticks> raft;
+    private volatile long local;
+
+    /** @param stores returns the store of a partition; null if this node has no replica of it */
+    StoreReads(
+            IntFunction<PartitionStore> stores,
+            PartitionTimes times,
+            ReadResults room,
+            LockWaiters waiters,
+            ByteWriter results,
+            ResultSender sender,
+            LoopRef<? extends StoreHost.Ticks> raft) {
+        this.stores = stores;
+        this.times = times;
+        this.room = room;
+        this.waiters = waiters;
+        this.results = results;
+        this.sender = sender;
+        this.raft = raft;
+    }
+
+    /** Returns how many reads of this node's clients needed no message, thanks to a read lease. For any thread. */
+    public long local() {
+        return local;
+    }
+
+    /** Serves a read. The store has applied all entries up to its read index. */
+    public void serve(ReadWork read) {
+        whenThereIsRoom(read.request(), store -> answer(store, read, true));
+    }
+
+    /**
+     * Serves a read by a read lease. No entry that the store has yet to apply names one of the keys.
+     *
+     * @param stampMillis the highest time stamp in these entries. Suppose the clock of this node is slow: an item may
+     *     have expired at the leader, although it is not due by the time of this node
+     * @param isOwn whether the read comes from a client of this node
+     * @param otherwise called if the first key is locked or its item is due. The transaction may have ended, or the item
+     *     may have expired, in an entry that is committed and not applied. So the read needs a read index
+     */
+    public void serveByLease(ReadWork read, long stampMillis, boolean isOwn, Runnable otherwise) {
+        BatchRequest request = read.request();
+        whenThereIsRoom(request, store -> {
+            long nowMillis = Math.max(timeOf(read), stampMillis);
+            int answered =
+                    store.readUnlocked(nowMillis, request.bytes(), request.commandCount(), results, room.maxBytes());
+            if (answered == 0) {
+                Marks.reached("the holder of a read lease finds a key locked or due");
+                otherwise.run();
+                return 0;
+            }
+            local += isOwn ? answered : 0;
+            return send(store, request);
+        });
+    }
+
+    /** @param serve returns the size of the results that it has sent */
+    private void whenThereIsRoom(BatchRequest request, ToIntFunction<PartitionStore> serve) {
+        PartitionStore store = stores.apply(request.partition());
+        if (room.begin()) {
+            room.served(unlessMalformed(store, request, serve));
+            return;
+        }
+        long sinceIndex = store.appliedIndex();
+        room.await(new ReadResults.Later() {
+            @Override
+            public int serve() {
+                return hasApplied(request.partition(), sinceIndex)
+                        ? unlessMalformed(stores.apply(request.partition()), request, serve)
+                        : 0;
+            }
+
+            @Override
+            public void refuse() {
+                sender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.BUSY));
+            }
+        });
+    }
+
+    private int unlessMalformed(PartitionStore store, BatchRequest request, ToIntFunction<PartitionStore> serve) {
+        results.clear();
+        try {
+            return serve.applyAsInt(store);
+        } catch (MalformedBytesException e) {
+            log.warn(
+                    "Node {} sent a malformed read for partition {}: {}",
+                    request.from(),
+                    request.partition(),
+                    e.getMessage());
+            sender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.REFUSED));
+            return 0;
+        }
+    }
+
+    /**
+     * The time may have gone back since the read arrived. Suppose a new leader, whose time is 10 s behind, has stored
+     * an item meanwhile: with the earlier time, the item would seem to be 10 s old.
+     */
+    private long timeOf(ReadWork read) {
+        return Math.min(read.nowMillis(), times.millis(read.request().partition()));
+    }
+
+    private int answer(PartitionStore store, ReadWork read, boolean mayWait) {
+        BatchRequest request = read.request();
+        int partition = request.partition();
+        long nowMillis = timeOf(read);
+        byte[] bytes = request.bytes();
+        int answered = store.read(nowMillis, bytes, 0, bytes.length, request.commandCount(), results, room.maxBytes());
+        if (answered == 0 && !store.isStopped()) {
+            // The first item is due. Items expire only by the time stamps in the log, so the leader must first append
+            // an entry with the time of this read. Suppose this replica used its own clock instead: another replica,
+            // whose clock is behind, could still return the item to a later read.
+            raft.run(ticks -> ticks.onTickNeeded(partition, read, nowMillis));
+            return 0;
+        }
+        if (answered == 0 && mayWait) {
+            long sinceIndex = store.appliedIndex();
+            waiters.add(partition, store.obstacle(), () -> {
+                if (hasApplied(partition, sinceIndex)) {
+                    whenThereIsRoom(request, later -> answer(later, read, false));
+                }
+            });
+            return 0;
+        }
+        return send(store, request);
+    }
+
+    private int send(PartitionStore store, BatchRequest request) {
+        BatchResult result = BatchResult.ok(request.id(), store.answered(), results.toByteArray());
+        sender.sendResult(
+                request.from(), result.at(store.appliedIndex(), times.millis(request.partition()), store.changes()));
+        return results.length();
+    }
+
+    /**
+     * Returns whether a read that has waited may still be served. Suppose the replica was deleted meanwhile, and this
+     * node already has a new, empty replica of the partition: the new replica would not find the key. Then the router
+     * gets no result, and asks another node.
+     *
+     * @param index the last entry that the replica had applied when the read began to wait
+     */
+    private boolean hasApplied(int partition, long index) {
+        PartitionStore store = stores.apply(partition);
+        return store != null && store.appliedIndex() >= index;
+    }
+}
