@@ -177,6 +177,10 @@ final class Metrics {
                 "items_expired",
                 "Items removed because they had expired.",
                 facts.items().expired());
+        counter(
+                "items_evicted",
+                "Cached items removed to make room.",
+                facts.items().evicted());
         NodeFacts.Disk disk = facts.disk();
         gauge("log_bytes", "Size of the write-ahead log.", disk.logBytes());
         gauge("log_limit_bytes", "Above this limit, partitions take snapshots at once.", disk.logLimitBytes());

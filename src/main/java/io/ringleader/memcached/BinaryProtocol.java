@@ -107,7 +107,8 @@ final class BinaryProtocol implements Protocol {
                     && breakOff("A client that has not logged in sent a request with the opcode " + code + ".");
         }
         BinaryStatus refusal = refusal(opcode, keyBytes, extrasBytes, valueBytes);
-        if (refusal == BinaryStatus.TOO_LARGE && opcode.operation() == Operation.SET && limits.refusedSetRemoves()) {
+        boolean mayRemove = limits.refusedSetRemoves() || !limits.cached().get().isEmpty();
+        if (refusal == BinaryStatus.TOO_LARGE && opcode.operation() == Operation.SET && mayRemove) {
             return removeInstead(opcode, in, keyBytes, extrasBytes, valueBytes, handler);
         }
         if (refusal != BinaryStatus.OK) {
@@ -238,6 +239,9 @@ final class BinaryProtocol implements Protocol {
         }
         readHead(opcode, in, keyBytes, extrasBytes);
         readRest(opcode, in, extrasBytes, headBytes);
+        if (!limits.removesIfRefused(request)) {
+            return refuse(in, handler, BinaryStatus.TOO_LARGE, extrasBytes + keyBytes + valueBytes);
+        }
         request.becomeRemoval(
                 BinaryStatus.TOO_LARGE.response(opcode, in.getInt(in.position() + BinaryPacket.OPAQUE_AT)));
         if (!handler.begin(request, 1)) {
@@ -299,7 +303,7 @@ final class BinaryProtocol implements Protocol {
         switch (request.op) {
             case SET, CAS -> {
                 store(Op.SET, in.getInt(extrasAt));
-                itemCommand.with(request.isSet && limits.refusedSetRemoves() ? Options.REMOVE_IF_REFUSED : 0);
+                itemCommand.with(limits.removesIfRefused(request) ? Options.REMOVE_IF_REFUSED : 0);
             }
             case ADD -> store(Op.ADD, in.getInt(extrasAt));
             case REPLACE -> store(Op.REPLACE, in.getInt(extrasAt));

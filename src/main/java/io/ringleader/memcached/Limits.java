@@ -1,5 +1,8 @@
 package io.ringleader.memcached;
 
+import io.ringleader.store.CachePrefixes;
+import java.util.function.Supplier;
+
 /**
  * Limits for one connection. All sizes are in bytes.
  *
@@ -12,6 +15,7 @@ package io.ringleader.memcached;
  * @param refusedSetRemoves whether a refused set removes the old value. A set is refused if the new value is too large
  *     or there is no room
  * @param refusesFlushAll whether {@code flush_all} is refused
+ * @param cached the keys whose items may be evicted now. A refused set of such a key always removes the old value
  */
 public record Limits(
         int keyMaxBytes,
@@ -20,7 +24,10 @@ public record Limits(
         int getLineMaxBytes,
         int keysPerBurst,
         boolean refusedSetRemoves,
-        boolean refusesFlushAll) {
+        boolean refusesFlushAll,
+        Supplier<CachePrefixes> cached) {
+    static final Supplier<CachePrefixes> NOTHING_CACHED = () -> CachePrefixes.NONE;
+
     private static final int KEY_MAX_BYTES = 250;
     private static final int LINE_MAX_BYTES = 2048;
     private static final int GET_LINE_MAX_BYTES = 1 << 20;
@@ -61,19 +68,53 @@ public record Limits(
 
     /** Creates limits with which a refused set keeps the old value, and {@code flush_all} is allowed. */
     Limits(int keyMaxBytes, int itemMaxBytes, int lineMaxBytes, int getLineMaxBytes, int keysPerBurst) {
-        this(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, false, false);
+        this(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, false, false, NOTHING_CACHED);
     }
 
     /** Returns the same limits, but with this value of {@code refusedSetRemoves}. */
     public Limits refusedSetRemoves(boolean removes) {
         return new Limits(
-                keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, removes, refusesFlushAll);
+                keyMaxBytes,
+                itemMaxBytes,
+                lineMaxBytes,
+                getLineMaxBytes,
+                keysPerBurst,
+                removes,
+                refusesFlushAll,
+                cached);
     }
 
     /** Returns the same limits, but with this value of {@code refusesFlushAll}. */
     public Limits refusesFlushAll(boolean refuses) {
         return new Limits(
-                keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, refusedSetRemoves, refuses);
+                keyMaxBytes,
+                itemMaxBytes,
+                lineMaxBytes,
+                getLineMaxBytes,
+                keysPerBurst,
+                refusedSetRemoves,
+                refuses,
+                cached);
+    }
+
+    /** Returns the same limits, but with this value of {@code cached}. */
+    public Limits cached(Supplier<CachePrefixes> keys) {
+        return new Limits(
+                keyMaxBytes,
+                itemMaxBytes,
+                lineMaxBytes,
+                getLineMaxBytes,
+                keysPerBurst,
+                refusedSetRemoves,
+                refusesFlushAll,
+                keys);
+    }
+
+    /** Returns whether the request is a set that removes the old value if it is refused. */
+    boolean removesIfRefused(Request request) {
+        return request.isSet
+                && (refusedSetRemoves
+                        || cached.get().matches(request.keyBuffer(), request.keyOffset(), request.keyLength));
     }
 
     /** Returns the limits of memcached, but values may have up to {@code itemMaxBytes}. */

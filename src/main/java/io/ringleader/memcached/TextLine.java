@@ -84,6 +84,8 @@ final class TextLine {
     Action read(byte[] buffer, int from, int length) {
         array = buffer;
         start = from;
+        request.buffer = buffer;
+        request.base = from;
         lineLength = length;
         noreply = false;
         dataBytes = 0;
@@ -204,7 +206,7 @@ final class TextLine {
         if (request.valueLength > limits.itemMaxBytes()) {
             return refuseTooLarge();
         }
-        if (request.isSet && limits.refusedSetRemoves()) {
+        if (limits.removesIfRefused(request)) {
             request.itemCommand = new ItemCommand()
                     .store(Op.SET, request.clientFlags)
                     .touch(request.exptime)
@@ -340,7 +342,7 @@ final class TextLine {
         if (request.valueLength > limits.itemMaxBytes()) {
             return refuseTooLarge();
         }
-        if (request.isSet && limits.refusedSetRemoves()) {
+        if (limits.removesIfRefused(request)) {
             request.itemCommand.with(Options.REMOVE_IF_REFUSED);
         }
         return Action.STORAGE;
@@ -348,7 +350,7 @@ final class TextLine {
 
     private Action refuseTooLarge() {
         error = Replies.TOO_LARGE;
-        if (!request.isSet || !limits.refusedSetRemoves()) {
+        if (!limits.removesIfRefused(request)) {
             return Action.ERROR;
         }
         request.becomeRemoval(noreply ? Words.NO_BYTES : error);

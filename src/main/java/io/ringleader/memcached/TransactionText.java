@@ -43,7 +43,7 @@ public final class TransactionText {
     private boolean named;
 
     public TransactionText(Limits limits) {
-        line = new TextLine(limits.refusedSetRemoves(false));
+        line = new TextLine(limits.refusedSetRemoves(false).cached(Limits.NOTHING_CACHED));
     }
 
     /** Whether this is the key to which transactions are appended. */

@@ -6,26 +6,31 @@ import java.util.Arrays;
  * The layout of a batch of commands for one partition, which is also the payload of a Raft entry. Big-endian:
  *
  * <pre>
- *  0  u8   version (1)
+ *  0  u8   version (1 or 2)
  *  1  i64  timeMillis          stamped by the leader: the time of the partition. Before the leader stamps it, this
  *                              is the wall clock of the node that sends the batch
  *  9  i64  partitionMaxBytes   stamped by the leader: memory limit of the partition
  * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
  * 21  u8   rules               stamped by the leader: see {@link #RULES}
  * 22  i32  sessionNode         id of the node that sends the batch, plus 65,536 for transactions;
- *                              0 = the batch has no commands, see {@link #tick}
+ *                              0 = the leader has made the batch: a {@link #tick}, or only {@link Op#EVICT}
  * 26  i64  sessionIncarnation  grows with every start of that node
  * 34  i64  sessionSequence     number of the batch, counted separately for each session and partition
  * 42  i32  commandCount
- * 46  commands, see {@link CommandWriter}
+ * 46  i64  mostFreeBytes       only in version 2, stamped by the leader: see {@link #mostFreeBytes}
+ *     commands, see {@link CommandWriter}
  * </pre>
  *
  * <p>The limits are part of the entry, because all replicas must make the same decisions, even if their configurations
  * differ.
  */
 public final class CommandBatch {
+    /** The size of the header as nodes send it to the leader. For an entry of the log, see {@link #headerBytes}. */
     public static final int HEADER_BYTES = 46;
+
     public static final byte VERSION = 1;
+    /** A leader stamps this version only if items may be evicted. Releases before 0.4.0 cannot read it. */
+    private static final byte EVICTING_VERSION = 2;
     /**
      * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
      * limit for prepared transactions follows the size of the partition, see {@link PreparedLimit}. Earlier releases
@@ -107,10 +112,37 @@ public final class CommandBatch {
             throw new IllegalArgumentException("A batch of " + length + " bytes is shorter than its header.");
         }
         byte[] stamped = Arrays.copyOfRange(batch, offset, offset + length);
-        ByteWriter.setLong(stamped, TIME_AT, timeMillis);
-        ByteWriter.setLong(stamped, PARTITION_MAX_AT, partitionMaxBytes);
-        ByteWriter.setInt(stamped, ITEM_MAX_AT, itemMaxBytes);
+        stamp(stamped, timeMillis, partitionMaxBytes, itemMaxBytes);
         return stamped;
+    }
+
+    private static void stamp(byte[] payload, long timeMillis, long partitionMaxBytes, int itemMaxBytes) {
+        ByteWriter.setLong(payload, TIME_AT, timeMillis);
+        ByteWriter.setLong(payload, PARTITION_MAX_AT, partitionMaxBytes);
+        ByteWriter.setInt(payload, ITEM_MAX_AT, itemMaxBytes);
+    }
+
+    private static byte[] withMostFree(byte[] batch, long mostFreeBytes) {
+        byte[] payload = new byte[batch.length + Long.BYTES];
+        System.arraycopy(batch, 0, payload, 0, HEADER_BYTES);
+        payload[0] = EVICTING_VERSION;
+        ByteWriter.setLong(payload, HEADER_BYTES, mostFreeBytes);
+        System.arraycopy(batch, HEADER_BYTES, payload, HEADER_BYTES + Long.BYTES, batch.length - HEADER_BYTES);
+        return payload;
+    }
+
+    /** Returns the size of the header of an entry. The commands follow it. */
+    public static int headerBytes(byte[] batch, int offset) {
+        return batch[offset] == EVICTING_VERSION ? HEADER_BYTES + Long.BYTES : HEADER_BYTES;
+    }
+
+    /**
+     * Returns how much memory would be free for the partition after evicting all cached items; 0 if nothing may be
+     * evicted. If a write finds no room but needs at most this much, the partition does not refuse it. Instead, the
+     * partition leaves the write unanswered, and its sender repeats it after the leaders have evicted items.
+     */
+    static long mostFreeBytes(byte[] batch, int offset) {
+        return batch[offset] == EVICTING_VERSION ? ByteWriter.getLong(batch, offset + HEADER_BYTES) : 0;
     }
 
     /**
@@ -121,10 +153,21 @@ public final class CommandBatch {
      * @throws MalformedBytesException if the batch must not be proposed
      */
     public static byte[] payload(byte[] batch, long timeMillis, long partitionMaxBytes, int itemMaxBytes) {
-        validateLength(batch.length);
+        return payload(batch, timeMillis, partitionMaxBytes, itemMaxBytes, 0);
+    }
+
+    /** Like {@link #payload(byte[], long, long, int)}, but also stamps {@link #mostFreeBytes}. */
+    public static byte[] payload(
+            byte[] batch, long timeMillis, long partitionMaxBytes, int itemMaxBytes, long mostFreeBytes) {
+        validateLength(batch.length, HEADER_BYTES);
         validateHeader(batch, 0);
+        require(batch[0] == VERSION, "version", batch[0]);
+        if (sessionNode(batch, 0) == 0 && commandCount(batch, 0) != 0) {
+            throw withoutSession(batch, 0);
+        }
         long senderMillis = timeMillis(batch, 0);
-        byte[] payload = stamp(batch, 0, batch.length, timeMillis, partitionMaxBytes, itemMaxBytes);
+        byte[] payload = mostFreeBytes == 0 ? batch.clone() : withMostFree(batch, mostFreeBytes);
+        stamp(payload, timeMillis, partitionMaxBytes, itemMaxBytes);
         validate(payload, 0, payload.length, new CommandReader().replace(new UnixTimes(senderMillis, timeMillis)));
         return payload;
     }
@@ -181,15 +224,22 @@ public final class CommandBatch {
             throw new IndexOutOfBoundsException("A batch of " + length + " bytes at " + offset
                     + " does not fit into an array of " + batch.length + " bytes.");
         }
-        validateLength(length);
+        validateLength(length, HEADER_BYTES);
         validateHeader(batch, offset);
+        int headerBytes = headerBytes(batch, offset);
+        validateLength(length, headerBytes);
+        require(mostFreeBytes(batch, offset) >= 0, "size of the free memory", mostFreeBytes(batch, offset));
         int expected = commandCount(batch, offset);
-        reader.reset(batch, offset + HEADER_BYTES, length - HEADER_BYTES);
+        reader.reset(batch, offset + headerBytes, length - headerBytes);
+        boolean ofLeader = sessionNode(batch, offset) == 0;
         int found = 0;
         boolean ofTransactions = sessionNode(batch, offset) >= TRANSACTION_SESSIONS;
         while (reader.next()) {
             found++;
-            if (Op.isOfTransaction(reader.op()) != ofTransactions) {
+            if (ofLeader && reader.op() != Op.EVICT) {
+                throw withoutSession(batch, offset);
+            }
+            if (Op.isOfTransaction(reader.op()) != ofTransactions || (reader.op() == Op.EVICT && !ofLeader)) {
                 throw new MalformedBytesException("The command " + Op.name(reader.op()) + " is not for session "
                         + sessionNode(batch, offset) + ".");
             }
@@ -203,15 +253,15 @@ public final class CommandBatch {
         }
     }
 
-    private static void validateLength(int length) {
-        if (length < HEADER_BYTES) {
+    private static void validateLength(int length, int headerBytes) {
+        if (length < headerBytes) {
             throw new MalformedBytesException(
-                    "A batch of " + length + " bytes is shorter than its header of " + HEADER_BYTES + " bytes.");
+                    "A batch of " + length + " bytes is shorter than its header of " + headerBytes + " bytes.");
         }
     }
 
     private static void validateHeader(byte[] batch, int offset) {
-        require(batch[offset] == VERSION, "version", batch[offset]);
+        require(batch[offset] == VERSION || batch[offset] == EVICTING_VERSION, "version", batch[offset]);
         byte rules = rules(batch, offset);
         require(rules >= 0 && rules <= RULES, "number of the rules", rules);
         long time = timeMillis(batch, offset);
@@ -225,10 +275,11 @@ public final class CommandBatch {
         require(sessionSequence(batch, offset) >= 0, "session sequence", sessionSequence(batch, offset));
         int count = commandCount(batch, offset);
         require(count >= 0, "command count", count);
-        if (node == 0 && count != 0) {
-            throw new MalformedBytesException("A batch with " + count
-                    + " commands has no session, so a repeat of it could not be told from a new one.");
-        }
+    }
+
+    private static MalformedBytesException withoutSession(byte[] batch, int offset) {
+        return new MalformedBytesException("A batch with " + commandCount(batch, offset)
+                + " commands has no session, so a repeat of it could not be told from a new one.");
     }
 
     private static void require(boolean legal, String field, long value) {

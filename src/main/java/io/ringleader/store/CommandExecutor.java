@@ -52,7 +52,10 @@ final class CommandExecutor {
         return general.hintsReturned;
     }
 
-    /** Executes the command at which the reader {@code c} is placed, and appends its result. */
+    /**
+     * Executes the command at which the reader {@code c} is placed, and appends its result. If {@link Items#awaitsRoom}
+     * is true afterwards, the command has changed nothing, and the caller must discard its result.
+     */
     void execute(CommandReader c, ByteWriter results) {
         switch (c.op()) {
             case Op.GET, Op.GAT -> get(c, results);
@@ -219,7 +222,7 @@ final class CommandExecutor {
 
     byte counted(byte result) {
         if (result == Result.OUT_OF_MEMORY) {
-            counters.count(Counter.OUT_OF_MEMORY);
+            counters.countIf(!items.awaitsRoom(), Counter.OUT_OF_MEMORY);
         } else if (result == Result.TOO_LARGE) {
             counters.count(Counter.TOO_LARGE);
         }

@@ -131,7 +131,7 @@ public final class CommandReader extends ByteCursor {
                 cas = readLong();
                 readValue();
             }
-            case Op.RAISE_CAS -> cas = readLong();
+            case Op.RAISE_CAS, Op.EVICT -> cas = readLong();
             default -> throw new IllegalStateException("There is no layout for " + Op.name(op) + ".");
         }
     }

@@ -11,6 +11,7 @@ package io.ringleader.store;
  * CAS                      u32 clientFlags, i64 exptime, u64 cas, i32 valueLength, value
  * APPEND, PREPEND          i32 valueLength, value
  * INCR, DECR               u64 delta
+ * EVICT                    u64 cas
  * FLUSH_ALL (no key)       i64 exptime
  * RING (no key)            i64 version, i32 valueLength, value
  * DIGEST (no key)          i64 index, i32 valueLength, value: i64 server, i64 hash, i32 format; see {@link StateDigest}
@@ -86,7 +87,7 @@ public final class CommandWriter {
         key(w, Op.DELETE, key, keyOffset, keyLength);
     }
 
-    /** Appends a GAT or TOUCH with an exptime, or an INCR or DECR with an unsigned delta. */
+    /** Appends a GAT or TOUCH with an exptime, an INCR or DECR with an unsigned delta, or an EVICT with a cas id. */
     public static void withNumber(ByteWriter w, byte op, byte[] key, int keyOffset, int keyLength, long number) {
         key(w, op, key, keyOffset, keyLength);
         w.putLong(number);

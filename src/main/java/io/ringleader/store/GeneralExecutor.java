@@ -107,7 +107,7 @@ final class GeneralExecutor {
         }
         ItemDraft made =
                 shared.draft(c).cas(nextCas(c)).expiresAtMillis(expiresAtMillis).marks(Item.TAKEN);
-        made.hitBefore = !c.has(Options.UNSEEN);
+        made.access = Item.access(items.timeMillis(), c.has(Options.UNSEEN) ? 0 : 1);
         store(c, made);
         boolean value = c.has(Options.VALUE) && !(c.has(Options.COMPARE) && made.cas == c.cas());
         int bits = ResultBits.CREATED | ResultBits.WON | (value ? ResultBits.VALUE : 0);
@@ -172,11 +172,14 @@ final class GeneralExecutor {
 
     /**
      * Refuses a store. With {@link Options#REMOVE_IF_REFUSED}, also removes the old item. But if the command compares a
-     * cas id, it removes only an item with this cas id.
+     * cas id, it removes only an item with this cas id. A command that waits for evictions removes nothing.
      *
      * @param old the item to remove; null if there is no old item, or if this refusal never removes it
      */
     private void refuse(CommandReader c, Item old, byte refusal, ByteWriter results) {
+        if (items.awaitsRoom()) {
+            return;
+        }
         if (old != null && c.has(Options.REMOVE_IF_REFUSED) && !mismatches(c, old)) {
             items.remove(old);
         }

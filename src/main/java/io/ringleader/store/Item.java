@@ -8,14 +8,17 @@ import java.util.Arrays;
  * change. An item of a {@link SnapshotCapture} is valid until the capture is released. A cell contains, big-endian:
  *
  * <pre>
- * u8  keyLength         u8 marks         u8 whether it was accessed         u8 state
+ * u8  keyLength         u8 marks         u8 access                          u8 state
  * i32 valueLength       u64 cas          u32 clientFlags
  * u32 last access, seconds
  * i64 expiresAtMillis (0 = never)        key        value
  * </pre>
  *
- * <p>The two fields about accesses are {@link AccessHints}. They are not replicated: each node notes only the accesses that
- * it serves itself. The state of a cell is LIVE, DEAD or PENDING. {@link ItemPages} mark a cell as dead when its item
+ * <p>The two fields about accesses are {@link AccessHints}. The lower two bits of {@code access} count the accesses up
+ * to 3, and the upper six bits are the fraction of a second of the last access. The hints are not replicated: each node
+ * notes the accesses that it serves itself, and those to {@link CachedItems} that other replicas report.
+ *
+ * <p>The state of a cell is LIVE, DEAD or PENDING. {@link ItemPages} mark a cell as dead when its item
  * was removed or moved. For PENDING, see {@link Items#deferNewExpiries}. Snapshots contain neither the hints nor the
  * state. Both can change while another thread reads a capture, so only the store thread may read or write them.
  */
@@ -56,6 +59,10 @@ public final class Item {
 
     private static final long MILLIS_PER_SECOND = 1000;
 
+    private static final int COUNT_BITS = 2;
+    private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
+    private static final int FRACTIONS = 1 << (Byte.SIZE - COUNT_BITS);
+
     private final byte[] page;
     private final int at;
     private final long address;
@@ -70,7 +77,7 @@ public final class Item {
     static void writeHeader(byte[] page, int at, ItemDraft draft) {
         page[at] = (byte) draft.keyLength;
         page[at + MARKS_AT] = (byte) draft.marks;
-        page[at + ACCESSED_AT] = (byte) (draft.hitBefore ? 1 : 0);
+        page[at + ACCESSED_AT] = (byte) draft.access;
         page[at + STATE_AT] = draft.isExpiryPending ? PENDING : LIVE;
         ByteWriter.setInt(page, at + VALUE_LENGTH_AT, draft.valueLength());
         ByteWriter.setLong(page, at + CAS_AT, draft.cas);
@@ -123,7 +130,7 @@ public final class Item {
     }
 
     void accessedAt(long timeMillis) {
-        page[at + ACCESSED_AT] = 1;
+        page[at + ACCESSED_AT] = (byte) access(timeMillis, Math.min(COUNT_MAX, accessCount() + 1));
         ByteWriter.setInt(page, at + ACCESS_SECONDS_AT, seconds(timeMillis));
     }
 
@@ -132,7 +139,39 @@ public final class Item {
     }
 
     boolean hitBefore() {
-        return page[at + ACCESSED_AT] != 0;
+        return accessCount() > 0;
+    }
+
+    /** Returns the field {@code access} for an item with this many accesses, the last of them at this time. */
+    static int access(long timeMillis, int count) {
+        return fraction(timeMillis) << COUNT_BITS | count;
+    }
+
+    private static int fraction(long timeMillis) {
+        return (int) (timeMillis % MILLIS_PER_SECOND * FRACTIONS / MILLIS_PER_SECOND);
+    }
+
+    int access() {
+        return page[at + ACCESSED_AT] & 0xff;
+    }
+
+    private int accessCount() {
+        return access() & COUNT_MAX;
+    }
+
+    /** Whether an access at this time is worth a message to the other replicas. For a hot item, one per second is. */
+    boolean isNewUse(long timeMillis) {
+        return accessCount() < COUNT_MAX || seconds(timeMillis) != accessedAtSeconds();
+    }
+
+    /**
+     * Returns the time since the last access, halved for each of up to three accesses. The coldest items are evicted
+     * first. So a flood of items that nobody reads displaces popular items only if these are idle for much longer.
+     */
+    long coldness(long timeMillis) {
+        long seconds = seconds(timeMillis) - accessedAtSeconds();
+        long idle = Math.max(0, seconds * FRACTIONS + fraction(timeMillis) - (access() >> COUNT_BITS));
+        return (idle + 1) << (COUNT_MAX - accessCount());
     }
 
     /** When the item was last accessed: the time of the partition in seconds, unsigned. */

@@ -12,7 +12,9 @@ final class ItemDraft {
     long cas;
     long expiresAtMillis;
     int marks;
-    boolean hitBefore;
+    /** See {@link Item#access(long, int)}. */
+    int access;
+
     int accessedAtSeconds;
     /** {@link Items#put} sets this field, see {@link Item#isExpiryPending}. */
     boolean isExpiryPending;
@@ -60,7 +62,7 @@ final class ItemDraft {
         cas = 0;
         expiresAtMillis = Item.NEVER;
         marks = 0;
-        hitBefore = false;
+        access = Item.access(timeMillis, 0);
         accessedAtSeconds = Item.seconds(timeMillis);
         return value(null, 0, 0);
     }
@@ -109,7 +111,7 @@ final class ItemDraft {
 
     /** Copies the {@link AccessHints} of the item that this draft replaces. */
     ItemDraft hintsOf(Item item) {
-        hitBefore = item.hitBefore();
+        access = item.access();
         accessedAtSeconds = item.accessedAtSeconds();
         return this;
     }

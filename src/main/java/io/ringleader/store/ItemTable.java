@@ -23,6 +23,7 @@ final class ItemTable {
     static final int SHARD_BITS = 12;
     static final int SHARDS = 1 << SHARD_BITS;
     private static final int MIN_CAPACITY = 4;
+    private static final long[] NO_SLOTS = {};
     /** How many bytes each shard takes in {@link #slots}, {@link #counts} and {@link #madeIn}, even if it is empty. */
     private static final int BYTES_PER_SHARD = 3 * Integer.BYTES;
 
@@ -56,7 +57,29 @@ final class ItemTable {
     }
 
     private int shardOf(long hash) {
-        return (int) (hash >>> (Long.SIZE - SHARD_BITS)) & (slots.length - 1);
+        return shardOf(hash, slots.length);
+    }
+
+    static int shardOf(long hash, int shards) {
+        return (int) (hash >>> (Long.SIZE - SHARD_BITS)) & (shards - 1);
+    }
+
+    /** Returns the slots of a shard, of which the free ones are 0. The caller must not change them. */
+    long[] slotsOf(int shard) {
+        return slots[shard] == null ? NO_SLOTS : slots[shard];
+    }
+
+    /** The address of an item whose key has this hash; 0 if there is none. */
+    long find(long hash) {
+        long[] shard = slotsOf(shardOf(hash));
+        int mask = shard.length - 1;
+        for (int at = tagOf(hash) & mask; shard.length > 0 && shard[at] != 0; at = (at + 1) & mask) {
+            long address = addressIn(shard[at]);
+            if (tagIn(shard[at]) == tagOf(hash) && new Item(pages.pageOf(address), address).hash() == hash) {
+                return address;
+            }
+        }
+        return 0;
     }
 
     static long addressIn(long slot) {

@@ -38,6 +38,7 @@ final class Items {
     private static final int MOVED_PER_FREED = 8;
 
     private final CapturePins pins = new CapturePins();
+    final CachedItems cached = new CachedItems(this);
 
     private ItemPages pages;
     private ItemTable table;
@@ -70,6 +71,10 @@ final class Items {
     private long expired;
     /** Number of bytes that removed and replaced items have freed since the last call of {@link #compact}. */
     private long freedBytes;
+    /** See {@link CommandBatch#mostFreeBytes}. */
+    private long mostFreeBytes;
+    /** See {@link #takeAwaitedBytes}. */
+    private long awaitedBytes;
 
     Items(int partition, int partitions) {
         this(partition, partitions, 0, 0, NO_FLUSH);
@@ -171,6 +176,7 @@ final class Items {
                 return true;
             }
             if (purged == MAX_PURGED_PER_REFUSAL || !purgeFirst()) {
+                onNoRoom(growth);
                 return false;
             }
         }
@@ -185,10 +191,32 @@ final class Items {
         int purged = 0;
         while (!isRoomFor(growthBytes, limitBytes)) {
             if (purged++ == MAX_PURGED_PER_REFUSAL || !purgeFirst()) {
+                onNoRoom(growthBytes);
                 return false;
             }
         }
         return true;
+    }
+
+    /** Called before the first command of a batch, with its {@link CommandBatch#mostFreeBytes}. */
+    void expectFree(long bytes) {
+        mostFreeBytes = bytes;
+    }
+
+    private void onNoRoom(long growthBytes) {
+        awaitedBytes = reservedBytes + growthBytes <= mostFreeBytes ? reservedBytes + growthBytes : 0;
+    }
+
+    /** Whether the present command has found no room, but evictions can make enough. Then it must not be refused. */
+    boolean awaitsRoom() {
+        return awaitedBytes > 0;
+    }
+
+    /** Called after a command. Returns how much free memory the command {@linkplain #awaitsRoom awaits}, or 0. */
+    long takeAwaitedBytes() {
+        long taken = awaitedBytes;
+        awaitedBytes = 0;
+        return taken;
     }
 
     /** Reserves memory for a prepared transaction; a negative number releases it. */
@@ -213,6 +241,9 @@ final class Items {
         long address = inPlace ? old : pages.allocate(cellBytes, draft.isExtended());
         draft.writeTo(pages.pageOf(address), ItemPages.offsetOf(address));
         usedBytes += Item.sizeBytes(draft.keyLength, draft.valueLength());
+        if (cached.isOn()) {
+            cached.onChange(itemAt(address), 1);
+        }
         if (keepsExpiry && !inPlace) {
             expiring.replace(old, itemAt(address));
         } else if (!keepsExpiry && isIndexed(itemAt(address))) {
@@ -408,6 +439,17 @@ final class Items {
         return address == 0 ? null : itemAt(address);
     }
 
+    /** An item whose key has this hash, even if it has expired already; null if there is none. */
+    Item find(long hash) {
+        long address = table.find(hash);
+        return address == 0 ? null : itemAt(address);
+    }
+
+    /** See {@link ItemTable#slotsOf}. */
+    long[] slotsOf(int shard) {
+        return table.slotsOf(shard);
+    }
+
     /** Returns {@link ItemTable#firstAddress}, for a {@link Prefetch}. */
     long firstAddress(long hash) {
         return table.firstAddress(hash);
@@ -435,6 +477,7 @@ final class Items {
     private void forget(Item item, boolean withExpiry) {
         usedBytes -= item.sizeBytes();
         freedBytes += item.sizeBytes();
+        cached.onChange(item, -1);
         if (withExpiry && isIndexed(item)) {
             expiring.remove(item);
         }
@@ -454,6 +497,7 @@ final class Items {
         table = new ItemTable(pages, pins, shards);
         expiring = new ExpiryIndex(pages);
         usedBytes = 0;
+        cached.onCleared();
         flushAtMillis = NO_FLUSH;
     }
 }

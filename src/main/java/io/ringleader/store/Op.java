@@ -63,11 +63,17 @@ public final class Op {
     public static final byte RAISE_CAS = 28;
     /** Executes several commands of a client's pipeline as part of a transaction, see {@link RunExecutor}. */
     public static final byte RUN = 29;
+    /**
+     * Removes an item if it still has a certain cas id and no transaction holds its key. Only a leader writes this
+     * command, in a batch without a session, see {@link Victims}. It has no result.
+     */
+    public static final byte EVICT = 30;
 
     /** The names of the operations, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("GET GAT SET ADD REPLACE CAS APPEND PREPEND DELETE INCR DECR TOUCH FLUSH_ALL FETCH STORE REMOVE "
-                            + "ARITHMETIC RING PREPARE COMMIT ABORT WITHDRAW SETTLE FORGET LOOK HOLD DIGEST RAISE_CAS RUN")
+                            + "ARITHMETIC RING PREPARE COMMIT ABORT WITHDRAW SETTLE FORGET LOOK HOLD DIGEST RAISE_CAS RUN "
+                            + "EVICT")
                     .split(" ");
 
     private Op() {}
@@ -78,7 +84,7 @@ public final class Op {
     }
 
     public static boolean isKnown(byte op) {
-        return op >= GET && op <= RUN;
+        return op >= GET && op <= EVICT;
     }
 
     /**

@@ -47,7 +47,8 @@ public final class ReadKeys {
      * the batch may also make items expire, which the caller must check.
      */
     public boolean mayBeChangedBy(byte[] batch, int offset, int length) {
-        commands.reset(batch, offset + CommandBatch.HEADER_BYTES, length - CommandBatch.HEADER_BYTES);
+        int headerBytes = CommandBatch.headerBytes(batch, offset);
+        commands.reset(batch, offset + headerBytes, length - headerBytes);
         while (commands.next()) {
             if (mayBeChangedByCommand(batch)) {
                 return true;

@@ -161,6 +161,9 @@ public final class RunExecutor {
                 key.isSaved = true;
             }
             executor.execute(reader, results);
+            if (items.awaitsRoom()) {
+                return index;
+            }
             items.compact();
         }
         return NONE;

@@ -12,6 +12,8 @@ public final class StoreCounters {
         ITEMS_STORED,
         /** Items removed because their time had passed. */
         ITEMS_EXPIRED,
+        /** Items removed to make room for other items. */
+        ITEMS_EVICTED,
         /**
          * Commands and transactions refused because the partition had no room for an item, or the results had no room
          * for a value.

@@ -416,8 +416,8 @@ final class Transactions {
         }
         growthBytes = growth(buffer, from, end);
         if (!items.hasRoomFor(growthBytes, partitionMaxBytes)) {
-            counters.count(Counter.OUT_OF_MEMORY);
-            return Vote.OUT_OF_MEMORY;
+            counters.countIf(!items.awaitsRoom(), Counter.OUT_OF_MEMORY);
+            return items.awaitsRoom() ? Vote.BUSY : Vote.OUT_OF_MEMORY;
         }
         return Vote.YES;
     }

@@ -18,6 +18,7 @@ final class Participant {
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = StoreDriver.START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
+    private long mostFreeBytes;
     private int itemMaxBytes = 1_000;
     private byte rules = CommandBatch.RULES;
     private long sequence;
@@ -51,6 +52,12 @@ final class Participant {
 
     Participant partitionMaxBytes(long bytes) {
         partitionMaxBytes = bytes;
+        return this;
+    }
+
+    /** See {@link CommandBatch#mostFreeBytes}. */
+    Participant mostFreeBytes(long bytes) {
+        mostFreeBytes = bytes;
         return this;
     }
 
@@ -126,7 +133,8 @@ final class Participant {
 
     private void apply(int session, int count, Consumer<ByteWriter> commands) {
         byte[] batch = Command.batch(session, 5, ++sequence, count, commands);
-        byte[] stamped = CommandBatch.stamp(batch, 0, batch.length, nowMillis, partitionMaxBytes, itemMaxBytes);
+        CommandBatch.wallClock(batch, nowMillis);
+        byte[] stamped = CommandBatch.payload(batch, nowMillis, partitionMaxBytes, itemMaxBytes, mostFreeBytes);
         CommandBatch.rules(stamped, rules);
         results.clear();
         store.apply(store.appliedIndex() + 1, stamped, results);

@@ -123,7 +123,8 @@ public final class LogCommand extends Subcommand {
         }
         int count = CommandBatch.commandCount(payload, 0);
         StringBuilder text = new StringBuilder(" at partition time ").append(CommandBatch.timeMillis(payload, 0));
-        reader.reset(payload, CommandBatch.HEADER_BYTES, payload.length - CommandBatch.HEADER_BYTES);
+        int headerBytes = CommandBatch.headerBytes(payload, 0);
+        reader.reset(payload, headerBytes, payload.length - headerBytes);
         for (int i = 0; i < Math.min(count, COMMANDS_SHOWN) && reader.next(); i++) {
             text.append(i == 0 ? ": " : ", ").append(Op.name(reader.op()).toLowerCase(Locale.ROOT));
             if (reader.keyLength() > 0) {

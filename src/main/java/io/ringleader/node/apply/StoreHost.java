@@ -51,6 +51,8 @@ public final class StoreHost {
     private static final long HOUSEKEEPING_NANOS = 1_000_000_000L;
     /** If the sum of all partition sizes has changed by 1 / REPORT_SHARE, the sizes are reported immediately. */
     private static final int REPORT_SHARE = 32;
+    /** Replaces {@link #REPORT_SHARE} if items may be evicted, so that leaders evict before the memory is full. */
+    private static final int EVICTING_REPORT_SHARE = 256;
 
     private static final long REPORT_MIN_BYTES = 4 << 10;
 
@@ -118,6 +120,7 @@ public final class StoreHost {
     public final PartitionTimes times;
 
     public final StoreReads reads;
+    public final StoreCache cache;
     private final ResultSender resultSender;
     private final LoopRef<? extends Ticks> raft;
     private final TreeMap<Integer, Slot> slots = new TreeMap<>();
@@ -164,6 +167,7 @@ public final class StoreHost {
         this.clock = clock;
         times = new PartitionTimes(partitions, clock);
         results = ByteWriter.keeping((int) readSize.reserveBytes() / 2);
+        cache = new StoreCache(loop, clock, times);
         purging = new Ticker(loop, PURGE_NANOS, this::reportExpired);
         this.resultSender = resultSender;
         this.raft = raft;
@@ -186,6 +190,7 @@ public final class StoreHost {
         slot.appliedTerm = appliedTerm;
         times.restored(partition, store.stateTimeMillis());
         slots.put(partition, slot);
+        cache.add(store);
         itemSum += store.itemCount();
         byteSum += store.usedBytes();
     }
@@ -198,6 +203,7 @@ public final class StoreHost {
     /** Drops a partition whose replica was deleted. */
     public void remove(int partition) {
         Slot slot = slots.remove(partition);
+        cache.remove(partition);
         ofRemoved.add(slot.store.counters());
         itemSum -= slot.store.itemCount();
         byteSum -= slot.store.usedBytes();
@@ -382,21 +388,26 @@ public final class StoreHost {
             full.refused(partition, slot.store.usedBytes(), maxBytes, byteSum, clock.monotonicNanos());
         }
         slot.appliedTerm = entry.term();
+        if (commandBytes > 0) {
+            cache.onApplied(entry);
+        }
         Pending pending = committed.pending();
         if (pending == null) {
             return;
         }
         if (pending.write != null) {
             BatchRequest request = pending.write;
+            int session = CommandBatch.sessionNode(entry.bytes(), entry.offset());
             BatchResult result = outcome == PartitionStore.Outcome.STALE
-                    ? BatchResult.stale(
-                            request.id(),
-                            slot.store.incarnationOf(CommandBatch.sessionNode(entry.bytes(), entry.offset())))
+                    ? BatchResult.stale(request.id(), slot.store.incarnationOf(session))
                     : BatchResult.ok(request.id(), slot.store.answered(), results.toByteArray())
                             .at(entry.index(), 0, BatchResult.NO_CHANGES);
             if (slot.store.isStopped() && slot.store.answered() == 0) {
                 waiters.add(partition, slot.store.obstacle(), () -> resultSender.sendResult(request.from(), result));
+            } else if (slot.store.lackingBytes() > 0) {
+                cache.await(slot.store, session, () -> resultSender.sendResult(request.from(), result));
             } else {
+                cache.onPassed(partition, session);
                 resultSender.sendResult(request.from(), result);
             }
         }
@@ -537,6 +548,7 @@ public final class StoreHost {
                         .mapToLong(slot -> slot.store.itemHeapBytes())
                         .sum(),
                 byteSum);
+        cache.report();
         raft.run(ticks -> ticks.onSizes(sizes, heapBytes));
     }
 
@@ -617,7 +629,8 @@ public final class StoreHost {
     }
 
     private void endOfBurst() {
-        if (Math.abs(byteSum - reportedSum) > Math.max(REPORT_MIN_BYTES, reportedSum / REPORT_SHARE)) {
+        long stepBytes = reportedSum / (cache.isOn() ? EVICTING_REPORT_SHARE : REPORT_SHARE);
+        if (cache.isReportDue() || Math.abs(byteSum - reportedSum) > Math.max(REPORT_MIN_BYTES, stepBytes)) {
             reportSizes();
         }
         limitReaders();

@@ -10,7 +10,9 @@ import io.ringleader.net.LogMark;
 import io.ringleader.net.Peers;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
+import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.replica.Evictions;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.replica.RaftTimes;
@@ -18,6 +20,7 @@ import io.ringleader.ring.Layout;
 import io.ringleader.storage.CheckedText;
 import io.ringleader.storage.DiskWork;
 import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachePrefixes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Knows to which nodes this node must connect, and the address of the newest process of each node. This class writes
  * the addresses to the file {@code nodes}, and sends them to the other nodes. The file also says how much memory each
- * node has, and how far its log has reached ({@link RevertGuard}).
+ * node has, how far its log has reached ({@link RevertGuard}), and what it may evict ({@link CacheAgreement}).
  *
  * <p>A node must connect to the members of the ring, and to every node that has a server in one of its groups. It must
  * also connect to the members in its configuration file, unless the file is older than the ring. Suppose the ring has
@@ -67,6 +70,8 @@ public final class PeerDirectory {
     private Peers peers;
     private Outbox outbox;
     private VersionAgreement versions;
+    private final CacheAgreement caches;
+    private Evictions evictions;
     /** Null until {@link #start}. */
     private RaftHost replicas;
 
@@ -103,6 +108,7 @@ public final class PeerDirectory {
                 .results()
                 .forEach(line -> memory.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
         readAddresses(file);
+        caches = new CacheAgreement(self, new CachePrefixes(config.cache().prefixes()), file);
         // Each process of a node needs a higher incarnation than all earlier processes of the node. Usually the data
         // directory provides one. But if the disk was replaced once, this number may be too low. Then the node has
         // learned a higher incarnation from the other nodes, and has written it only into the file "nodes". So take an
@@ -192,7 +198,8 @@ public final class PeerDirectory {
     /**
      * Begins to call {@link #look} once a second. This method is called only once, before the connections are started.
      */
-    public void start(Outbox toOthers, RaftHost ofThisNode) {
+    public void start(Outbox toOthers, RaftHost ofThisNode, Evictions ofLeaders) {
+        evictions = ofLeaders;
         outbox = toOthers;
         replicas = ofThisNode;
         versions = new VersionAgreement(self, entry, peers, outbox, replicas);
@@ -215,6 +222,31 @@ public final class PeerDirectory {
         lackCopysets = needed.stream()
                 .filter(node -> peers.version(node) < VersionAgreement.RULES_SINCE)
                 .toList();
+        lookAtCaches();
+    }
+
+    private void lookAtCaches() {
+        if (entry.isEntered()) {
+            List<Integer> members =
+                    entry.ring().nodes().stream().map(RingRecord.Member::id).toList();
+            evictions.use(caches.agreed(members, entry.version().allSpeak(CacheCodec.SINCE_VERSION)));
+        }
+    }
+
+    private CacheMessage ownPrefixes() {
+        return new CacheMessage.Prefixes(self, incarnation(), caches.own);
+    }
+
+    void onCache(int from, CacheMessage message) {
+        if (message instanceof CacheMessage.Usage usage) {
+            evictions.onUsage(usage);
+        } else if (message instanceof CacheMessage.Uses uses) {
+            evictions.onUsesElsewhere(uses);
+        } else if (message instanceof CacheMessage.Prefixes file && caches.learn(file, file.node() == from)) {
+            lookAtCaches();
+            outbox.announce(file);
+            save();
+        }
     }
 
     void onVersions(int node, VersionAgreement.Report report) {
@@ -261,6 +293,7 @@ public final class PeerDirectory {
         }
         List.copyOf(peers.nodes()).forEach(outbox::sendMark);
         outbox.broadcast(this::describeMachine);
+        outbox.announce(ownPrefixes());
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = LOOK_NANOS - Math.floorMod(env.clock().monotonicNanos(), LOOK_NANOS);
         env.raftLoop().schedule(untilNextNanos, this::tick);
@@ -320,7 +353,7 @@ public final class PeerDirectory {
         memory.forEach((node, bytes) ->
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
         book.marks().forEach(mark -> lines.append(mark.line()));
-        lines.append(wasAtHome ? "" : NOT_AT_HOME);
+        lines.append(caches.lines()).append(wasAtHome ? "" : NOT_AT_HOME);
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.
@@ -384,6 +417,8 @@ public final class PeerDirectory {
      * node: its clock, how much memory it has for items, and which partitions it leads.
      */
     void onPeerUp(int node) {
+        outbox.send(node, ownPrefixes());
+        caches.others().forEach(file -> outbox.send(node, file));
         versions.report(node);
         outbox.sendMark(node);
         lookAtVersions();

@@ -9,11 +9,13 @@ import io.ringleader.memcached.Limits;
 import io.ringleader.node.Environment;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachePrefixes;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * The objects and limits that all client sessions of a node share.
@@ -59,6 +61,7 @@ public record ClientServices(
             RingOrders ringOrders,
             KeyDumps dumps,
             Watchers watchers,
+            Supplier<CachePrefixes> cached,
             ClientStats stats) {
         ClientAccess access = config.clientAccess();
         return new ClientServices(
@@ -70,7 +73,7 @@ public record ClientServices(
                 dumps,
                 watchers,
                 stats,
-                ClientEntrance.limits(config),
+                ClientEntrance.limits(config).cached(cached),
                 PIPELINE_MAX_COMMANDS,
                 config.limits().connectionOutputMaxBytes() / 2,
                 ByteWriter.keeping(config.limits().budgets().keptBytes()),

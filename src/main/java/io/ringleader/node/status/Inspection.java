@@ -142,7 +142,8 @@ public final class Inspection {
                         parts.store().items(),
                         parts.store().bytes(),
                         parts.raft().shares.limitBytes(),
-                        stores.counters().get(Counter.ITEMS_EXPIRED)),
+                        stores.counters().get(Counter.ITEMS_EXPIRED),
+                        stores.counters().get(Counter.ITEMS_EVICTED)),
                 transactions(stores),
                 facts.moves(),
                 facts.replicas());

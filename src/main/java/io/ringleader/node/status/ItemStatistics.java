@@ -45,6 +45,7 @@ final class ItemStatistics {
         values.put("number_cold", store.items()); // as in a memcached that does not segment its list of items
         values.put("mem_requested", store.bytes());
         values.put("outofmemory", counters.get(Counter.OUT_OF_MEMORY));
+        values.put("evicted", counters.get(Counter.ITEMS_EVICTED));
         values.put("reclaimed", counters.get(Counter.ITEMS_EXPIRED));
         return MemcachedNames.ITEMS.reply(values, writer);
     }

@@ -35,7 +35,7 @@ enum MemcachedNames {
             moves_to_cold moves_to_warm moves_within_lru direct_reclaims hits_to_hot hits_to_warm
             hits_to_cold hits_to_temp"""),
     SETTINGS("", """
-            maxbytes maxconns tcpport udpport inter verbosity oldest evictions=off domain_socket umask
+            maxbytes maxconns tcpport udpport inter verbosity oldest evictions domain_socket umask
             shutdown_command growth_factor=1.00 chunk_size num_threads num_threads_per_udp
             stat_key_prefix=: detail_enabled=no reqs_per_event cas_enabled=yes tcp_backlog
             binding_protocol=auto-negotiate auth_enabled_sasl auth_enabled_ascii item_size_max

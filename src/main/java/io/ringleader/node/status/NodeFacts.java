@@ -125,6 +125,7 @@ public record NodeFacts(
      *
      * @param bytes the size of the items, as counted against {@code limitBytes}
      * @param expired how many items have expired since the start
+     * @param evicted how many items were evicted since the start
      */
-    public record Items(long count, long bytes, long limitBytes, long expired) {}
+    public record Items(long count, long bytes, long limitBytes, long expired, long evicted) {}
 }

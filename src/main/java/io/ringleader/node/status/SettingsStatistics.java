@@ -5,6 +5,7 @@ import io.ringleader.config.Listening;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.session.Watchers;
+import io.ringleader.store.CachePrefixes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  *
  * @param replicas how many replicas each partition has, according to the ring in force
  * @param memoryBytes the current limit for the memory of all items of this node together
+ * @param cached the prefixes on which all nodes agree
  * @param process the statistics about the process
  */
 record SettingsStatistics(
@@ -22,6 +24,7 @@ record SettingsStatistics(
         int replicas,
         long memoryBytes,
         NodeConfig self,
+        CachePrefixes cached,
         boolean login,
         boolean shutdownAllowed,
         Map<String, String> process) {
@@ -36,6 +39,7 @@ record SettingsStatistics(
         values.put("maxbytes", memoryBytes);
         values.put("maxconns", config.limits().maxConnections());
         values.put("tcpport", self.listening().client().port());
+        values.put("evictions", cached.isEmpty() ? "off" : "on");
         values.put("num_threads", process.getOrDefault("threads", "1"));
         values.put("inter", self.listening().client().host());
         Optional<Listening.LocalSocket> socket = self.listening().socket();
@@ -59,6 +63,7 @@ record SettingsStatistics(
         values.put("replicas", replicas);
         values.put("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
         values.put("reads", config.reads().mode().word());
+        values.put("cache_prefixes", cached.toString().replace(" ", ""));
         values.put("heartbeat_millis", config.timeouts().heartbeatMillis());
         values.put("election_timeout_min_millis", config.timeouts().electionTimeoutMinMillis());
         values.put("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());

@@ -148,6 +148,7 @@ public final class Statistics implements NodeQueries {
         stat.accept("total_items", counters.get(Counter.ITEMS_STORED));
         values.merge("store_too_large", Long.toString(counters.get(Counter.TOO_LARGE)), Statistics::sum);
         stat.accept("store_no_memory", counters.get(Counter.OUT_OF_MEMORY));
+        stat.accept("evictions", counters.get(Counter.ITEMS_EVICTED));
         stat.accept("reclaimed", counters.get(Counter.ITEMS_EXPIRED));
         values.put("version", version());
         if (parts.config().clientAccess().plainVersion()) {
@@ -162,6 +163,7 @@ public final class Statistics implements NodeQueries {
                 parts.entry().ring().replicas(),
                 parts.raft().shares.limitBytes(),
                 parts.self(),
+                services.limits().cached().get(),
                 services.credentials().isPresent(),
                 services.shutdown().isPresent(),
                 env.process().get());

@@ -4,6 +4,7 @@ import io.ringleader.net.AddressBook;
 import io.ringleader.net.LogMark;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
+import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
@@ -131,6 +132,9 @@ public class PeerCodecBenchmark {
         public void onSize(int node, int partition, long bytes) {
             throw new IllegalStateException("No partition has a size.");
         }
+
+        @Override
+        public void onCache(int node, CacheMessage message) {}
 
         @Override
         public void onLeads(int node, int partition) {

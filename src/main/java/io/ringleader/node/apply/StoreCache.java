@@ -1,0 +1,238 @@
+package io.ringleader.node.apply;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.loop.Ticker;
+import io.ringleader.mark.Marks;
+import io.ringleader.node.apply.CacheMessage.Usage;
+import io.ringleader.node.apply.CacheMessage.Uses;
+import io.ringleader.raft.Entry;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.CommandBatch;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.Victims;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The store loop's part of eviction: reports how the partitions use their memory, chooses victims, collects which
+ * items clients read, and delays writes that wait for room. Only the store loop uses this class.
+ */
+public final class StoreCache {
+    /** A write that waits for room is repeated after this time, even if there is no room yet. */
+    private static final long PATIENCE_NANOS = 50 * Clock.NANOS_PER_MILLI;
+    /** If a write is not repeated within this time, its sender has given up. */
+    private static final long WANTED_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
+
+    private static final long USES_NANOS = 20 * Clock.NANOS_PER_MILLI;
+    /** The uses of all partitions are sent as soon as there are this many. */
+    private static final int USES_MAX = 2_048;
+
+    private static final int COUNTED_AT_ONCE = 1 << 14;
+
+    /** The raft loop's part of eviction. */
+    public interface Listener {
+        /** Called before each report of the sizes, as long as there are prefixes. */
+        void onReports(List<Report> reports);
+
+        /** Called with items that clients have read at this node. */
+        void onUses(List<Uses> uses);
+    }
+
+    /** How a partition uses its memory after it has applied this entry. */
+    public record Report(long appliedIndex, Usage usage) {}
+
+    /** A session whose last batch has found no room. */
+    private static final class Waiter {
+        long bytes;
+        long sinceNanos;
+        /** Sends the result of the batch, so that the router repeats the remaining commands; null if it was sent. */
+        Runnable answer;
+
+        void release() {
+            if (answer != null) {
+                answer.run();
+                answer = null;
+            }
+        }
+    }
+
+    private final Loop loop;
+    private final Clock clock;
+    private final PartitionTimes times;
+    private final Map<Integer, PartitionStore> stores = new TreeMap<>();
+    /** By partition and session. */
+    private final Map<Integer, Map<Integer, Waiter>> waiters = new TreeMap<>();
+    /** By partition: the hashes for the next {@link Uses}. */
+    private final Map<Integer, ByteWriter> uses = new TreeMap<>();
+
+    private final Ticker sending;
+    private final Ticker counting;
+    private CachePrefixes prefixes = CachePrefixes.NONE;
+    private LoopRef<? extends Listener> raft;
+    private int useCount;
+    private boolean isReportDue;
+
+    StoreCache(Loop loop, Clock clock, PartitionTimes times) {
+        this.loop = loop;
+        this.clock = clock;
+        this.times = times;
+        sending = new Ticker(loop, USES_NANOS, this::sendUses);
+        counting = new Ticker(loop, Clock.NANOS_PER_MILLI, this::count);
+    }
+
+    /** Sets which items may be evicted from now on. */
+    public void use(CachePrefixes agreed, LoopRef<? extends Listener> listener) {
+        prefixes = agreed;
+        raft = listener;
+        stores.values().forEach(this::begin);
+    }
+
+    boolean isOn() {
+        return !prefixes.isEmpty();
+    }
+
+    void add(PartitionStore store) {
+        stores.put(store.partition(), store);
+        if (isOn()) {
+            begin(store);
+        }
+    }
+
+    void remove(int partition) {
+        release(partition);
+        waiters.remove(partition);
+        stores.remove(partition);
+    }
+
+    private void begin(PartitionStore store) {
+        int partition = store.partition();
+        store.cached().use(prefixes, hash -> onRead(partition, hash));
+        counting.start();
+    }
+
+    /** Counts some more cached items. Returns whether there is more to count. */
+    private boolean count() {
+        for (PartitionStore store : stores.values()) {
+            if (!store.cached().isCounted()) {
+                store.cached().count(Marks.size("cached items that are counted at once", 8, COUNTED_AT_ONCE));
+                return true;
+            }
+        }
+        isReportDue = true;
+        return false;
+    }
+
+    // ---- reports
+
+    /** Called with each applied batch. The leader waits for a report after evictions, even if no item was removed. */
+    void onApplied(Entry batch) {
+        isReportDue |= CommandBatch.sessionNode(batch.bytes(), batch.offset()) == 0
+                && CommandBatch.commandCount(batch.bytes(), batch.offset()) > 0;
+    }
+
+    /** Whether leaders wait for a report, even if the sizes have hardly changed. */
+    boolean isReportDue() {
+        return isReportDue;
+    }
+
+    void report() {
+        isReportDue = false;
+        if (isOn()) {
+            List<Report> reports = stores.values().stream().map(this::reportOf).toList();
+            raft.run(listener -> listener.onReports(reports));
+        }
+    }
+
+    private Report reportOf(PartitionStore store) {
+        long nowNanos = clock.monotonicNanos();
+        Map<Integer, Waiter> sessions = waitersOf(store.partition());
+        sessions.values().removeIf(waiter -> nowNanos - waiter.sinceNanos > WANTED_NANOS);
+        long wantedBytes =
+                sessions.values().stream().mapToLong(waiter -> waiter.bytes).sum();
+        return new Report(
+                store.appliedIndex(),
+                new Usage(store.partition(), store.cached().durableBytes(), wantedBytes));
+    }
+
+    /** See {@link Victims#choose}. */
+    public Map<Integer, Victims.Eviction> choose(
+            List<Integer> partitions, long wantedBytes, boolean isUrgent, int entryMaxBytes) {
+        List<PartitionStore> present =
+                partitions.stream().map(stores::get).filter(Objects::nonNull).toList();
+        return Victims.choose(present, times::millis, wantedBytes, isUrgent, entryMaxBytes);
+    }
+
+    // ---- writes that wait for room
+
+    private Map<Integer, Waiter> waitersOf(int partition) {
+        return waiters.computeIfAbsent(partition, none -> new TreeMap<>());
+    }
+
+    /**
+     * Called when a batch of the session has found no room. Delays its result until there is room, so that the router
+     * does not fill the log with repetitions.
+     *
+     * <p>The session wants more room with each repetition. Suppose small writes of other clients take the room again
+     * and again: otherwise a large write might never fit.
+     */
+    void await(PartitionStore store, int session, Runnable answer) {
+        Marks.reached("a write waits for evictions");
+        Waiter waiter = waitersOf(store.partition()).computeIfAbsent(session, none -> new Waiter());
+        waiter.release();
+        waiter.bytes += store.lackingBytes();
+        waiter.sinceNanos = clock.monotonicNanos();
+        waiter.answer = answer;
+        loop.schedule(PATIENCE_NANOS, waiter::release);
+        isReportDue = true;
+    }
+
+    /** Called when a batch of the session has needed no evictions. */
+    void onPassed(int partition, int session) {
+        if (isOn() && waitersOf(partition).remove(session) != null) {
+            isReportDue = true;
+        }
+    }
+
+    /** Called when the partition has room for the writes that wait. */
+    public void release(int partition) {
+        waitersOf(partition).values().forEach(Waiter::release);
+    }
+
+    // ---- uses
+
+    private void onRead(int partition, long hash) {
+        uses.computeIfAbsent(partition, none -> new ByteWriter()).putLong(hash);
+        if (++useCount >= USES_MAX) {
+            sendUses();
+        }
+        sending.start();
+    }
+
+    private boolean sendUses() {
+        List<Uses> all = uses.entrySet().stream()
+                .map(each -> new Uses(each.getKey(), each.getValue().toByteArray()))
+                .toList();
+        uses.clear();
+        useCount = 0;
+        raft.run(listener -> listener.onUses(all));
+        return false;
+    }
+
+    /** Called with items that clients have read at another node. */
+    public void onUses(Uses elsewhere) {
+        PartitionStore store = stores.get(elsewhere.partition());
+        if (store != null) {
+            long nowMillis = times.millis(elsewhere.partition());
+            ByteBuffer hashes = ByteBuffer.wrap(elsewhere.hashes());
+            while (hashes.remaining() >= Long.BYTES) {
+                store.cached().onReadElsewhere(hashes.getLong(), nowMillis);
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.ringleader.node.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringleader.node.apply.CacheMessage.Prefixes;
+import io.ringleader.store.CachePrefixes;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the prefixes that the configuration files of all nodes have in common. Only items with these prefixes are
+ * evicted, so one wrong file cannot delete durable items.
+ *
+ * <p>Eviction must continue while a node is down. So this class keeps the prefixes of the newest known process of each
+ * node. They are written to the disk, and nodes pass them on to each other. Only the raft loop uses this class.
+ */
+final class CacheAgreement {
+    private static final Logger log = LoggerFactory.getLogger(CacheAgreement.class);
+    private static final Pattern LINE =
+            Pattern.compile("^node (\\d{1,5}) incarnation (\\d{1,18}) caches((?: \"\\S*\")*)$", Pattern.MULTILINE);
+    private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
+
+    private final int self;
+    final CachePrefixes own;
+    /** By node. */
+    private final Map<Integer, Prefixes> others = new TreeMap<>();
+
+    private String logged = "";
+
+    /** @param file a text that contains the {@link #lines} of an earlier process */
+    CacheAgreement(int self, CachePrefixes own, String file) {
+        this.self = self;
+        this.own = own;
+        LINE.matcher(file).results().forEach(line -> {
+            List<String> texts = QUOTED.matcher(line.group(3))
+                    .results()
+                    .map(quoted -> URLDecoder.decode(quoted.group(1), UTF_8))
+                    .toList();
+            int node = Integer.parseInt(line.group(1));
+            learn(new Prefixes(node, Long.parseLong(line.group(2)), new CachePrefixes(texts)), true);
+        });
+    }
+
+    String lines() {
+        return others.values().stream()
+                .map(file -> "node " + file.node() + " incarnation " + file.incarnation() + " caches"
+                        + file.prefixes().texts().stream()
+                                .map(text -> " \"" + URLEncoder.encode(text, UTF_8) + '"')
+                                .collect(Collectors.joining())
+                        + "\n")
+                .collect(Collectors.joining());
+    }
+
+    Collection<Prefixes> others() {
+        return others.values();
+    }
+
+    /**
+     * Returns whether the prefixes are news. A node without prefixes ignores all others, because then no node evicts.
+     *
+     * @param isFirstHand whether the node itself has sent them. A third node may know only an earlier process
+     */
+    boolean learn(Prefixes file, boolean isFirstHand) {
+        Prefixes known = others.get(file.node());
+        boolean isNewer = isFirstHand || known == null || file.incarnation() > known.incarnation();
+        if (own.isEmpty() || file.node() == self || !isNewer || file.equals(known)) {
+            return false;
+        }
+        others.put(file.node(), file);
+        return true;
+    }
+
+    /**
+     * Returns the prefixes under which items may be evicted, and logs when the answer or its reason changes.
+     *
+     * @param members the nodes of the ring
+     * @param isUpgraded whether all nodes can read entries with evictions
+     */
+    CachePrefixes agreed(Collection<Integer> members, boolean isUpgraded) {
+        if (own.isEmpty()) {
+            return own;
+        }
+        CachePrefixes common = own;
+        StringBuilder reasons = new StringBuilder();
+        for (int node : members) {
+            Prefixes file = others.get(node);
+            if (node != self && file == null) {
+                common = CachePrefixes.NONE;
+                reasons.append(" Node " + node + " has not sent its prefixes yet.");
+            } else if (node != self && !file.prefixes().equals(own)) {
+                common = common.commonWith(file.prefixes());
+                reasons.append(" Node " + node + " has " + file.prefixes() + ".");
+            }
+        }
+        if (!isUpgraded) {
+            common = CachePrefixes.NONE;
+            reasons.append(" Not all nodes are known to run release 0.4.0 or later.");
+        }
+        logIfNew(common, reasons.toString());
+        return common;
+    }
+
+    private void logIfNew(CachePrefixes common, String reasons) {
+        String text = common.isEmpty()
+                ? "No items are evicted"
+                : "Items with the prefixes " + common + " are evicted when memory is needed";
+        text += reasons.isEmpty() ? "." : ". This node has cache.prefixes = " + own + "." + reasons;
+        if (!text.equals(logged)) {
+            logged = text;
+            log.info("{}", text);
+        }
+    }
+}

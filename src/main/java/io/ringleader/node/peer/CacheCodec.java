@@ -1,0 +1,58 @@
+package io.ringleader.node.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringleader.node.apply.CacheMessage;
+import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachePrefixes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes and decodes a {@link CacheMessage}, as a part of {@link PeerCodec}. */
+final class CacheCodec {
+    /** The first version of the protocol that has these messages, and entries with evictions. */
+    static final int SINCE_VERSION = 9;
+
+    static final int PREFIXES = 65;
+    static final int USAGE = 66;
+    static final int USES = 67;
+
+    private CacheCodec() {}
+
+    static void write(ByteWriter out, CacheMessage message) {
+        if (message instanceof CacheMessage.Prefixes file) {
+            out.putByte(PREFIXES);
+            out.putInt(file.node());
+            out.putLong(file.incarnation());
+            out.putInt(file.prefixes().texts().size());
+            file.prefixes().texts().forEach(text -> PeerCodec.writeBytes(out, text.getBytes(UTF_8)));
+        } else if (message instanceof CacheMessage.Usage usage) {
+            out.putByte(USAGE);
+            out.putInt(usage.partition());
+            out.putLong(usage.durableBytes());
+            out.putLong(usage.wantedBytes());
+        } else if (message instanceof CacheMessage.Uses uses) {
+            out.putByte(USES);
+            out.putInt(uses.partition());
+            PeerCodec.writeBytes(out, uses.hashes());
+        }
+    }
+
+    static CacheMessage read(int kind, ByteBuffer in) {
+        return switch (kind) {
+            case PREFIXES -> new CacheMessage.Prefixes(in.getInt(), in.getLong(), readPrefixes(in));
+            case USAGE -> new CacheMessage.Usage(in.getInt(), in.getLong(), in.getLong());
+            case USES -> new CacheMessage.Uses(in.getInt(), PeerCodec.readBytes(in));
+            default -> throw new IllegalArgumentException("No message about caches has the kind " + kind + ".");
+        };
+    }
+
+    private static CachePrefixes readPrefixes(ByteBuffer in) {
+        List<String> texts = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            texts.add(new String(PeerCodec.readBytes(in), UTF_8));
+        }
+        return new CachePrefixes(texts);
+    }
+}

@@ -1,0 +1,236 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.mark.Marks;
+import io.ringleader.node.apply.CacheMessage;
+import io.ringleader.node.apply.CacheMessage.Usage;
+import io.ringleader.node.apply.CacheMessage.Uses;
+import io.ringleader.node.apply.StoreCache;
+import io.ringleader.node.apply.StoreHost;
+import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.CachedItems;
+import io.ringleader.store.Victims;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Makes room by evicting cached items from the partitions that this node leads. Whenever sizes have changed, it
+ * computes the {@link Shortage} of each node, lets the store choose {@link Victims}, and deletes them through the log.
+ * So replicas stay equal, although each of them knows other accesses.
+ *
+ * <p>Only the raft loop uses this class, except where a method says otherwise.
+ */
+public final class Evictions implements StoreCache.Listener {
+    /** The pause after a choice that has led to no entry, for example because transactions lock all cached items. */
+    private static final long PAUSE_NANOS = 5 * Clock.NANOS_PER_MILLI;
+
+    private static final int ENTRY_MAX_BYTES = 64 << 10;
+    /** If the store is behind with this many bytes of other nodes' uses, further uses are dropped. */
+    private static final long USES_MAX_BYTES = 128 << 10;
+    /** The memory that a message with uses takes in addition to its hashes. */
+    private static final int USES_OVERHEAD_BYTES = 128;
+
+    /** Sends messages to the nodes whose release knows them. */
+    public interface Others {
+        void send(int node, CacheMessage message);
+
+        void announce(CacheMessage message);
+    }
+
+    /** An entry with evictions that the reports of the store do not include yet. */
+    private record Underway(long term, long index, long itemBytes) {}
+
+    private final int self;
+    private final Loop loop;
+    private final RaftHost host;
+    private final LoopRef<StoreHost> store;
+    private final Others others;
+    private final int entryMaxBytes;
+    private final LoopRef<Evictions> reference;
+
+    // by partition
+    private final Map<Integer, Usage> own = new TreeMap<>();
+    private final Map<Integer, Usage> ofLeaders = new TreeMap<>();
+    private final Map<Integer, Underway> underway = new TreeMap<>();
+
+    private final AtomicLong usesBytes = new AtomicLong();
+    private volatile CachePrefixes prefixes = CachePrefixes.NONE;
+    private boolean isChoosing;
+
+    public Evictions(int self, Loop loop, RaftHost host, LoopRef<StoreHost> store, Others others, long batchMaxBytes) {
+        this.self = self;
+        this.loop = loop;
+        this.host = host;
+        this.store = store;
+        this.others = others;
+        entryMaxBytes = (int) Math.min(ENTRY_MAX_BYTES, batchMaxBytes / 2);
+        reference = new LoopRef<>(loop);
+        reference.set(this);
+        host.shares.whenShared(this::look);
+    }
+
+    /** Returns the prefixes on which all nodes agree. Any thread may call this. */
+    public CachePrefixes prefixes() {
+        return prefixes;
+    }
+
+    /** Sets the prefixes on which all nodes agree. */
+    public void use(CachePrefixes agreed) {
+        if (!agreed.equals(prefixes)) {
+            prefixes = agreed;
+            own.clear();
+            ofLeaders.clear();
+            store.run(stores -> stores.cache.use(agreed, reference));
+            host.groups().forEach(group -> group.mostFreeBytes = 0);
+            look();
+        }
+    }
+
+    // ---- news
+
+    @Override
+    public void onReports(List<StoreCache.Report> reports) {
+        own.clear();
+        for (StoreCache.Report report : reports) {
+            int partition = report.usage().partition();
+            own.put(partition, report.usage());
+            underway.computeIfPresent(partition, (same, entry) -> entry.index <= report.appliedIndex() ? null : entry);
+            if (leads(partition)) {
+                others.announce(report.usage());
+            }
+        }
+    }
+
+    /** Called when the leader of a partition has sent its usage. */
+    public void onUsage(Usage usage) {
+        ofLeaders.put(usage.partition(), usage);
+    }
+
+    /** Sends the uses to all voters, because each of them may be the next leader. */
+    @Override
+    public void onUses(List<Uses> all) {
+        for (Uses uses : all) {
+            PartitionGroup group = host.group(uses.partition());
+            if (group != null) {
+                group.voters().stream().filter(node -> node != self).forEach(node -> others.send(node, uses));
+            }
+        }
+    }
+
+    /** Called when another node has sent which items its clients have read. */
+    public void onUsesElsewhere(Uses uses) {
+        long bytes = USES_OVERHEAD_BYTES + uses.hashes().length;
+        if (usesBytes.get() < USES_MAX_BYTES) {
+            usesBytes.addAndGet(bytes);
+            store.run(stores -> {
+                stores.cache.onUses(uses);
+                usesBytes.addAndGet(-bytes);
+            });
+        }
+    }
+
+    // ---- decisions
+
+    private boolean leads(int partition) {
+        PartitionGroup group = host.group(partition);
+        return group != null && group.raft.isLeader();
+    }
+
+    private void look() {
+        if (prefixes.isEmpty()) {
+            return;
+        }
+        ofLeaders.keySet().removeIf(this::leads);
+        underway.entrySet()
+                .removeIf(each ->
+                        !leads(each.getKey()) || host.group(each.getKey()).raft.term() != each.getValue().term);
+        Map<Integer, Shortage> shortages = new TreeMap<>();
+        host.shares.rooms().forEach((node, room) -> {
+            List<Shortage.Partition> partitions =
+                    host.shares.partitionsOn(node).stream().map(this::describe).toList();
+            shortages.put(node, new Shortage(room.bytes(), partitions));
+        });
+        Map<Integer, Long> mostFree = new TreeMap<>();
+        shortages.forEach((node, shortage) -> mostFree.put(node, shortage.mostFreeBytes()));
+        for (PartitionGroup group : host.groups()) {
+            group.mostFreeBytes = mostFree.get(self);
+            for (int node : group.voters()) {
+                group.mostFreeBytes = Math.min(group.mostFreeBytes, mostFree.getOrDefault(node, Long.MAX_VALUE));
+            }
+            releaseWrites(group);
+        }
+        shortages.values().forEach(this::choose);
+    }
+
+    private Shortage.Partition describe(int partition) {
+        Usage usage = ofLeaders.getOrDefault(partition, own.get(partition));
+        Underway entry = underway.get(partition);
+        return new Shortage.Partition(
+                partition,
+                leads(partition),
+                host.shares.assumedSize(partition) - (entry == null ? 0 : entry.itemBytes),
+                usage == null ? CachedItems.UNKNOWN : usage.durableBytes(),
+                usage == null ? 0 : usage.wantedBytes());
+    }
+
+    private void releaseWrites(PartitionGroup group) {
+        Usage usage = own.get(group.partition);
+        if (usage != null && usage.wantedBytes() > 0) {
+            long freeBytes = group.maxBytes - host.shares.assumedSize(group.partition);
+            if (freeBytes >= Math.min(usage.wantedBytes(), group.mostFreeBytes)) {
+                store.run(stores -> stores.cache.release(group.partition));
+            }
+        }
+    }
+
+    /**
+     * Lets the store choose victims, if this node must evict any. Usually it first waits for all earlier evictions, so
+     * that it can compare the items of all partitions. But a waiting write must not depend on one slow partition.
+     */
+    private void choose(Shortage shortage) {
+        long bytes = isChoosing ? 0 : shortage.ownBytes();
+        if (bytes == 0) {
+            return;
+        }
+        boolean isUrgent = shortage.isUrgent();
+        List<Integer> partitions = shortage.led().stream()
+                .filter(each -> each.cachedBytes() > 0)
+                .map(Shortage.Partition::number)
+                .toList();
+        List<Integer> ready =
+                partitions.stream().filter(each -> !underway.containsKey(each)).toList();
+        if (isUrgent ? !ready.isEmpty() : ready.equals(partitions)) {
+            isChoosing = true;
+            CachePrefixes chosenBy = prefixes;
+            store.run(stores -> {
+                Map<Integer, Victims.Eviction> victims = stores.cache.choose(ready, bytes, isUrgent, entryMaxBytes);
+                loop.execute(() -> evict(chosenBy.equals(prefixes) ? victims : Map.of()));
+            });
+        }
+    }
+
+    private void evict(Map<Integer, Victims.Eviction> victims) {
+        boolean any = false;
+        for (Map.Entry<Integer, Victims.Eviction> each : victims.entrySet()) {
+            PartitionGroup group = host.group(each.getKey());
+            if (group != null && group.evict(each.getValue())) {
+                Marks.reached("a leader evicts items");
+                long itemBytes = each.getValue().itemBytes();
+                underway.put(group.partition, new Underway(group.raft.term(), group.raft.lastIndex(), itemBytes));
+                host.touch(group);
+                any = true;
+            }
+        }
+        isChoosing = !any;
+        if (!any) {
+            loop.schedule(PAUSE_NANOS, () -> {
+                isChoosing = false;
+                look();
+            });
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.ringleader.node;
+
+import static io.ringleader.memcached.BinaryPackets.error;
+import static io.ringleader.memcached.BinaryPackets.ints;
+import static io.ringleader.memcached.BinaryPackets.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.storage.ClusterFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests clusters with {@code cache.prefixes}, whose memory has room for about 100 pages. */
+class ClusterCacheTest {
+    private static final int MEMORY_BYTES = 110_000;
+    private static final String PAGE = "x".repeat(1_000);
+    private static final String FULL = "SERVER_ERROR out of memory storing object";
+
+    private OneThreadCluster cluster;
+
+    private void start(int nodes, String... prefixes) {
+        cluster = OneThreadCluster.running(5, options -> {
+            options.nodes = nodes;
+            options.memoryBytes = MEMORY_BYTES;
+            options.cachePrefixes = List.of(prefixes);
+        });
+        cluster.runMillis(2_000);
+    }
+
+    private void restartWith(int node, String... prefixes) {
+        cluster.kill(node);
+        cluster.configure(node, cluster.file(cluster.ring(), options -> options.cachePrefixes = List.of(prefixes)));
+        cluster.start(node);
+        cluster.awaitLeaders().runMillis(2_000);
+    }
+
+    /** Stores pages one after the other, and returns the answers. */
+    private List<String> store(int node, int count, IntFunction<String> keys) {
+        TextClient client = cluster.client(node);
+        return IntStream.range(0, count)
+                .mapToObj(i -> client.ask(TextClient.set(keys.apply(i), 0, PAGE)))
+                .toList();
+    }
+
+    private List<String> store(int node, int count, String prefix) {
+        return store(node, count, i -> prefix + i);
+    }
+
+    private long present(int node, int count, String prefix) {
+        TextClient client = cluster.client(node);
+        return IntStream.range(0, count)
+                .filter(i -> client.value(prefix + i) != null)
+                .count();
+    }
+
+    private String stat(int node, String name) {
+        return cluster.stats(node, "stats").get(name);
+    }
+
+    @Test
+    void pagesMakeRoomAndSessionsStay() {
+        start(5, "page:");
+        store(1, 40, "session:");
+        assertThat(store(2, 500, "page:")).containsOnly("STORED");
+        assertThat(store(3, 40, "later:")).containsOnly("STORED");
+        assertThat(present(4, 40, "session:") + present(4, 40, "later:")).isEqualTo(80);
+        assertThat(present(5, 500, "page:")).isBetween(15L, 120L);
+        assertThat(Long.parseLong(stat(1, "evictions"))).isGreaterThan(100);
+        assertThat(cluster.stats(1, "stats settings"))
+                .containsEntry("evictions", "on")
+                .containsEntry("cache_prefixes", "[\"page:\"]");
+        cluster.awaitEqualReplicas();
+        cluster.requireNothingLeftBehind();
+    }
+
+    @Test
+    void writesAreRefusedOnlyWhenNoPageIsLeft() {
+        start(3, "page:");
+        store(1, 150, "page:");
+        List<String> answers = store(2, 120, "session:");
+        assertThat(answers.indexOf(FULL)).isGreaterThan(95);
+        assertThat(present(3, 150, "page:")).isZero();
+    }
+
+    @Test
+    void aPartitionWithoutPagesGetsRoomFromAnotherLeader() {
+        start(3, "");
+        int other = IntStream.range(1, 4)
+                .filter(partition -> cluster.leaderOf(partition) != cluster.leaderOf(0))
+                .findFirst()
+                .orElseThrow();
+        store(1, 150, i -> cluster.keyOf(other, i));
+        String large = "x".repeat(16_000);
+        cluster.set(1, cluster.keyOf(0, 1), large);
+        assertThat(cluster.client(2).value(cluster.keyOf(0, 1))).isEqualTo(large);
+    }
+
+    @Test
+    void pipelinesAndTransactionsWithLargeValuesAreNotRefused() {
+        start(3, "page:");
+        List<String> answers = new ArrayList<>();
+        for (int node : cluster.nodes()) {
+            TextClient client = cluster.client(node);
+            for (int i = 0; i < 30; i++) {
+                String key = "page:" + node + "-" + i;
+                String value = "x".repeat(i % 2 == 0 ? 12_000 : 100);
+                String set = TextClient.set(key, 0, value);
+                client.send(
+                        switch (node) {
+                            case 1 -> set;
+                            case 2 -> set.replaceFirst("set", "add");
+                            default -> transaction(set, TextClient.set(key + "b", 0, PAGE));
+                        },
+                        answers::add);
+            }
+        }
+        cluster.runUntil(() -> answers.size() == 90, 20_000, "all writes are answered");
+        assertThat(answers).containsOnly("STORED");
+    }
+
+    private static String transaction(String... commands) {
+        String value = String.join("\r\n", commands) + "\r\n";
+        return "append ringleader:transaction 0 0 " + value.length() + "\r\n" + value;
+    }
+
+    @Test
+    void aLeaderKeepsWhatClientsReadAtAFollowerAndSoDoesTheNextLeader() {
+        start(3, "page:");
+        store(1, 20, "page:hot");
+        for (int round = 0; round < 10; round++) {
+            if (round == 5) {
+                cluster.kill(1);
+                cluster.awaitLeaders();
+            }
+            assertThat(present(round < 5 ? 1 : 3, 20, "page:hot")).isEqualTo(20);
+            cluster.runMillis(100);
+            store(2, 50, "page:" + round + "-");
+        }
+    }
+
+    // ---- agreement
+
+    @Test
+    void oneWrongFileEvictsNothing() {
+        start(3, "page:");
+        restartWith(1, "");
+        cluster.runUntil(() -> !cluster.ledBy(1).isEmpty(), 20_000, "node 1 leads again");
+        List<String> answers = store(1, 120, "session:");
+        assertThat(answers).contains(FULL);
+        assertThat(present(2, 120, "session:"))
+                .isEqualTo(answers.stream().filter("STORED"::equals).count());
+    }
+
+    @Test
+    void aPrefixThatOneNodeHasDroppedIsDurableAgain() {
+        start(3, "page:");
+        restartWith(3);
+        assertThat(store(1, 120, "page:")).contains(FULL);
+        assertThat(stat(1, "evictions")).isEqualTo("0");
+    }
+
+    @Test
+    void nothingIsEvictedBeforeEveryNodeHasSentItsPrefixes() {
+        start(3);
+        cluster.kill(3);
+        restartWith(1, "page:");
+        restartWith(2, "page:");
+        assertThat(store(1, 120, "page:")).contains(FULL);
+    }
+
+    @Test
+    void evictionContinuesIfANodeStaysDownWhileTheOthersRestart() {
+        start(3, "page:", "späce+\"%");
+        cluster.nodes().forEach(cluster::crash);
+        cluster.start(1);
+        cluster.start(2);
+        cluster.awaitLeaders();
+        assertThat(store(1, 200, "page:")).containsOnly("STORED");
+    }
+
+    @Test
+    void aNodeThatWasDownLearnsFromAThirdNodeThatAPrefixWasDropped() {
+        start(3, "page:");
+        cluster.kill(1);
+        restartWith(3);
+        cluster.kill(3);
+        cluster.start(1);
+        cluster.runMillis(1_000);
+        assertThat(cluster.stats(1, "stats settings")).containsEntry("evictions", "off");
+    }
+
+    @Test
+    void nothingIsEvictedUntilTheUpgradeIsComplete() throws IOException {
+        start(3, "page:");
+        for (int node : cluster.nodes()) {
+            cluster.kill(node);
+            ClusterFile file = ClusterFile.read(cluster.disk(node)).orElseThrow();
+            new ClusterFile(file.clusterId(), file.partitions(), file.foundingServer(), true, file.ring())
+                    .write(cluster.disk(node));
+        }
+        cluster.start(1);
+        cluster.start(2);
+        cluster.awaitLeaders();
+        assertThat(store(1, 120, "page:")).contains(FULL);
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        assertThat(store(1, 120, "page:")).containsOnly("STORED");
+    }
+
+    // ---- refused sets
+
+    @Test
+    void aRefusedSetRemovesOnlyAValueThatAllNodesCallCached() {
+        start(3, "page:");
+        restartWith(1, "");
+        String value = "x".repeat((16 << 10) + 1);
+        for (String key : List.of("page:1", "session:1")) {
+            TextClient client = cluster.client(1);
+            List<Runnable> refusals = List.of(
+                    () -> client.ask(TextClient.set(key, 0, value)),
+                    () -> client.ask("ms " + key + " " + value.length() + "\r\n" + value),
+                    () -> assertThat(cluster.askBinary(1, request(0x01, key, ints(0, 0), value, 0)))
+                            .isEqualTo(error(0x01, 3, "Too large.")));
+            for (Runnable refusal : refusals) {
+                cluster.set(1, key, "old");
+                refusal.run();
+                assertThat(client.value(key)).isEqualTo(key.startsWith("page:") ? null : "old");
+            }
+        }
+    }
+
+    @Test
+    void aSetWithoutRoomRemovesOnlyAnOldPage() {
+        start(3, "page:");
+        store(1, 90, "session:");
+        cluster.set(1, "page:1", "old");
+        TextClient client = cluster.client(1);
+        for (String key : List.of("page:1", "session:1")) {
+            assertThat(client.ask(TextClient.set(key, 0, "x".repeat(16_000)))).isEqualTo(FULL);
+        }
+        assertThat(client.value("page:1")).isNull();
+        assertThat(client.value("session:1")).isEqualTo(PAGE);
+    }
+}
