@@ -166,6 +166,9 @@ tests:
     input_series:
       - { series: 'ringleader_items_bytes{job="ringleader", instance="a"}', values: "50x4 95x40" }
       - { series: 'ringleader_items_limit_bytes{job="ringleader", instance="a"}', values: "100x45" }
+      - { series: 'ringleader_items_bytes{job="ringleader", instance="cache"}', values: "97x45" }
+      - { series: 'ringleader_items_cached_bytes{job="ringleader", instance="cache"}', values: "50x45" }
+      - { series: 'ringleader_items_limit_bytes{job="ringleader", instance="cache"}', values: "100x45" }
     alert_rule_test:
       - { eval_time: 5m, alertname: RingleaderMemoryNearLimit, exp_alerts: [] }
       - eval_time: 7m

@@ -181,6 +181,10 @@ final class Metrics {
                 "items_evicted",
                 "Cached items removed to make room.",
                 facts.items().evicted());
+        gauge(
+                "items_cached_bytes",
+                "Size of the items that may be evicted.",
+                facts.items().cachedBytes());
         NodeFacts.Disk disk = facts.disk();
         gauge("log_bytes", "Size of the write-ahead log.", disk.logBytes());
         gauge("log_limit_bytes", "Above this limit, partitions take snapshots at once.", disk.logLimitBytes());

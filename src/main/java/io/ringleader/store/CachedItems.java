@@ -61,6 +61,11 @@ public final class CachedItems {
         return countedShards == ItemTable.SHARDS;
     }
 
+    /** Returns the size of the cached items that were counted so far. */
+    public long bytes() {
+        return bytes;
+    }
+
     /** Returns the size of all items that must not be evicted, or {@link #UNKNOWN}. */
     public long durableBytes() {
         return isCounted() ? items.usedBytes() - bytes : UNKNOWN;

@@ -203,8 +203,9 @@ final class Items {
         mostFreeBytes = bytes;
     }
 
+    /** Reserved memory is no reason for a refusal, because it may soon be free or belong to cached items. */
     private void onNoRoom(long growthBytes) {
-        awaitedBytes = reservedBytes + growthBytes <= mostFreeBytes ? reservedBytes + growthBytes : 0;
+        awaitedBytes = growthBytes <= mostFreeBytes ? reservedBytes + growthBytes : 0;
     }
 
     /** Whether the present command has found no room, but evictions can make enough. Then it must not be refused. */

@@ -248,7 +248,7 @@ class Cluster {
     const disk = state.disk;
     const said = disk.full ? (disk.usableBytes < disk.wantedBytes ? 'has a full disk' : 'cannot write to its disk') : disk.hangsMillis > 0 ? 'waits for its disk'
       : disk.usableBytes >= 0 && disk.usableBytes < disk.wantedBytes ? 'has a disk that is nearly full'
-        : state.items.bytes > 0.9 * state.items.limitBytes ? 'has little memory left'
+        : state.items.bytes - (state.items.cachedBytes ?? 0) > 0.9 * state.items.limitBytes ? 'has little memory left'
           : state.trouble ? 'serves no clients' : '';
     return said && 'Node ' + id + ' ' + said;
   }

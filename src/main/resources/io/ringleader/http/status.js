@@ -73,7 +73,8 @@ function drawNodes(all) {
     const what = node.up === false ? 'down' : trouble || 'leads ' + leads;
     const used = node.up && node.state ? usedPart(node.state.items) : 0;
     const more = node.up === false ? node.reason : !node.state ? (cluster.hasNoPort(id, Date.now()) ? 'has no HTTP port' : '')
-      : counted(node.state.items.count, 'item') + ', ' + (100 * used).toFixed(used < 0.1 ? 1 : 0) + ' % of its memory';
+      : counted(node.state.items.count, 'item') + ', ' + (100 * used).toFixed(used < 0.1 ? 1 : 0) + ' % of its memory'
+        + (node.state.items.evicted > 0 ? ', ' + counted(node.state.items.evicted, 'eviction') : '');
     return html('li', { class: node.up === false ? 'down' : trouble ? 'trouble' : 'up', 'data-node': id },
       html('b', {}, 'Node ' + id), html('span', { class: 'what' }, what), html('small', {}, more));
   });

@@ -204,6 +204,20 @@ class KeptEntriesTest {
     }
 
     @Test
+    void theEncodingOfEvictionsNeverChanges() {
+        byte[] set = CommandBatch.payload(entry("set", 9), START_MILLIS, 1 << 20, 1_000, 4_096);
+        KeptBytes.assertKept("entry with free memory", set);
+        PartitionStore store = new PartitionStore(PARTITION);
+        store.cached().use(new CachePrefixes(List.of("a")), hash -> {});
+        store.apply(1, set, new ByteWriter());
+        Victims.Eviction victims = Victims.choose(List.of(store), any -> START_MILLIS, 1, false, 100)
+                .get(PARTITION);
+        KeptBytes.assertKept("entry with an eviction", victims.payload(START_MILLIS));
+        store.apply(2, KeptBytes.of("entry with an eviction"), new ByteWriter());
+        assertThat(store.itemCount()).isZero();
+    }
+
+    @Test
     void oldCommandsStillLeadToTheSameState() {
         requireState(OF_27D0EF0, "results", "store snapshot");
         requireState(OF_FABE4457, "results with runs", "store snapshot with a run");

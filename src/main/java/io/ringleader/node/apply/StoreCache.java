@@ -24,6 +24,9 @@ import java.util.TreeMap;
  * items clients read, and delays writes that wait for room. Only the store loop uses this class.
  */
 public final class StoreCache {
+    /** Sizes are reported when they have changed by 1 / REPORT_SHARE, so that leaders evict before memory is full. */
+    static final int REPORT_SHARE = 256;
+
     /** A write that waits for room is repeated after this time, even if there is no room yet. */
     private static final long PATIENCE_NANOS = 50 * Clock.NANOS_PER_MILLI;
     /** If a write is not repeated within this time, its sender has given up. */
@@ -77,6 +80,7 @@ public final class StoreCache {
     private LoopRef<? extends Listener> raft;
     private int useCount;
     private boolean isReportDue;
+    private volatile long bytes;
 
     StoreCache(Loop loop, Clock clock, PartitionTimes times) {
         this.loop = loop;
@@ -130,10 +134,11 @@ public final class StoreCache {
 
     // ---- reports
 
-    /** Called with each applied batch. The leader waits for a report after evictions, even if no item was removed. */
-    void onApplied(Entry batch) {
-        isReportDue |= CommandBatch.sessionNode(batch.bytes(), batch.offset()) == 0
-                && CommandBatch.commandCount(batch.bytes(), batch.offset()) > 0;
+    /** Called with each applied entry. The leader waits for a report after evictions, even if no item was removed. */
+    void onApplied(Entry entry) {
+        isReportDue |= PartitionTimes.hasStamp(entry)
+                && CommandBatch.sessionNode(entry.bytes(), entry.offset()) == 0
+                && CommandBatch.commandCount(entry.bytes(), entry.offset()) > 0;
     }
 
     /** Whether leaders wait for a report, even if the sizes have hardly changed. */
@@ -143,10 +148,18 @@ public final class StoreCache {
 
     void report() {
         isReportDue = false;
+        bytes = stores.values().stream()
+                .mapToLong(store -> store.cached().bytes())
+                .sum();
         if (isOn()) {
             List<Report> reports = stores.values().stream().map(this::reportOf).toList();
             raft.run(listener -> listener.onReports(reports));
         }
+    }
+
+    /** Returns the size of the items that may be evicted, as of the last report. Any thread may call this. */
+    public long bytes() {
+        return bytes;
     }
 
     private Report reportOf(PartitionStore store) {
@@ -175,13 +188,18 @@ public final class StoreCache {
     }
 
     /**
-     * Called when a batch of the session has found no room. Delays its result until there is room, so that the router
-     * does not fill the log with repetitions.
+     * Sends the result of the batch that the store has just applied. But if the batch has found no room, delays the
+     * result until there is room, so that the router does not fill the log with repetitions.
      *
      * <p>The session wants more room with each repetition. Suppose small writes of other clients take the room again
      * and again: otherwise a large write might never fit.
      */
-    void await(PartitionStore store, int session, Runnable answer) {
+    void answer(PartitionStore store, int session, Runnable answer) {
+        if (store.lackingBytes() == 0) {
+            isReportDue |= isOn() && waitersOf(store.partition()).remove(session) != null;
+            answer.run();
+            return;
+        }
         Marks.reached("a write waits for evictions");
         Waiter waiter = waitersOf(store.partition()).computeIfAbsent(session, none -> new Waiter());
         waiter.release();
@@ -190,13 +208,6 @@ public final class StoreCache {
         waiter.answer = answer;
         loop.schedule(PATIENCE_NANOS, waiter::release);
         isReportDue = true;
-    }
-
-    /** Called when a batch of the session has needed no evictions. */
-    void onPassed(int partition, int session) {
-        if (isOn() && waitersOf(partition).remove(session) != null) {
-            isReportDue = true;
-        }
     }
 
     /** Called when the partition has room for the writes that wait. */

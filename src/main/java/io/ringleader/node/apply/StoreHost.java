@@ -51,8 +51,6 @@ public final class StoreHost {
     private static final long HOUSEKEEPING_NANOS = 1_000_000_000L;
     /** If the sum of all partition sizes has changed by 1 / REPORT_SHARE, the sizes are reported immediately. */
     private static final int REPORT_SHARE = 32;
-    /** Replaces {@link #REPORT_SHARE} if items may be evicted, so that leaders evict before the memory is full. */
-    private static final int EVICTING_REPORT_SHARE = 256;
 
     private static final long REPORT_MIN_BYTES = 4 << 10;
 
@@ -216,10 +214,7 @@ public final class StoreHost {
         lookAtRing(store);
     }
 
-    /**
-     * Returns the index of the last entry that the partition has applied; 0 if this node has no replica of the
-     * partition. Called on the store loop, or in a simulation with one thread.
-     */
+    /** Returns the last entry that the partition has applied; 0 without a replica. Simulations may call this, too. */
     public long appliedIndex(int partition) {
         Slot slot = slots.get(partition);
         return slot == null ? 0 : slot.store.appliedIndex();
@@ -388,9 +383,7 @@ public final class StoreHost {
             full.refused(partition, slot.store.usedBytes(), maxBytes, byteSum, clock.monotonicNanos());
         }
         slot.appliedTerm = entry.term();
-        if (commandBytes > 0) {
-            cache.onApplied(entry);
-        }
+        cache.onApplied(entry);
         Pending pending = committed.pending();
         if (pending == null) {
             return;
@@ -402,13 +395,11 @@ public final class StoreHost {
                     ? BatchResult.stale(request.id(), slot.store.incarnationOf(session))
                     : BatchResult.ok(request.id(), slot.store.answered(), results.toByteArray())
                             .at(entry.index(), 0, BatchResult.NO_CHANGES);
+            Runnable answer = () -> resultSender.sendResult(request.from(), result);
             if (slot.store.isStopped() && slot.store.answered() == 0) {
-                waiters.add(partition, slot.store.obstacle(), () -> resultSender.sendResult(request.from(), result));
-            } else if (slot.store.lackingBytes() > 0) {
-                cache.await(slot.store, session, () -> resultSender.sendResult(request.from(), result));
+                waiters.add(partition, slot.store.obstacle(), answer);
             } else {
-                cache.onPassed(partition, session);
-                resultSender.sendResult(request.from(), result);
+                cache.answer(slot.store, session, answer);
             }
         }
         for (ReadWork read : pending.reads) {
@@ -629,7 +620,7 @@ public final class StoreHost {
     }
 
     private void endOfBurst() {
-        long stepBytes = reportedSum / (cache.isOn() ? EVICTING_REPORT_SHARE : REPORT_SHARE);
+        long stepBytes = reportedSum / (cache.isOn() ? StoreCache.REPORT_SHARE : REPORT_SHARE);
         if (cache.isReportDue() || Math.abs(byteSum - reportedSum) > Math.max(REPORT_MIN_BYTES, stepBytes)) {
             reportSizes();
         }

@@ -143,6 +143,7 @@ public final class Inspection {
                         parts.store().bytes(),
                         parts.raft().shares.limitBytes(),
                         stores.counters().get(Counter.ITEMS_EXPIRED),
+                        parts.store().cache.bytes(),
                         stores.counters().get(Counter.ITEMS_EVICTED)),
                 transactions(stores),
                 facts.moves(),

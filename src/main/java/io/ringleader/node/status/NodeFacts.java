@@ -125,7 +125,8 @@ public record NodeFacts(
      *
      * @param bytes the size of the items, as counted against {@code limitBytes}
      * @param expired how many items have expired since the start
+     * @param cachedBytes the part of {@code bytes} that may be evicted
      * @param evicted how many items were evicted since the start
      */
-    public record Items(long count, long bytes, long limitBytes, long expired, long evicted) {}
+    public record Items(long count, long bytes, long limitBytes, long expired, long cachedBytes, long evicted) {}
 }

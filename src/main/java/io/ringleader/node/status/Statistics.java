@@ -144,6 +144,7 @@ public final class Statistics implements NodeQueries {
         stat.accept("limit_maxbytes", parts.raft().shares.limitBytes());
         stat.accept("fitting_bytes", parts.raft().shares.fittingBytes());
         stat.accept("bytes", parts.store().bytes());
+        stat.accept("cached_bytes", parts.store().cache.bytes());
         stat.accept("curr_items", parts.store().items());
         stat.accept("total_items", counters.get(Counter.ITEMS_STORED));
         values.merge("store_too_large", Long.toString(counters.get(Counter.TOO_LARGE)), Statistics::sum);

@@ -8,6 +8,7 @@ import io.ringleader.net.AddressBook;
 import io.ringleader.net.LogMark;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
+import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
@@ -18,6 +19,7 @@ import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachePrefixes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -94,6 +96,12 @@ class PeerBytesTest {
         messages.put("Size", out -> PeerCodec.writeSize(out, 1, 40));
         messages.put("Versions", out -> PeerCodec.write(out, new VersionAgreement.Report(8, 9)));
         messages.put("LogMark", out -> PeerCodec.write(out, new LogMark(1, 2, 3, 4)));
+        CachePrefixes prefixes = new CachePrefixes(List.of("a:", "b"));
+        messages.put("CachePrefixes", out -> CacheCodec.write(out, new CacheMessage.Prefixes(4, 60, prefixes)));
+        messages.put("CacheUsage", out -> CacheCodec.write(out, new CacheMessage.Usage(1, 40, 41)));
+        messages.put(
+                "CacheUses",
+                out -> CacheCodec.write(out, new CacheMessage.Uses(1, new byte[] {1, 2, 3, 4, 5, 6, 7, 8})));
         return messages;
     }
 
@@ -128,6 +136,9 @@ class PeerBytesTest {
         Size                38000000010000000000000028
         Versions            390809
         LogMark             3a0000000000000001000000000000000200000000000000030000000000000004
+        CachePrefixes       4100000004000000000000003c0000000200000002613a0000000162
+        CacheUsage          420000000100000000000000280000000000000029
+        CacheUses           4300000001000000080102030405060708
         """;
 
     private static final Map<String, String> BYTES =
