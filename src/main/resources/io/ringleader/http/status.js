@@ -98,7 +98,7 @@ function drawPartition() {
   const logs = document.getElementById('logs');
   const width = Math.max(300, logs.clientWidth);
   drawLogs(logs, holders.filter(({ told }) => told).map(({ id, told, up }) => ({ node: id, up, replica: logOf(id, told, of) })),
-    width, Math.min(36, Math.floor((width - 26) / 27)));
+    width, Math.min(36, Math.floor((width - LOG_MARGIN) / 27)));
 }
 
 /** What the leader knows to be on the disk of a follower is underlined. */

@@ -1,6 +1,9 @@
 'use strict';
 /* The log of a replica, and the logs of a partition as Figure 7 of the paper draws them. */
 
+/** The pixels before the first column, for the names of the rows. */
+const LOG_MARGIN = 48;
+
 class Replica {
   constructor() {
     this.term = 0;
@@ -92,24 +95,24 @@ class Replica {
 function drawLogs(picture, shown, width, columns) {
   const last = Math.max(1, ...shown.map(({ replica }) => replica.last));
   const first = Math.max(1, last - columns + 1);
-  const step = (width - 26) / columns;
+  const step = (width - LOG_MARGIN) / columns;
   const row = 26;
   picture.setAttribute('viewBox', '0 0 ' + width + ' ' + (20 + row * shown.length));
-  const group = svg('g', {});
+  const group = svg('g', {}, svg('text', { class: 'of-row', x: 0, y: 11 }, 'index'));
   for (let index = first; index <= last; index++) {
-    group.append(svg('text', { class: 'index', x: 26 + (index - first + 0.5) * step, y: 11 }, String(index)));
+    group.append(svg('text', { class: 'index', x: LOG_MARGIN + (index - first + 0.5) * step, y: 11 }, String(index)));
   }
   shown.forEach(({ node, replica, up }, k) => {
     const y = 18 + k * row;
-    group.append(svg('text', { class: 'of-node', x: 8, y: y + 15 }, String(node)));
+    group.append(svg('text', { class: 'of-row', x: 0, y: y + 14 }, 'node ' + node));
     for (let index = Math.max(first, replica.runs.length ? replica.runs[0][0] : first); index <= replica.last; index++) {
-      group.append(logCell(replica, index, 26 + (index - first) * step, y, step, up));
+      group.append(logCell(replica, index, LOG_MARGIN + (index - first) * step, y, step, up));
     }
     if (replica.last < first && first > 1) {
-      group.append(svg('text', { class: 'ends', x: 30, y: y + 14 }, '← ends at ' + replica.last));
+      group.append(svg('text', { class: 'ends', x: LOG_MARGIN + 4, y: y + 14 }, '← ends at ' + replica.last));
     }
     if (replica.snapshot >= first) {
-      const x = 26 + (replica.snapshot - first + 1) * step;
+      const x = LOG_MARGIN + (replica.snapshot - first + 1) * step;
       group.append(svg('path', { class: 'snapshot-mark', d: 'M' + x + ' ' + (y - 2) + 'v' + row }));
     }
   });

@@ -200,7 +200,9 @@ class ClusterPicture {
     const isCrowded = state.nodes.length > (this.width < LABELS_FROM_WIDTH ? 4 : MOST_WITH_WORDS);
     const words = { top: [RING_RADIUS + 10, state.nodes.length > 3 ? -24 : -4, 'start'], right: [RING_RADIUS + 10, -4, 'start'], left: [-RING_RADIUS - 10, -4, 'end'],
       above: [0, -RING_RADIUS - 25, 'middle'], below: [0, RING_RADIUS + 18, 'middle'] }[place.words];
-    [['.role', role, 0], ['.facts', isCrowded ? 'term ' + node.term : facts, 17]].forEach(([selector, text, down]) => {
+    const isTooLong = this.width < LABELS_FROM_WIDTH && node.waitingWrites > 0; // a phone has room for two facts
+    const shown = isCrowded ? 'term ' + node.term : isTooLong ? facts.replace(/, voted for \d+/, '') : facts;
+    [['.role', role, 0], ['.facts', shown, 17]].forEach(([selector, text, down]) => {
       const element = group.querySelector(selector);
       put(element, 'text', text);
       put(element, 'x', words[0]);

@@ -24,7 +24,11 @@ class Guide {
     if (key !== this.key) {
       this.key = key;
       const focused = this.box.contains(document.activeElement) ? document.activeElement.dataset.work : null;
+      const before = this.box.querySelector('h2 + p, .heading + p')?.textContent;
       this.box.replaceChildren(...content);
+      if (before !== this.box.querySelector('h2 + p, .heading + p')?.textContent) {
+        this.box.scrollTop = 0; // another text begins
+      }
       if (focused) {
         (this.box.querySelector('[data-work="' + CSS.escape(focused) + '"]') || this.box.querySelector('.large'))?.focus({ preventScroll: true });
       }
@@ -192,30 +196,38 @@ class Guide {
   won(level, broken) {
     this.app.levels.solve(level);
     const next = this.app.levels.after(level);
-    const [sentence, link] = challengeOf(level, stepsToBreak(level, this.app.session));
+    const isRevealed = this.app.levels.revealed.has(level);
     return [this.heading('You broke it', 'levels', 'All levels'),
       html('p', { class: 'broken' }, html('b', {}, broken.property + ' ' + broken.section + ': '), broken.text),
-      html('blockquote', {}, html('p', {}, sentence), html('a', { href: link }, link)),
-      location.protocol === 'file:' ? html('p', { class: 'aside' }, 'This link opens only on your computer. For others, put this file on any web server.') : null,
-      this.button('share', 'Copy the challenge', (button) => copy(button, sentence + ' ' + link), 'large'),
-      this.button('real', 'Try the same on the real Raft', () => this.app.openReal(level)),
+      ...this.rule(level, 'large'),
+      this.button('real', 'Try the same on the real Raft', () => this.app.openReal(level), isRevealed ? 'large' : ''),
       next ? this.button('following', 'Next level', () => this.app.openLevel(next.name)) : null,
       this.button('again', 'Begin again', () => this.app.openLevel(level.name)),
-      ...this.rule(level)];
+      ...this.challenge(level)];
+  }
+
+  /** A link to a file would open only on this computer, so only a page from a web server offers the challenge. */
+  challenge(level) {
+    if (location.protocol === 'file:') {
+      return [html('p', { class: 'aside' }, 'Put this file on a web server, and you can send this level to others as a challenge.')];
+    }
+    const [sentence, link] = challengeOf(level, stepsToBreak(level, this.app.session));
+    return [html('blockquote', {}, html('p', {}, sentence), html('a', { href: link }, link)),
+      this.button('share', 'Copy the challenge', (button) => copy(button, sentence + ' ' + link), 'quiet')];
   }
 
   /** The rule and its code are the solution of an exercise, so they appear only on request. */
-  rule(level) {
+  rule(level, style = '') {
     const { revealed } = this.app.levels;
     const exercise = level.exercise
       ? html('p', { class: 'aside' }, 'Write the missing rule yourself, in a clone of Ringleader: ', html('code', {}, 'make exercise RULE=' + level.exercise)) : null;
     if (revealed.has(level)) {
-      return [exercise, html('h3', {}, 'The rule that was missing'), text(level.rule + ' (' + level.section + ')'), this.code(level)];
+      return [html('h3', {}, 'The rule that was missing'), text(level.rule + ' (' + level.section + ')'), this.code(level), exercise];
     }
-    return [exercise, this.button('reveal', 'Show the missing rule and its code', () => {
+    return [this.button('reveal', 'Show the missing rule and its code', () => {
       revealed.add(level);
       this.show();
-    }, 'quiet')];
+    }, style), exercise];
   }
 
   /** Links to the code if the page knows a repository. Otherwise shows the whole method. */

@@ -68,6 +68,7 @@ class App {
     this.timeLine = new TimeLine((step) => this.goTo(step));
     this.listen();
     drawHelp();
+    linkToProject();
     this.setStage(location.search === STAGE_QUERY);
     if (!this.openAddress(location.hash)) {
       this.openFree();
@@ -315,7 +316,7 @@ class App {
     if (drawn !== this.drawnLogs) {
       this.drawnLogs = drawn;
       const shown = state.nodes.map((node) => ({ node: node.id, replica: new LogOfNode(node, state.nodes), up: node.up }));
-      const fitting = (pixels) => Math.floor((width - 26) / pixels);
+      const fitting = (pixels) => Math.floor((width - LOG_MARGIN) / pixels);
       // Without values, the cells become narrower, so that long logs are shown from their beginning.
       const wanted = shown.some(({ replica }) => replica.hasValues) ? 0 : Math.max(0, ...state.nodes.map((node) => node.last));
       drawLogs(picture, shown, width, Math.max(fitting(LOG_CELL_PIXELS), Math.min(wanted, fitting(BARE_CELL_PIXELS))));
@@ -337,6 +338,7 @@ class App {
     const guided = this.isStage ? [...this.guide.box.querySelectorAll('.changes > *, .goal, .broken, .saved')].map((part) => part.textContent) : [];
     const lines = guided.length > 0 ? [guided[0], guided.slice(1, 4).join(' ')] : newsOf(session);
     const text = lines.join('\n');
+    element('news').classList.toggle('broken', this.isStage && Boolean(this.guide.box.querySelector('.broken')));
     if (text !== this.drawnNews) {
       this.drawnNews = text;
       element('news').replaceChildren(...lines.map((line) => html('p', {}, line)));
@@ -486,7 +488,8 @@ function newsOf(session) {
 }
 
 /** "1 applies 2@1 3@1" becomes "1 applies entries 2 and 3". */
-function inPlainWords(line) {
+function inPlainWords(told) {
+  const line = told.replace(/: won the election of term \d+$/, ''); // "is leader in term 1" says the same
   const entries = / applies (.*)/.exec(line);
   if (!entries) {
     return line;

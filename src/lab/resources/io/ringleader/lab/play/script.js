@@ -79,7 +79,9 @@ class ScriptPanel {
     }
     const top = item.offsetTop;
     if (top < this.list.scrollTop || top + item.offsetHeight > this.list.scrollTop + this.list.clientHeight) {
-      this.list.scrollTop = Math.min(top - 8, top + item.offsetHeight - this.list.clientHeight + 8);
+      // The list scrolls to the beginning of a line, so that its first line is whole.
+      const least = top + item.offsetHeight - this.list.clientHeight;
+      this.list.scrollTop = [...this.list.children].find((each) => each === item || each.offsetTop >= least).offsetTop;
     }
   }
 

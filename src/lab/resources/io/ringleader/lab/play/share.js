@@ -9,6 +9,15 @@ function linkTo(fragment, query = '') {
   return location.href.replace(/[?#].*/, '') + query + fragment;
 }
 
+/** Links to the README in the repository, or in the clone if the page lies in one. */
+function linkToProject() {
+  const clone = /^(.*\/)(docs\/play|target\/play\/index)\.html$/.exec(location.pathname)?.[1];
+  const root = document.body.dataset.repository || clone;
+  if (root) {
+    element('project').href = root + 'README.md';
+  }
+}
+
 /** The text to send to others, and the link to the unsolved level. The link names the level, but not its missing rule. */
 function challengeOf(level, steps) {
   return ['I made Raft ' + level.feat + ' in ' + stepsInWords(steps) + '. Can you?', linkTo('#challenge/' + level.name + '/' + steps)];
