@@ -160,6 +160,9 @@ bench: build ## Measure beside memcached, Redis and etcd for more than 90 minute
 	@$(MEASURE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)
 
+bench-chart: build ## Draw latency against load for Ringleader and its peers into docs/images/latency.svg: four minutes
+	@$(MEASURE).LatencyChart $(ARGS)
+
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)
 	@src/lab/bin/install-databases.sh

@@ -8,8 +8,36 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Writes histories as EDN in Jepsen's format, with everything that the checker needs. {@code docs/formats.md} describes
- * the values. Stateless.
+ * Writes histories as EDN in Jepsen's format, with everything that the checker needs. Stateless.
+ *
+ * <pre>
+ * :index    number of the event; readers ignore it
+ * :time     nanoseconds, never falling; by default those of the previous event
+ * :process  has one operation under way, and ends with an :info. Readers ignore processes such as :nemesis
+ * :client   the client of the process; by default the process
+ * :type     :invoke is a request, and :ok an answer, perhaps a refusal. After :fail, the request had no effect.
+ *           After :info, or without a second event, the outcome is unknown
+ * :f        the command
+ * :value    [key map], with the fields of the command or the answer. The key of :flush-all is nil
+ * </pre>
+ *
+ * <p>Each character of a key or value stands for one byte. Numbers are unsigned. A get of several keys is one operation
+ * for each key. A reader refuses unknown fields in the maps. These are the fields of each command, with their defaults
+ * or their flags in meta commands:
+ *
+ * <pre>
+ * :get          :exptime (get and touch), :vivify (N), :recache (R), :wins true (mg, which can win a stale item)
+ * :set :add :replace :append :prepend
+ *               :value, :flags (0), :exptime (0), :compare (cas id), :cas (E), :vivify (N), :invalidate true (I)
+ * :delete       :compare, :cas, :exptime, :stale true (I), :empty true (x)
+ * :incr :decr   :delta (1), :compare, :cas, :exptime, :vivify (N), :initial (0)
+ * :touch        :exptime
+ * :flush-all    :delay
+ * </pre>
+ *
+ * <p>An answer has a :status, which is :stored, :not-stored, :exists, :not-found, :deleted, :touched, :ok, :hit, :miss,
+ * :number, :non-numeric, or :any if the history does not say. It also has the fields that the client received: :value,
+ * :flags, :cas, :number, :ttl (seconds, -1 for never), :stale (X), :taken (Z) and :won (W).
  */
 public final class HistoryEdn {
     private HistoryEdn() {}

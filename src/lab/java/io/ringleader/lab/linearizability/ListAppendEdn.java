@@ -11,7 +11,7 @@ import java.util.List;
  * Writes a history in the format of Elle's {@code list-append} test, so that Elle can judge it, too. Each transaction
  * has one micro-operation: {@code [[:append k element]]} or {@code [[:r k [elements]]]}. In memcached, the list of 1
  * and 2 is the value {@code "1 2 "}: an add has stored {@code "1 "}, and an append has added {@code "2 "}.
- * {@code docs/formats.md} describes the format. Stateless.
+ * An append that was not stored is {@code :fail}. Stateless.
  */
 public final class ListAppendEdn implements EdnEvents.Shape {
     private ListAppendEdn() {}

@@ -1,5 +1,7 @@
 package io.ringleader.lab.faults.jepsen;
 
+import io.ringleader.cli.common.Version;
+import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Result;
@@ -14,12 +16,14 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The program behind {@code make jepsen}. Runs the selected workloads under the selected nemeses, or all of them. Ends
@@ -44,8 +48,11 @@ public final class Jepsen {
     private final Map<String, String> unavailable = new TreeMap<>();
 
     /** The options of the command line. The expressions must match a whole name. */
-    private record Settings(Duration time, Pattern workloads, Pattern nemeses, String mutant, long seed) {
-        static Settings of(String[] args) {
+    private record Settings(
+            Duration time, Pattern workloads, Pattern nemeses, String mutant, long seed, boolean writes) {
+        static Settings of(String[] given) {
+            String[] args =
+                    Stream.of(given).filter(word -> !word.equals("--write")).toArray(String[]::new);
             Duration time = Duration.ofMinutes(60);
             String workloads = ".*";
             String nemeses = ".*";
@@ -62,7 +69,13 @@ public final class Jepsen {
                     default -> throw new IllegalArgumentException("There is no option " + args[i] + ".");
                 }
             }
-            return new Settings(time, Pattern.compile(workloads), Pattern.compile(nemeses), mutant, seed);
+            return new Settings(
+                    time,
+                    Pattern.compile(workloads),
+                    Pattern.compile(nemeses),
+                    mutant,
+                    seed,
+                    args.length < given.length);
         }
     }
 
@@ -128,7 +141,45 @@ public final class Jepsen {
                 System.out.println(title + " not done: " + e.getMessage());
             }
         }
+        if (settings.writes()) {
+            ManualPage.write(Path.of("docs/jepsen.md"), "jepsen", forTheManual());
+        }
         return summary();
+    }
+
+    private String forTheManual() throws IOException {
+        String command = "make jepsen MINUTES=" + settings.time().toMinutes()
+                + option("WORKLOAD", settings.workloads().pattern(), ".*")
+                + option("NEMESIS", settings.nemeses().pattern(), ".*")
+                + option("MUTANT", settings.mutant(), "");
+        return String.format(
+                Locale.ROOT,
+                """
+                **Of %d runs, %d were valid, %d invalid and %d undecided.**
+                They had %,d operations and %d faults, with %d workloads and %d nemeses.
+                The commit was %s, and the machine had %s:
+
+                    %s ARGS='--seed %d --write'
+                """,
+                results.size(),
+                count(Validity.VALID),
+                count(Validity.INVALID),
+                count(Validity.UNKNOWN),
+                results.stream().mapToLong(each -> each.counts().asked()).sum(),
+                results.stream().mapToLong(Result::faults).sum(),
+                results.stream().map(each -> each.plan().workload()).distinct().count(),
+                results.stream()
+                        .map(each -> each.plan().nemesis().name())
+                        .distinct()
+                        .count(),
+                Version.commit(),
+                ManualPage.machine(),
+                command,
+                settings.seed());
+    }
+
+    private static String option(String name, String value, String usual) {
+        return value.equals(usual) ? "" : " " + name + "='" + value + "'";
     }
 
     /** Returns all selected pairs. The first few of them have as many different workloads and nemeses as possible. */

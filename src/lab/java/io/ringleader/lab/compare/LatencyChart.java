@@ -1,0 +1,119 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.bench.BenchException;
+import io.ringleader.bench.BenchOptions;
+import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.bench.BenchResult;
+import io.ringleader.bench.Latencies;
+import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.common.ManualPage;
+import io.ringleader.lab.compare.LatencySvg.Curves;
+import io.ringleader.lab.compare.LatencySvg.Point;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code make bench-chart}: offers each system more and more requests per second, until it cannot keep up, and draws the
+ * latencies. Latency counts from when a request was due, so a system that stands still cannot hide it.
+ */
+@Command(name = "bench-chart", mixinStandardHelpOptions = true)
+final class LatencyChart implements Callable<Integer> {
+    private static final int[] RATES = {1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000};
+    private static final int CONNECTIONS = 50;
+    private static final int PIPELINE = 16;
+    /** A system keeps up if it answers this share of the offered requests. */
+    private static final double KEEPS_UP = 0.95;
+    /** How many times as long as one point Ringleader warms up, because Java must compile its code. */
+    private static final int WARM_POINTS = 10;
+
+    @Option(names = "--seconds", defaultValue = "2", description = "Of each point (${DEFAULT-VALUE}).")
+    private double seconds;
+
+    @Option(names = "--out", defaultValue = "docs/images/latency.svg", description = "The chart (${DEFAULT-VALUE}).")
+    private Path out;
+
+    @Option(names = "--work", defaultValue = "target/bench", description = "For data, on the disk to be measured.")
+    private Path work;
+
+    /** @param args see {@code --help} */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new LatencyChart()).execute(args));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, BenchException {
+        if (seconds <= 0) {
+            System.err.println("--seconds is " + seconds + ", but must be more than 0.");
+            return CommandLine.ExitCode.USAGE;
+        }
+        List<Curves> all = new ArrayList<>();
+        for (Candidate system : List.of(new Ringleader(3), new Redis(true), new Etcd(), new Memcached(1024))) {
+            if (system.version() == null) {
+                System.out.println(system.name + " is not installed and was left out.");
+            } else {
+                all.add(measure(system));
+            }
+        }
+        String method = "make bench-chart: " + CONNECTIONS + " connections at a fixed rate, values of "
+                + Load.VALUE_BYTES + " bytes. All on one machine: " + ManualPage.machine() + ".";
+        Files.writeString(out, LatencySvg.render(all, method));
+        System.out.println("Written: " + out);
+        return CommandLine.ExitCode.OK;
+    }
+
+    private Curves measure(Candidate system) throws IOException, InterruptedException, BenchException {
+        try {
+            system.start(Candidate.emptied(work.resolve("chart")).toAbsolutePath());
+            run(system.storing(Load.KEYS, Load.VALUE_BYTES, true));
+            if (system instanceof Ringleader) {
+                run(load(system, 0.5).seconds(0, WARM_POINTS * seconds).build());
+            }
+            return new Curves(system.name, curve(system, false), curve(system, true));
+        } finally {
+            system.stop();
+        }
+    }
+
+    private List<Point> curve(Candidate system, boolean gets) throws InterruptedException, BenchException {
+        List<Point> points = new ArrayList<>();
+        for (int rate : RATES) {
+            BenchResult result = run(load(system, gets ? 1 : 0)
+                    .ratePerSecond(rate)
+                    .seconds(seconds / 4, seconds)
+                    .build());
+            Latencies latencies = gets ? result.gets() : result.sets();
+            Point point = new Point(rate, latencies.p50Nanos() / 1e6, latencies.p99Nanos() / 1e6);
+            boolean keepsUp = result.perSecond() >= KEEPS_UP * rate;
+            System.out.println(system.name
+                    + (gets ? ", gets: " : ", sets: ")
+                    + point
+                    + (keepsUp ? "" : ", but only " + Math.round(result.perSecond()) + " per second succeed"));
+            if (!keepsUp) {
+                break;
+            }
+            points.add(point);
+        }
+        return points;
+    }
+
+    private static BenchOptions.Builder load(Candidate system, double getRatio) {
+        // a client that only reads need not wait for a replica
+        Protocol protocol = getRatio == 1 && system.protocol == Protocol.REDIS_WAIT ? Protocol.REDIS : system.protocol;
+        return new BenchOptions.Builder(protocol, system.servers)
+                .connections(CONNECTIONS, PIPELINE)
+                .keys(Load.KEYS)
+                .valueBytes(Load.VALUE_BYTES, Load.VALUE_BYTES)
+                .getRatio(getRatio);
+    }
+
+    private static BenchResult run(BenchOptions options) throws InterruptedException, BenchException {
+        return new LoadGenerator(options, new LoadGenerator.Observer() {}).run();
+    }
+}
