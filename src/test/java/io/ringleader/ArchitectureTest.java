@@ -97,6 +97,7 @@ class ArchitectureTest {
         arrows.put("cli.serve", and(belowCli, "cli.common"));
         arrows.put("cli.admin", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.backup", and(belowCli, "cli.common", "cli.client", "cli.admin"));
+        arrows.put("cli.keys", and(belowCli, "cli.common", "cli.client", "cli.backup"));
         arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli.bench", List.of("loop", "config", "bench", "cli.common"));

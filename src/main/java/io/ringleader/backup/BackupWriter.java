@@ -8,11 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/**
- * Writes a backup. Call {@link #begin} first. For each partition, call {@link #beginPartition}, {@link #items} and
- * {@link #endPartition}. Call {@link #end} last. This class is not thread-safe.
- */
-public final class BackupWriter {
+/** Writes a backup. This class is not thread-safe. */
+public final class BackupWriter implements PartitionWriter {
     /** The first bytes of a backup that release 0.1.0 wrote. Such a backup has no cas ids. */
     static final byte[] FIRST_MAGIC = "Ringleader backup 1\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -34,16 +31,14 @@ public final class BackupWriter {
         this.out = out;
     }
 
+    @Override
     public void begin(String cluster, long wallMillis) throws IOException {
         out.write(MAGIC);
         byte[] name = cluster.getBytes(StandardCharsets.UTF_8);
         block(HEAD, ByteBuffer.allocate(8 + name.length).putLong(wallMillis).put(name));
     }
 
-    /**
-     * @param index the index of the last log entry whose effect is in the items
-     * @param lastCas the highest cas id that the partition has given to an item; 0 if it is unknown
-     */
+    @Override
     public void beginPartition(int partition, long index, long lastCas) throws IOException {
         block(
                 PARTITION,
@@ -51,11 +46,10 @@ public final class BackupWriter {
     }
 
     /**
-     * Writes items of the current partition.
-     *
      * @param records any number of whole {@link ItemRecord}s
      * @throws MalformedBytesException if the bytes are anything else
      */
+    @Override
     public void items(byte[] records) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(records);
         while (in.hasRemaining()) {
@@ -65,26 +59,25 @@ public final class BackupWriter {
         block(ITEMS, in);
     }
 
-    /**
-     * Called if reading the items of the current partition has failed. Subtracts these items from {@link #items()}, so
-     * that the partition can begin again. The caller removes the bytes of the partition from the file.
-     */
+    @Override
     public void dropPartition() {
         items = itemsBefore;
     }
 
+    @Override
     public void endPartition() throws IOException {
         partitions++;
         block(PARTITION_END, ByteBuffer.allocate(8).putLong(items - itemsBefore));
         itemsBefore = items;
     }
 
-    /** The number of items so far. */
+    @Override
     public long items() {
         return items;
     }
 
     /** Writes the end of the backup. {@link BackupReader} refuses a file without this end. */
+    @Override
     public void end() throws IOException {
         block(END, ByteBuffer.allocate(4).putInt(partitions));
         out.flush();

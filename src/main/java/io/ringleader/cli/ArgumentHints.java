@@ -20,6 +20,10 @@ final class ArgumentHints {
                 .filter(i -> program.getSubcommands().containsKey(args.get(i)))
                 .findFirst()
                 .orElse(-1);
+        if (at < 0 && !args.isEmpty() && args.get(0).matches("-[plmcI].*")) {
+            return Optional.of(
+                    "The flags of memcached come after serve. Try:\n\n    ringleader serve " + String.join(" ", args));
+        }
         if (at < 0 || at > 0 && !args.get(0).startsWith("-")) {
             return Optional.empty();
         }
@@ -36,6 +40,7 @@ final class ArgumentHints {
         if (takesConfig
                 && !hasConfig
                 && file >= 0
+                && words.stream().noneMatch(word -> word.matches("-[a-zA-Z].*")) // not for the flags of memcached
                 && command.positionalParameters().isEmpty()) {
             mistakes.add(name + " needs " + CONFIG + " before the configuration file.");
             words.add(file, CONFIG);
@@ -49,6 +54,11 @@ final class ArgumentHints {
             if (words.stream().noneMatch(word -> word.startsWith(option.longestName()))) {
                 words.add(option.longestName() + " " + option.paramLabel());
             }
+        }
+        if (name.equals("serve")
+                && words.contains(CONFIG)
+                && words.stream().noneMatch(word -> word.startsWith("--node"))) {
+            words.add("--node ID");
         }
         return mistakes.isEmpty()
                 ? Optional.empty()

@@ -71,6 +71,11 @@ public final class ConfigFile {
         return TextFile.read(file);
     }
 
+    /** Returns the text as a value for a configuration file, in quotes. */
+    public static String quoted(String text) {
+        return "\"" + Toml.tomlEscape(text) + "\"";
+    }
+
     /**
      * Reads and checks the text of a configuration file, like {@link #load}. The file itself need not exist. This
      * method does not read the {@code auth_file}, so the result contains no passwords.

@@ -49,8 +49,9 @@ public sealed interface Administration {
      * backup file.
      *
      * @param hasCasIds whether the first line of the reply ends with the last cas id of the partition
+     * @param onlyKeys whether to leave out the values
      */
-    record Backup(int partition, int holder, boolean hasCasIds) implements Administration {}
+    record Backup(int partition, int holder, boolean hasCasIds, boolean onlyKeys) implements Administration {}
 
     /**
      * {@code watch}: send the client a line for each event of these topics. The node reads no more commands from this
@@ -237,9 +238,10 @@ public sealed interface Administration {
                 && arguments.get(2).matches("\\d{1,5}")) {
             return new Hold(Integer.parseInt(arguments.get(1)), Integer.parseInt(arguments.get(2)));
         }
-        boolean hasCasIds = arguments.size() == 3 && arguments.get(2).equals("cas");
+        boolean onlyKeys = arguments.size() == 3 && arguments.get(2).equals("keys");
+        boolean hasCasIds = onlyKeys || (arguments.size() == 3 && arguments.get(2).equals("cas"));
         return isHeld && (arguments.size() == 2 || hasCasIds) && first.matches("\\d{1,5}")
-                ? new Backup(Integer.parseInt(first), Integer.parseInt(arguments.get(1)), hasCasIds)
+                ? new Backup(Integer.parseInt(first), Integer.parseInt(arguments.get(1)), hasCasIds, onlyKeys)
                 : error();
     }
 

@@ -7,7 +7,11 @@ import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
-import io.ringleader.cli.client.RingClient;
+import io.ringleader.backup.PartitionWriter;
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.store.KeyRecord;
+import java.util.function.Function;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Reason;
@@ -26,7 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Makes a backup of a cluster while it serves clients.
+ * Makes a backup of a cluster while it serves clients. A list of keys is made in the same way, without the values.
  *
  * <p>First, the replicas capture their partitions: each replica remembers its items as they are at that moment. Until
  * all partitions are captured, no transaction can begin. So the backup has either all writes of a transaction or none.
@@ -41,6 +45,7 @@ import java.util.TreeMap;
 public final class RunningCluster {
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int ATTEMPTS = 20;
+    private static final int SILENT_ATTEMPTS = 3;
     private static final long PAUSE_MILLIS = 1_000;
     /**
      * While the replicas capture their partitions, new transactions wait, but at most this long in the first attempt.
@@ -92,7 +97,15 @@ public final class RunningCluster {
         }
     }
 
-    private final ClusterConfig config;
+    /**
+     * What is made.
+     *
+     * @param name for messages
+     * @param request the last word of the command that asks for a partition
+     */
+    private record Job(String name, String request, Function<OutputStream, PartitionWriter> writer) {}
+
+    private final Members members;
     private final Outside outside;
     private final Optional<String> login;
     /**
@@ -105,24 +118,43 @@ public final class RunningCluster {
     /** For each partition, the replicas that have captured it. If the leader is among them, it is the first. */
     private final SortedMap<Integer, Deque<Source>> sources = new TreeMap<>();
 
+    private Job job;
+
     public RunningCluster(ClusterConfig config, Outside outside) {
-        this.outside = outside;
-        this.config = config;
-        login = NodeTarget.login(config);
+        this(Members.of(config, outside));
+    }
+
+    public RunningCluster(Members members) {
+        this.members = members;
+        outside = members.outside();
+        login = members.login();
     }
 
     /** Writes the backup into the file, and returns the number of items. */
     public long backUp(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
+        job = new Job("backup", "cas", BackupWriter::new);
+        return run(file, terminal);
+    }
+
+    /** Passes a {@link KeyRecord} for each item to a writer for the file. Each new beginning has a new writer. */
+    public void listKeys(SeekableByteChannel file, Function<OutputStream, PartitionWriter> writer, PrintWriter terminal)
+            throws IOException, InterruptedException {
+        job = new Job("list", "keys", writer);
+        run(file, terminal);
+    }
+
+    private long run(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
         for (int attempt = 1; true; attempt++) {
             long wallMillis = outside.wallMillis();
             try {
-                fixMoments();
-                return write(wallMillis, file, terminal);
+                Members.Found cluster = members.find();
+                fixMoments(cluster, terminal);
+                return write(cluster.name(), wallMillis, file, terminal);
             } catch (NodeLostException e) {
                 if (attempt == BACKUPS) {
                     throw e;
                 }
-                terminal.println("The backup begins again: " + e.getMessage() + ".");
+                terminal.println("The " + job.name() + " begins again: " + e.getMessage() + ".");
                 file.truncate(0);
             } finally {
                 closeAll();
@@ -131,9 +163,8 @@ public final class RunningCluster {
     }
 
     /** Lets the replicas capture their items as they are now. If this fails, tries again. */
-    private void fixMoments() throws IOException, InterruptedException {
-        RingClient ring = new RingClient(config, outside);
-        List<NodeTarget> nodes = ring.nodes(ring.inForce());
+    private void fixMoments(Members.Found cluster, PrintWriter terminal) throws IOException, InterruptedException {
+        List<NodeTarget> nodes = cluster.nodes();
         int heldMillis = HELD_MILLIS;
         for (int attempt = 1; true; attempt++) {
             List<NodeReport> reports = NodeTarget.ask(nodes, login, TIMEOUT_MILLIS);
@@ -143,12 +174,14 @@ public final class RunningCluster {
                     throw new IOException("no node serves");
                 }
                 // use another node in each attempt, because the previous one may not have reached all partitions
-                fixMoments(replicas(nodes, reports), serving.get(attempt % serving.size()), heldMillis);
+                fixMoments(replicas(cluster, reports), serving.get(attempt % serving.size()), heldMillis);
                 return;
             } catch (IOException e) {
                 closeAll();
                 if (attempt == ATTEMPTS) {
                     throw e;
+                } else if (attempt == SILENT_ATTEMPTS) {
+                    terminal.println("The " + job.name() + " waits for the cluster: " + Reason.of(e) + ".");
                 }
             }
             heldMillis = Math.min(2 * heldMillis, HELD_MAX_MILLIS);
@@ -163,13 +196,13 @@ public final class RunningCluster {
      * removed from the ring. It leads its partitions until other nodes have copied them. But the ring and the new
      * configuration file do not name node 4 any more, so this command does not ask it.
      */
-    private List<Replica> replicas(List<NodeTarget> nodes, List<NodeReport> reports) {
+    private List<Replica> replicas(Members.Found found, List<NodeReport> reports) {
         List<Replica> replicas = new ArrayList<>();
-        ClusterFacts cluster = new ClusterReport(reports, Optional.of(config.ringRecord())).facts(Optional.empty());
+        ClusterFacts cluster = new ClusterReport(reports, Optional.of(found.ring())).facts(Optional.empty());
         for (ClusterFacts.Partition each : cluster.partitions()) {
             int partition = each.partition();
             sources.put(partition, new ArrayDeque<>());
-            nodes.stream()
+            found.nodes().stream()
                     .filter(node -> reports.stream()
                             .anyMatch(report -> report.id() == node.id() && report.hasReplica(partition)))
                     .forEach(node -> replicas.add(new Replica(partition, node, node.id() == each.leader())));
@@ -255,9 +288,13 @@ public final class RunningCluster {
         NodeTarget node = replica.node();
         NodeConnection connection = connect(node);
         try {
-            String line = connection.ask("backup " + replica.partition() + " " + holder + " cas");
+            String line = connection.ask("backup " + replica.partition() + " " + holder + " " + job.request());
             String[] words = line.split(" ");
-            if (!words[0].equals("PARTITION")) {
+            if (line.equals("ERROR") && replica.leads() && job.request().equals("keys")) {
+                connection.close();
+                throw new CommandFailedException(
+                        "the node at " + node.name() + " runs a release before 0.4.0, which cannot list its keys.");
+            } else if (!words[0].equals("PARTITION")) {
                 throw new IOException(node.name() + " answers " + line);
             }
             long lastCas = Long.parseLong(words[4]);
@@ -275,14 +312,14 @@ public final class RunningCluster {
         }
     }
 
-    private long write(long wallMillis, SeekableByteChannel file, PrintWriter terminal) throws IOException {
+    private long write(String cluster, long wallMillis, SeekableByteChannel file, PrintWriter terminal) throws IOException {
         long expected = sources.values().stream()
                 .mapToLong(replicas -> replicas.peek().items())
                 .sum();
         OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20);
-        Progress progress = new Progress("backup");
-        BackupWriter backup = new BackupWriter(out);
-        backup.begin(config.name(), wallMillis);
+        Progress progress = new Progress(job.name());
+        PartitionWriter backup = job.writer().apply(out);
+        backup.begin(cluster, wallMillis);
         Runnable shown = () -> progress.show(Math.min(backup.items(), expected - 1), expected, backup.items());
         for (Deque<Source> replicas : sources.values()) {
             out.flush();
@@ -294,7 +331,7 @@ public final class RunningCluster {
                     throw failure.get();
                 }
                 terminal.println(
-                        "The backup reads from " + replicas.peek().node().name() + " now, because "
+                        "The " + job.name() + " reads from " + replicas.peek().node().name() + " now, because "
                                 + failure.get().getMessage() + ".");
                 out.flush();
                 file.truncate(begin);
@@ -309,7 +346,7 @@ public final class RunningCluster {
     }
 
     /** Copies a partition from this replica. Returns the failure if the replica cannot send the whole partition. */
-    private static Optional<NodeLostException> copy(Source source, BackupWriter backup, Runnable shown)
+    private static Optional<NodeLostException> copy(Source source, PartitionWriter backup, Runnable shown)
             throws IOException {
         backup.beginPartition(source.partition(), source.index(), source.lastCas());
         try {

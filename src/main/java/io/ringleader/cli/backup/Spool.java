@@ -10,16 +10,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A temporary file for a backup on its way through a pipe. A pipe alone is not enough: {@code backup} discards a part
- * of its output if a node dies, and {@code restore} verifies a whole backup before it stores the first item.
+ * A temporary file for a list of keys, or for a backup on its way through a pipe. A pipe alone is not enough:
+ * {@code backup} discards a part of its output if a node dies, and {@code restore} verifies a whole backup before it
+ * stores the first item.
  */
-final class Spool {
+public final class Spool {
     private Spool() {}
 
     /**
      * Opens a private file in {@code $TMPDIR}. The file has no name, so it disappears even if the process is killed.
      */
-    static FileChannel open() throws IOException {
+    public static FileChannel open() throws IOException {
         return FileChannel.open(
                 Files.createTempFile(directory(), "ringleader", ".backup"),
                 StandardOpenOption.READ,
@@ -28,7 +29,7 @@ final class Spool {
     }
 
     /** Reads the file from its beginning. Do not close the stream, because that would close the file. */
-    static InputStream read(FileChannel spool) throws IOException {
+    public static InputStream read(FileChannel spool) throws IOException {
         return new BufferedInputStream(Channels.newInputStream(spool.position(0)), 1 << 20);
     }
 

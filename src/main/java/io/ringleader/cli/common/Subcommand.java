@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** A command of {@code ringleader} that returns an exit code. */
@@ -26,6 +27,11 @@ public abstract class Subcommand implements Callable<Integer> {
     /** Standard error. It is flushed like {@link #out}. */
     protected final PrintWriter err() {
         return new PlainWriter(spec.commandLine().getErr());
+    }
+
+    /** The arguments of this command, as the user has given them. */
+    protected final ParseResult parsed() {
+        return spec.commandLine().getParseResult();
     }
 
     /** Returns an exception for the caller to throw. The command then prints its usage and ends with exit code 2. */

@@ -10,6 +10,7 @@ import io.ringleader.config.NodeConfig;
 import io.ringleader.http.HttpPort;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopFailureHandler;
 import io.ringleader.loop.Reason;
 import io.ringleader.loop.SystemClock;
 import io.ringleader.loop.ThreadLoop;
@@ -21,6 +22,7 @@ import io.ringleader.net.TcpNetwork;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
 import io.ringleader.node.cluster.Healing;
+import io.ringleader.node.status.NodeFacts;
 import io.ringleader.storage.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,6 +38,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +60,8 @@ public final class NodeProcess implements AutoCloseable {
     /** How long {@link #stop} waits for the disk. */
     private static final long CLOSE_MILLIS = 1_000;
 
-    /** The configuration before its limits were lowered. */
-    private final ClusterConfig written;
-
+    private final boolean isAlone;
+    private final LoopFailureHandler onFailure;
     private final NodeConfig self;
     private final long stopMillis;
     private final DataDirectory directory;
@@ -79,9 +81,12 @@ public final class NodeProcess implements AutoCloseable {
     /**
      * Opens the data directory and creates the node. The node does nothing until {@link #start}.
      *
+     * @param isAlone whether the node opens no port for peers
+     * @param onFailure called if a loop fails because of a bug or a broken disk. It must stop the node
      * @throws IOException if the node cannot start; the message says why
      */
-    static NodeProcess open(ClusterConfig written, NodeConfig self) throws IOException {
+    public static NodeProcess open(
+            ClusterConfig written, NodeConfig self, boolean isAlone, LoopFailureHandler onFailure) throws IOException {
         Descriptors descriptors = Descriptors.of(
                 Descriptors.maxOfProcess(),
                 written.nodes().size() - 1,
@@ -93,20 +98,25 @@ public final class NodeProcess implements AutoCloseable {
                     config,
                     directory.disk(),
                     SystemClock.INSTANCE,
-                    () -> new NodeProcess(written, config, self, descriptors, directory));
+                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure));
         } catch (ItemHeap.TooSmall e) {
             throw new IOException(Resources.describe(e, written, self), e);
+        } catch (IOException e) {
+            directory.close();
+            throw e;
         }
     }
 
     private NodeProcess(
-            ClusterConfig written,
             ClusterConfig config,
             NodeConfig self,
             Descriptors descriptors,
-            DataDirectory directory)
+            DataDirectory directory,
+            boolean isAlone,
+            LoopFailureHandler onFailure)
             throws IOException {
-        this.written = written;
+        this.isAlone = isAlone;
+        this.onFailure = onFailure;
         this.self = self;
         this.directory = directory;
         stopMillis = config.timeouts().stopMillis();
@@ -128,7 +138,7 @@ public final class NodeProcess implements AutoCloseable {
                 clientLoop,
                 clientNetwork,
                 raftLoop,
-                peerNetwork,
+                isAlone ? new NoPeers() : peerNetwork,
                 logLoop,
                 storeLoop,
                 snapshotLoop,
@@ -167,7 +177,16 @@ public final class NodeProcess implements AutoCloseable {
                     descriptors.forHttp(config.limits().maxConnections()),
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
         }
-        node.start(); // last, because clients wait from now on until the loops run
+        listen(); // last, because clients wait from now on until the loops run
+    }
+
+    private void listen() throws IOException {
+        try {
+            node.start();
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
     }
 
     private static Threads threads(ClusterConfig config) {
@@ -194,7 +213,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private SelectorLoop selectorLoop(String name) throws IOException {
-        SelectorLoop loop = new SelectorLoop(name, this::stopAtOnce);
+        SelectorLoop loop = new SelectorLoop(name, onFailure);
         selectorLoops.add(loop);
         return loop;
     }
@@ -208,13 +227,13 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private ThreadLoop threadLoop(String name) {
-        ThreadLoop loop = new ThreadLoop(name, this::stopAtOnce);
+        ThreadLoop loop = new ThreadLoop(name, onFailure);
         threadLoops.add(loop);
         return loop;
     }
 
     private DiskLoop diskLoop(String name, SelectorLoop host) {
-        diskLoop = new DiskLoop(name, host, this::stopAtOnce);
+        diskLoop = new DiskLoop(name, host, onFailure);
         return diskLoop;
     }
 
@@ -257,17 +276,17 @@ public final class NodeProcess implements AutoCloseable {
                 limits.budgets().pooledBytes());
     }
 
-    void start() {
+    public void start() {
         threadLoops.forEach(ThreadLoop::start);
         if (diskLoop != null) {
             diskLoop.start();
         }
         selectorLoops.forEach(SelectorLoop::start);
         log.info(
-                "Node {} serves memcached clients at {} and peers at {}, data in {}",
+                "Node {} serves memcached clients at {}{}, data in {}",
                 self.id(),
                 self.client(),
-                self.peer(),
+                isAlone ? "" : " and peers at " + self.peer(),
                 directory.path());
         self.httpToReach().ifPresent(address -> log.info("See the cluster at http://{}/", address));
     }
@@ -277,18 +296,9 @@ public final class NodeProcess implements AutoCloseable {
         node.setUsers(passwords);
     }
 
-    private void stopAtOnce(String loop, Throwable cause) {
-        if (cause instanceof ItemHeap.TooSmall tooSmall) {
-            log.error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, written, self));
-            LogOutput.finish();
-            Runtime.getRuntime().halt(1);
-        }
-        log.error(
-                "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
-                loop,
-                cause);
-        LogOutput.finish();
-        Runtime.getRuntime().halt(EXIT_LOOP_FAILED);
+    /** Passes the facts about the node to {@code onDone}, on a loop of the node. Any thread may call this. */
+    public void inspect(Consumer<NodeFacts> onDone) {
+        node.inspect(onDone);
     }
 
     /**

@@ -1,6 +1,16 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Subcommand;
+import io.ringleader.node.cluster.Cluster;
+import io.ringleader.storage.ClusterFile;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import io.ringleader.cli.common.Version;
 import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
@@ -16,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,20 +35,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
-/** {@code ringleader serve}: runs one node of a cluster until it is told to stop. */
+/** {@code ringleader serve}: runs one node until it is told to stop. */
 @Command(
         name = "serve",
-        description = "Runs one node of a cluster, until SIGTERM or Ctrl-C.",
+        description = {
+            "Runs one node, until SIGTERM or Ctrl-C.",
+            "With --config and --node, the node belongs to a cluster. Otherwise it is a single node, which takes the"
+                    + " other options."
+        },
+        sortOptions = false,
         mixinStandardHelpOptions = true)
-public final class ServeCommand implements Callable<Integer> {
+public final class ServeCommand extends Subcommand {
     /** After a signal, the exit code is this plus the number of the signal, as in shells. */
     private static final int EXIT_BY_SIGNAL = 128;
 
-    @Option(names = "--config", required = true, paramLabel = "FILE", description = "The cluster's configuration file.")
+    private static final Set<String> WITH_A_FILE = Set.of("--config", "--node", "--exit-with-parent");
+
+    @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
 
-    @Option(names = "--node", required = true, paramLabel = "ID", description = "Which of its nodes this one is.")
-    private int id;
+    @Option(names = "--node", paramLabel = "ID", description = "Which of its nodes this one is.")
+    private Integer id;
+
+    @Mixin
+    private SingleNode single;
 
     @Option(names = "--exit-with-parent", hidden = true, description = "Exit when standard input ends.")
     private boolean exitWithParent;
@@ -50,27 +69,72 @@ public final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
+        if ((file == null) != (id == null)) {
+            throw wrongArguments("Missing required option: " + (file == null ? "'--config=FILE'" : "'--node=ID'"));
+        }
+        return file == null ? serveAlone() : serveInCluster();
+    }
+
+    private int serveInCluster() throws ConfigException, InterruptedException {
+        for (OptionSpec option : parsed().matchedOptions()) {
+            if (!WITH_A_FILE.contains(option.longestName())) {
+                return refuse(option.shortestName() + " is only for a node without --config. Write the setting into "
+                        + file + " instead.");
+            }
+        }
         ClusterConfig config = ConfigFile.load(file);
         NodeConfig self = config.node(id)
                 .orElseThrow(() -> new CommandFailedException(file + " has no node " + id + "; its nodes are "
                         + config.nodes().stream().map(NodeConfig::id).toList() + ". If node " + id
                         + " is leaving the cluster, start it with its old file until it may be stopped."));
+        return serve(config, self, config.warnings().stream().map(ConfigProblem::toString).toList());
+    }
+
+    private int serveAlone() throws InterruptedException {
+        ClusterConfig config;
+        List<String> warnings;
+        try {
+            warnings = new ArrayList<>(MemcachedFlags.check(parsed()));
+            config = single.config();
+        } catch (IllegalArgumentException e) {
+            return refuse(e.getMessage());
+        }
+        if (single.printsConfig) {
+            out().append(single.text(config.nodes().get(0).data().toString())).flush();
+            return ExitCode.OK;
+        }
+        warnings.addAll(SingleNode.warnings(config));
+        return serve(config, config.node(SingleNode.ID).orElseThrow(), warnings);
+    }
+
+    /** Does not print the usage, which would hide the sentence. */
+    private int refuse(String sentence) {
+        err().println("ringleader: " + sentence);
+        return ExitCode.USAGE;
+    }
+
+    private int serve(ClusterConfig config, NodeConfig self, List<String> warnings) throws InterruptedException {
         LogOutput.install();
         handleSignals(config.clientAccess());
-        log().info("Node {} of cluster {} starts: {}", id, config.name(), Version.text());
+        log().info("Node {} of cluster {} starts: {}", self.id(), config.name(), Version.text());
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
-        for (ConfigProblem warning : config.warnings()) {
-            log().warn("{}", warning);
-        }
+        warnings.forEach(warning -> log().warn("{}", warning));
         try {
             refuseFirstFormats(config, self);
+            if (file == null) {
+                requireAlone(self.data());
+            }
             NodeConfig listening = self.listeningAsAnnounced(ListenAddress::isOnlyIpv6);
-            NodeProcess opened = NodeProcess.open(config.withNode(listening), listening);
+            NodeProcess opened = NodeProcess.open(
+                    config.withNode(listening),
+                    listening,
+                    file == null,
+                    (loop, cause) -> stopAtOnce(config, self, loop, cause));
             opened.start();
             node.complete(opened);
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
-            throw new CommandFailedException("Node " + id + " cannot start. " + Reason.of(e));
+            throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e));
         }
         if (exitWithParent) {
             Thread watcher = new Thread(ServeCommand::exitAtEndOfInput, "parent-watch");
@@ -79,6 +143,38 @@ public final class ServeCommand implements Callable<Integer> {
         }
         new CountDownLatch(1).await();
         return ExitCode.OK;
+    }
+
+    /**
+     * Suppose a single node has grown into a cluster, and an old script starts it without the file again. The node
+     * would reach no other node, and could serve nothing.
+     */
+    private static void requireAlone(Path data) throws IOException {
+        if (Files.exists(data.resolve("cluster.toml"))) {
+            throw new IOException(data + " has the cluster of \"ringleader local\". Choose another --data.");
+        }
+        List<Integer> nodes = ClusterFile.read(new FileDisk(data))
+                .filter(found -> found.clusterId() != 0)
+                .map(found -> Cluster.decode(found.ring()).ring().nodeIds())
+                .orElse(List.of());
+        if (nodes.size() > 1) {
+            throw new IOException(data + " belongs to a cluster of the nodes " + nodes
+                    + ". Start the node with --config and --node, or choose another --data.");
+        }
+    }
+
+    private static void stopAtOnce(ClusterConfig config, NodeConfig self, String loop, Throwable cause) {
+        if (cause instanceof ItemHeap.TooSmall tooSmall) {
+            log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
+            LogOutput.finish();
+            Runtime.getRuntime().halt(1);
+        }
+        log().error(
+                "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
+                loop,
+                cause);
+        LogOutput.finish();
+        Runtime.getRuntime().halt(NodeProcess.EXIT_LOOP_FAILED);
     }
 
     /**

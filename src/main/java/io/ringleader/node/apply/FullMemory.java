@@ -29,8 +29,9 @@ final class FullMemory {
         loggedNanos = nowNanos;
         log.warn(
                 "A node is full. Partition {} holds {} bytes of items and may hold {} now. All partitions of this node hold {} bytes."
-                        + " Commands that need more are answered \"out of memory\". Delete items, let them expire, or give all nodes more"
-                        + " memory.",
+                        + " Commands that need more are answered \"out of memory\". \"ringleader keys\" shows which keys"
+                        + " take the room, and \"ringleader delete --prefix\" deletes them. Or let items expire, name"
+                        + " caches under [cache] prefixes, or give all nodes more memory.",
                 partition,
                 usedBytes,
                 maxBytes,

@@ -170,6 +170,9 @@ public final class ClusterEntry {
 
     private void compareWithFile() {
         RingRecord file = config.ringRecord();
+        if (file.nodes().size() == 1 && file.nodeIds().equals(newest.nodeIds())) {
+            return; // no other node needs the addresses of a single node, so they may change
+        }
         if (file.version() > newest.version()) {
             log.info(
                     "Ring {} is in force. The configuration file describes ring {}. To change to it, use"

@@ -5,6 +5,8 @@ import io.ringleader.config.Limits;
 import io.ringleader.loop.Clock;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
+import io.ringleader.raft.EntryType;
+import java.util.List;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.RaftConfig;
@@ -72,7 +74,15 @@ public final class RaftFactory {
         return servers.getAsLong();
     }
 
+    /** If no other server can lead, the election timeout of the replica is already over when the replica starts. */
     Raft start(int partition, PersistentState found) {
-        return new Raft(found, config, timeouts, clock.monotonicNanos(), observers.apply(partition));
+        long waitedNanos = isOnlyVoter(found) ? config.electionTimeoutMaxNanos() : 0;
+        return new Raft(found, config, timeouts, clock.monotonicNanos() - waitedNanos, observers.apply(partition));
+    }
+
+    /** Only a committed configuration counts. Otherwise a former voter could still lead, and have a lease. */
+    private static boolean isOnlyVoter(PersistentState found) {
+        return found.configuration().servers().equals(List.of(found.server()))
+                && found.entries().stream().noneMatch(entry -> entry.type() == EntryType.CONFIGURATION);
     }
 }

@@ -1,0 +1,83 @@
+package io.ringleader.cli.client;
+
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the nodes of a running cluster, from the addresses that the user has given.
+ *
+ * @param name the name that the cluster must have; empty if the user has given only addresses
+ * @param login see {@link NodeConnection}
+ */
+public record Members(Optional<String> name, List<NodeTarget> given, Optional<String> login, Outside outside) {
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    /** @param nodes sorted by id; some of them may be down */
+    public record Found(String name, RingRecord ring, List<NodeTarget> nodes) {}
+
+    public static Members of(ClusterConfig config, Outside outside) {
+        return new Members(
+                Optional.of(config.name()),
+                NodeTarget.of(config.ringRecord(), outside),
+                NodeTarget.login(config),
+                outside);
+    }
+
+    /**
+     * Asks the given nodes for the ring in force, and adds the other nodes of this ring.
+     *
+     * <p>The addresses of the ring count only if the ring has a given address, too. Suppose the user names a copy of a
+     * machine for a test, or a port that a container publishes: the addresses in the ring then lead to another cluster.
+     *
+     * @throws CommandFailedException if no node knows the ring, or if a node belongs to another cluster
+     */
+    public Found find() throws InterruptedException {
+        List<NodeReport> reports = NodeTarget.ask(given, login, TIMEOUT_MILLIS);
+        RingRecord ring = NodeReport.ringOf(reports)
+                .orElseThrow(() -> new CommandFailedException("no node knows the ring: "
+                        + reports.stream().map(Members::whyNoRing).collect(Collectors.joining("; "))));
+        String cluster = nameOf(reports);
+        Map<Integer, NodeTarget> nodes = new TreeMap<>();
+        given.stream().filter(node -> node.id() != 0).forEach(node -> nodes.put(node.id(), node));
+        List<NodeTarget> ofRing = NodeTarget.of(ring, outside);
+        if (ofRing.stream().anyMatch(this::isGiven)) {
+            ofRing.forEach(node -> nodes.put(node.id(), node));
+        }
+        for (int i = 0; i < given.size(); i++) {
+            NodeReport report = reports.get(i);
+            if (report.ring().isPresent()) {
+                NodeTarget node = given.get(i);
+                nodes.put(report.id(), new NodeTarget(report.id(), node.name(), node.address(), outside));
+            }
+        }
+        return new Found(cluster, ring, List.copyOf(nodes.values()));
+    }
+
+    private static String whyNoRing(NodeReport node) {
+        return (node.id() == 0 ? "" : "node " + node.id() + " at ") + node.address() + ": "
+                + node.problem().orElse(node.id() == 0 ? "it is not Ringleader" : "it has not joined a cluster yet");
+    }
+
+    private boolean isGiven(NodeTarget member) {
+        return given.stream().anyMatch(node -> node.resolved().equals(member.resolved()));
+    }
+
+    private String nameOf(List<NodeReport> reports) {
+        String expected = name.orElse(null);
+        for (NodeReport report : reports) {
+            String found = report.settings().get("cluster_name");
+            if (expected != null && found != null && !found.equals(expected)) {
+                throw new CommandFailedException("the node at " + report.address() + " belongs to the cluster " + found
+                        + ", not to the cluster " + expected + ". Correct the addresses.");
+            }
+            expected = expected == null ? found : expected;
+        }
+        return expected == null ? "" : expected;
+    }
+}

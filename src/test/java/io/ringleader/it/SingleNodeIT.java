@@ -1,0 +1,99 @@
+package io.ringleader.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A node that starts without a configuration file. */
+@Timeout(240)
+class SingleNodeIT {
+    private static final int KEYS = 100;
+
+    @RegisterExtension
+    final Processes processes = Processes.untilEndOfTest();
+
+    private final Path directory = processes.directory();
+    private final Path file = directory.resolve("main.toml");
+    private final List<ProcessNode> nodes = new ArrayList<>();
+
+    private List<String> withoutAFile(int port, String... more) {
+        List<String> command = Processes.java(256, "serve", "-p", "" + port, "-m", "32", "--exit-with-parent");
+        command.addAll(List.of("--data", directory.resolve("data1").toString()));
+        command.addAll(List.of(more));
+        return command;
+    }
+
+    private static void awaitAllKeys(ProcessNode node) {
+        Await.untilPasses(node + " has all keys", Duration.ofSeconds(60), () -> {
+            try (SocketClient client = node.connect()) {
+                for (int i = 0; i < KEYS; i++) {
+                    assertThat(client.get("kept:" + i)).contains("value " + i);
+                }
+            }
+        });
+    }
+
+    private void fill(int port) throws IOException {
+        Await.untilPasses("the node listens", Duration.ofSeconds(60), () -> new SocketClient(port).close());
+        try (SocketClient client = new SocketClient(port)) {
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(client.set("kept:" + i, "value " + i)).isEqualTo("STORED");
+                assertThat(client.set("old:" + i, "x")).isEqualTo("STORED");
+            }
+        }
+    }
+
+    /** Changes the printed file as docs/operations.md says. */
+    private void writeFileOfThreeNodes(String printed) throws IOException {
+        StringBuilder text = new StringBuilder(printed.replace("replicas = 1", "replicas = 3")
+                .replace("version = 1", "version = 2")
+                .replace("127.0.0.1:12211", "127.0.0.1:" + nodes.get(0).peerPort));
+        for (ProcessNode node : nodes.subList(1, 3)) {
+            text.append("[[node]]\nid = %d\nclient = \"127.0.0.1:%d\"\npeer = \"127.0.0.1:%d\"\ndata = \"%s\"\n"
+                    .formatted(node.id, node.clientPort, node.peerPort, node.data));
+        }
+        Files.writeString(file, text);
+    }
+
+    @Test
+    void itGrowsIntoAClusterWithItsData() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            nodes.add(new ProcessNode(id, directory, file, processes));
+        }
+        ProcessNode first = nodes.get(0);
+        Process alone = processes.start(withoutAFile(first.clientPort), directory.resolve("alone.log"));
+        fill(first.clientPort);
+        assertThat(processes
+                        .ringleader("delete", "--node", "127.0.0.1:" + first.clientPort, "--prefix", "old:", "--yes")
+                        .with(0))
+                .endsWith("Deleted 100 keys.\n");
+        writeFileOfThreeNodes(
+                processes.run(withoutAFile(first.clientPort, "--print-config")).with(0));
+        Processes.kill(alone);
+
+        for (ProcessNode node : nodes) {
+            node.start();
+        }
+        awaitAllKeys(first);
+        nodes.forEach(node -> node.awaitLog("serves memcached clients"));
+        processes.ringleader("apply", "--wait", file.toString()).with(0);
+        first.kill();
+
+        awaitAllKeys(nodes.get(2));
+        assertThat(processes.ringleader("keys", "--config", file.toString()).with(0))
+                .containsPattern("kept: +100 +[\\d,]+ +100\n")
+                .doesNotContain("old:");
+        assertThat(processes.run(withoutAFile(first.clientPort)).with(1))
+                .contains("belongs to a cluster of the nodes [1, 2, 3]");
+    }
+}
