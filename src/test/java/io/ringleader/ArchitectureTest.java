@@ -102,6 +102,7 @@ class ArchitectureTest {
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli.bench", List.of("loop", "config", "bench", "cli.common"));
         arrows.put("cli", and(belowCli, "bench"));
+        arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());
         arrows.put("lab.linearizability", List.of());
         arrows.put("lab.spec", List.of("raft"));
@@ -286,6 +287,7 @@ class ArchitectureTest {
                         "io.ringleader.net.DiskLoop",
                         "io.ringleader.storage.GradualDeletion",
                         "io.ringleader.bench.",
+                        "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(THREADS));
@@ -302,6 +304,7 @@ class ArchitectureTest {
                         "io.ringleader.net.DiskLoop",
                         "io.ringleader.net.Acceptor",
                         "io.ringleader.bench.",
+                        "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
                 .accessTargetWhere(describe("it reads a clock", ArchitectureTest::readsAClock)));
@@ -317,6 +320,7 @@ class ArchitectureTest {
                         "io.ringleader.config.TextFile",
                         "io.ringleader.net.LocalSockets",
                         "io.ringleader.lab.sim.workload.Backups",
+                        "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(FILES));
@@ -329,6 +333,7 @@ class ArchitectureTest {
                         "io.ringleader.net.",
                         "io.ringleader.lab.sim.Terminal",
                         "io.ringleader.bench.",
+                        "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(describe("are sockets", ArchitectureTest::isSocket)));

@@ -20,9 +20,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import io.ringleader.QuietLog;
 
 /** Lists and deletes keys in a simulated cluster with more nodes than replicas. */
 @Tag("long")
+@ExtendWith(QuietLog.class)
 class KeysInAClusterTest {
     private final StringWriter notes = new StringWriter();
     private final PrintWriter terminal = new PrintWriter(notes, true);

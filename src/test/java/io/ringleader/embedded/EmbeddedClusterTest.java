@@ -1,0 +1,70 @@
+package io.ringleader.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.QuietLog;
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Tag("long")
+@Timeout(180)
+@ExtendWith(QuietLog.class)
+class EmbeddedClusterTest {
+    private static SocketClient connect(EmbeddedCluster cluster, int node) throws IOException {
+        return new SocketClient(cluster.addresses().get(node - 1).getPort());
+    }
+
+    @Test
+    void threeNodesKeepAValueWhenTheLeaderStops() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(3);
+                SocketClient client = connect(cluster, 2)) {
+            assertThat(client.set("a", "1")).isEqualTo("STORED");
+            cluster.stop(1);
+            assertThatThrownBy(() -> connect(cluster, 1)).isInstanceOf(ConnectException.class);
+            assertThat(client.get("a")).contains("1");
+            assertThatThrownBy(() -> cluster.stop(4)).hasMessage("There is no node 4; the nodes are [1, 2, 3].");
+        }
+    }
+
+    /** Large values make the node delete large files, which has a thread of its own. */
+    @Test
+    void aClosedClusterLeavesNoThreadAndNoFileEvenIfTheTestWasInterrupted() throws IOException {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        EmbeddedCluster cluster = EmbeddedCluster.start(1);
+        try (cluster;
+                SocketClient client = connect(cluster, 1)) {
+            for (int i = 0; i < 60; i++) {
+                assertThat(client.set("a", "x".repeat(1_000_000))).isEqualTo("STORED");
+            }
+            assertThat(cluster.directory).isNotEmptyDirectory();
+            Thread.currentThread().interrupt();
+        }
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(Thread.getAllStackTraces().keySet()).isSubsetOf(before);
+        assertThat(cluster.directory).doesNotExist();
+        cluster.close();
+    }
+
+    @Test
+    void twoClustersShareNoData() throws IOException {
+        try (EmbeddedCluster one = EmbeddedCluster.start(1);
+                EmbeddedCluster other = EmbeddedCluster.start(1);
+                SocketClient ofOne = connect(one, 1);
+                SocketClient ofOther = connect(other, 1)) {
+            assertThat(ofOne.set("a", "1")).isEqualTo("STORED");
+            assertThat(ofOther.get("a")).isEmpty();
+        }
+    }
+
+    @Test
+    void twoNodesAreRefused() {
+        assertThatThrownBy(() -> EmbeddedCluster.start(2)).hasMessageContaining("1 or 3 nodes");
+    }
+}
