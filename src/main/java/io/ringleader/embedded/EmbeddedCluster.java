@@ -115,7 +115,8 @@ public final class EmbeddedCluster implements AutoCloseable {
         for (NodeConfig node : config.nodes()) {
             boolean isAlone = config.nodes().size() == 1;
             running.put(
-                    node.id(), NodeProcess.open(config, node, isAlone, (loop, cause) -> failed(node.id(), loop, cause)));
+                    node.id(),
+                    NodeProcess.open(config, node, isAlone, (loop, cause) -> failed(node.id(), loop, cause)));
         }
         running.values().forEach(NodeProcess::start);
     }

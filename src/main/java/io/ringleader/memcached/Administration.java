@@ -239,7 +239,8 @@ public sealed interface Administration {
             return new Hold(Integer.parseInt(arguments.get(1)), Integer.parseInt(arguments.get(2)));
         }
         boolean onlyKeys = arguments.size() == 3 && arguments.get(2).equals("keys");
-        boolean hasCasIds = onlyKeys || (arguments.size() == 3 && arguments.get(2).equals("cas"));
+        boolean hasCasIds =
+                onlyKeys || (arguments.size() == 3 && arguments.get(2).equals("cas"));
         return isHeld && (arguments.size() == 2 || hasCasIds) && first.matches("\\d{1,5}")
                 ? new Backup(Integer.parseInt(first), Integer.parseInt(arguments.get(1)), hasCasIds, onlyKeys)
                 : error();

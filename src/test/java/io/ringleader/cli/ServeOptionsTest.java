@@ -38,7 +38,12 @@ class ServeOptionsTest extends CommandHarness {
     }
 
     @ParameterizedTest
-    @CsvSource({"-l ::1, [::1]:11211", "-l [::1]:7, [::1]:7", "-p 8 -l localhost:7, localhost:7", "-p 12211, 127.0.0.1:12211"})
+    @CsvSource({
+        "-l ::1, [::1]:11211",
+        "-l [::1]:7, [::1]:7",
+        "-p 8 -l localhost:7, localhost:7",
+        "-p 12211, 127.0.0.1:12211"
+    })
     void theAddressHasTheFormsOfMemcached(String options, String address) throws ConfigException {
         assertThat(printed(options).nodes().get(0).client()).hasToString(address);
     }

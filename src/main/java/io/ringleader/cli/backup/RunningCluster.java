@@ -1,20 +1,19 @@
 package io.ringleader.cli.backup;
 
 import io.ringleader.backup.BackupWriter;
+import io.ringleader.backup.PartitionWriter;
 import io.ringleader.cli.admin.ClusterFacts;
 import io.ringleader.cli.admin.ClusterReport;
+import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
-import io.ringleader.backup.PartitionWriter;
-import io.ringleader.cli.client.Members;
 import io.ringleader.cli.common.CommandFailedException;
-import io.ringleader.store.KeyRecord;
-import java.util.function.Function;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Reason;
+import io.ringleader.store.KeyRecord;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Makes a backup of a cluster while it serves clients. A list of keys is made in the same way, without the values.
@@ -312,7 +312,8 @@ public final class RunningCluster {
         }
     }
 
-    private long write(String cluster, long wallMillis, SeekableByteChannel file, PrintWriter terminal) throws IOException {
+    private long write(String cluster, long wallMillis, SeekableByteChannel file, PrintWriter terminal)
+            throws IOException {
         long expected = sources.values().stream()
                 .mapToLong(replicas -> replicas.peek().items())
                 .sum();
@@ -330,9 +331,9 @@ public final class RunningCluster {
                 if (replicas.isEmpty()) {
                     throw failure.get();
                 }
-                terminal.println(
-                        "The " + job.name() + " reads from " + replicas.peek().node().name() + " now, because "
-                                + failure.get().getMessage() + ".");
+                terminal.println("The " + job.name() + " reads from "
+                        + replicas.peek().node().name() + " now, because "
+                        + failure.get().getMessage() + ".");
                 out.flush();
                 file.truncate(begin);
                 backup.dropPartition();

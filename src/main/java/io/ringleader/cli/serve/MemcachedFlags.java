@@ -16,7 +16,8 @@ final class MemcachedFlags {
 
     private static final String IN_A_FILE = " in a configuration file; --print-config prints one.";
     private static final List<Flags> ALL = List.of(
-            new Flags("-t= --threads= -N= --napi-ids=", true, "A node chooses its threads by the number of processors."),
+            new Flags(
+                    "-t= --threads= -N= --napi-ids=", true, "A node chooses its threads by the number of processors."),
             new Flags("-v --verbose", true, "RINGLEADER_LOG_LEVEL=debug makes the log say more."),
             new Flags("-f= --slab-growth-factor= -n= --slab-min-size=", true, "Ringleader has no slabs."),
             new Flags("-M --disable-evictions", true, "A node evicts only the items that --cache-prefix names."),
@@ -70,7 +71,9 @@ final class MemcachedFlags {
         for (Flags flags : ALL) {
             for (String name : flags.names.replace("=", "").split(" ")) {
                 OptionSpec option = parsed.matchedOption(name);
-                if (option == null || (flags.names.startsWith("-U") && option.stringValues().equals(List.of("0")))) {
+                if (option == null
+                        || (flags.names.startsWith("-U")
+                                && option.stringValues().equals(List.of("0")))) {
                     continue;
                 } else if (!flags.isIgnored) {
                     throw new IllegalArgumentException(name + " is a flag of memcached only. " + flags.sentence);

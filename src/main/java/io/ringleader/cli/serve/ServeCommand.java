@@ -3,14 +3,6 @@ package io.ringleader.cli.serve;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
-import io.ringleader.node.cluster.Cluster;
-import io.ringleader.storage.ClusterFile;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.OptionSpec;
 import io.ringleader.cli.common.Version;
 import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
@@ -20,11 +12,17 @@ import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
+import io.ringleader.node.cluster.Cluster;
+import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.FirstFormats;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -33,6 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** {@code ringleader serve}: runs one node until it is told to stop. */
@@ -48,6 +48,9 @@ import picocli.CommandLine.Option;
 public final class ServeCommand extends Subcommand {
     /** After a signal, the exit code is this plus the number of the signal, as in shells. */
     private static final int EXIT_BY_SIGNAL = 128;
+
+    /** The data does not fit into the heap. Another start with the same heap would fail, too. */
+    private static final int EXIT_HEAP_TOO_SMALL = 4;
 
     private static final Set<String> WITH_A_FILE = Set.of("--config", "--node", "--exit-with-parent");
 
@@ -87,7 +90,10 @@ public final class ServeCommand extends Subcommand {
                 .orElseThrow(() -> new CommandFailedException(file + " has no node " + id + "; its nodes are "
                         + config.nodes().stream().map(NodeConfig::id).toList() + ". If node " + id
                         + " is leaving the cluster, start it with its old file until it may be stopped."));
-        return serve(config, self, config.warnings().stream().map(ConfigProblem::toString).toList());
+        return serve(
+                config,
+                self,
+                config.warnings().stream().map(ConfigProblem::toString).toList());
     }
 
     private int serveAlone() throws InterruptedException {
@@ -134,7 +140,8 @@ public final class ServeCommand extends Subcommand {
             node.complete(opened);
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
-            throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e));
+            err().println("ringleader: Node " + self.id() + " cannot start. " + Reason.of(e));
+            return e.getCause() instanceof ItemHeap.TooSmall ? EXIT_HEAP_TOO_SMALL : ExitCode.SOFTWARE;
         }
         if (exitWithParent) {
             Thread watcher = new Thread(ServeCommand::exitAtEndOfInput, "parent-watch");
@@ -167,12 +174,12 @@ public final class ServeCommand extends Subcommand {
         if (cause instanceof ItemHeap.TooSmall tooSmall) {
             log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
             LogOutput.finish();
-            Runtime.getRuntime().halt(1);
+            Runtime.getRuntime().halt(EXIT_HEAP_TOO_SMALL);
         }
         log().error(
-                "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
-                loop,
-                cause);
+                        "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
+                        loop,
+                        cause);
         LogOutput.finish();
         Runtime.getRuntime().halt(NodeProcess.EXIT_LOOP_FAILED);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.QuietLog;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.common.CommandFailedException;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import io.ringleader.QuietLog;
 
 /** Lists and deletes keys in a simulated cluster with more nodes than replicas. */
 @Tag("long")

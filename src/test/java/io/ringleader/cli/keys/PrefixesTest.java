@@ -25,8 +25,9 @@ class PrefixesTest {
             all = all.plus(key);
         }
         return Prefixes.largest(keys, all, most).stream()
-                .map(row -> " ".repeat(row.depth()) + KeyText.of(row.prefix()) + " " + row.totals().items() + " "
-                        + row.totals().bytes() + " " + row.totals().neverExpire())
+                .map(row -> " ".repeat(row.depth()) + KeyText.of(row.prefix()) + " "
+                        + row.totals().items() + " " + row.totals().bytes() + " "
+                        + row.totals().neverExpire())
                 .toList();
     }
 
