@@ -160,6 +160,15 @@ public final class NodeProcess implements AutoCloseable {
         // The first call of facts() loads libraries, which needs file descriptors. So call it now, because later all
         // descriptors may be in use.
         facts();
+        try {
+            listen(config, descriptors); // last, because clients wait from now on until the loops run
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void listen(ClusterConfig config, Descriptors descriptors) throws IOException {
         if (self.http().isPresent()) {
             http = new HttpPort(
                     self.id(),
@@ -177,16 +186,7 @@ public final class NodeProcess implements AutoCloseable {
                     descriptors.forHttp(config.limits().maxConnections()),
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
         }
-        listen(); // last, because clients wait from now on until the loops run
-    }
-
-    private void listen() throws IOException {
-        try {
-            node.start();
-        } catch (IOException e) {
-            close();
-            throw e;
-        }
+        node.start();
     }
 
     private static Threads threads(ClusterConfig config) {
