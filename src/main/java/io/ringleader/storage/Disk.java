@@ -47,6 +47,11 @@ public interface Disk {
         delete(path);
     }
 
+    /** Whether the file also has another name, for example in a backup of hard links. Then it must not be changed. */
+    default boolean hasOtherNames(String path) throws IOException {
+        return false;
+    }
+
     void syncDirectory(String directory) throws IOException;
 
     /** Returns the free space that the disk reports. The real free space may be smaller. */

@@ -160,6 +160,11 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public boolean hasOtherNames(String path) throws IOException {
+        return GradualDeletion.hasOtherNames(resolve(path));
+    }
+
+    @Override
     public void syncDirectory(String directory) throws IOException {
         try (FileChannel channel = openPatiently(directory)) {
             long call = calls.begin();

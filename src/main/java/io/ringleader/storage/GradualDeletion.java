@@ -67,7 +67,7 @@ final class GradualDeletion {
      * Whether the file has another name, for example in a backup that consists of hard links. Then the file must not be
      * shortened, because it is still in use under the other name.
      */
-    private static boolean hasOtherNames(Path path) throws IOException {
+    static boolean hasOtherNames(Path path) throws IOException {
         try {
             return !Files.getAttribute(path, "unix:nlink").equals(1);
         } catch (UnsupportedOperationException | IllegalArgumentException unknown) {

@@ -96,7 +96,7 @@ public final class LogListing {
                 return false;
             }
         }
-        return scan.finish().restIsZero() || listener.damage(name, scan.validEnd(), scan.describeDamage());
+        return scan.finish().endsCleanly() || listener.damage(name, scan.validEnd(), scan.describeDamage());
     }
 
     /**

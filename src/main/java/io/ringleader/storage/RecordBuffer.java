@@ -23,6 +23,10 @@ final class RecordBuffer {
      */
     private static final long MAX_BYTES = 1L << 30;
 
+    private static final int PAGE_BYTES = 4096;
+    /** The most zeros behind a batch. */
+    private static final int ZEROS_MAX_BYTES = RecordFormat.HEADER_BYTES + PAGE_BYTES;
+
     private static final byte NO_TYPE = 0;
     private static final byte[] NO_PAYLOAD = {};
 
@@ -79,8 +83,9 @@ final class RecordBuffer {
             throw new IllegalStateException("The write-ahead log has " + size + " bytes buffered and cannot take "
                     + length + " more; the limit is " + MAX_BYTES + ".");
         }
-        if (end > bytes.capacity()) {
-            bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), (int) Math.min(MAX_BYTES, Math.max(end, 2L * size))));
+        if (end + ZEROS_MAX_BYTES > bytes.capacity()) {
+            long capacity = Math.max(end + ZEROS_MAX_BYTES, Math.min(MAX_BYTES, 2L * size));
+            bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), (int) capacity));
         }
         // fill the padding with zeros: the buffer is reused, so it may still contain bytes of an earlier batch
         Arrays.fill(bytes.array(), size + RecordFormat.HEADER_BYTES + length, (int) end, (byte) 0);
@@ -97,6 +102,19 @@ final class RecordBuffer {
             RecordFormat.place(bytes, at, salt, sequence, batchStart + at, batchStart);
         }
         return bytes.duplicate().position(0).limit(size);
+    }
+
+    /**
+     * Returns the batch, ready to be written behind the records of this segment. Zeros follow the batch, because a
+     * reused file has old records there. The zeros are as long as a header, which marks the end of the log, and then
+     * fill the page. Otherwise the kernel might have to read the page before the write.
+     */
+    ByteBuffer placedAtEndOf(Segment segment) {
+        long start = segment.end();
+        long zerosEnd = (start + size + RecordFormat.HEADER_BYTES + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+        int length = (int) Math.max(size, Math.min(zerosEnd, segment.bytes()) - start);
+        Arrays.fill(bytes.array(), size, length, (byte) 0);
+        return placedAt(segment.salt(), segment.sequence(), start).limit(length);
     }
 
     /** Removes the records from this offset on. */

@@ -116,6 +116,7 @@ final class RecordFormat {
                 && offset - distance >= SegmentHeader.BYTES
                 && type(bytes, at) >= HARD_STATE
                 && type(bytes, at) <= DELETED
+                && bytes.getShort(at + ZERO_AT) == 0
                 && isPlacedAt(bytes, at, segment.salt(), segment.sequence(), offset);
     }
 

@@ -19,7 +19,7 @@ package io.ringleader.storage;
  *
  * {@link NodeRecovery} explains what "refuse to start" means. Why each decision is right:
  * <ul>
- *   <li>A segment gets its name after its header, its checkpoint and the zeros behind them are synced. So a crash never
+ *   <li>A segment gets its name after its header, its checkpoint and the bytes behind them are synced. So a crash never
  *       leaves a named file with a damaged header or checkpoint. An interrupted creation leaves a file whose name ends
  *       in {@code .tmp}, which recovery deletes.
  *   <li>Each header has the salt and the end of the previous segment. So recovery notices if a segment in the middle is
@@ -33,6 +33,7 @@ package io.ringleader.storage;
  *       The node has not acknowledged this batch yet, so recovery cuts it off. But suppose a later batch begins behind
  *       the damage. The log begins a batch only when the previous batch is durable, so the damaged bytes were durable,
  *       and this is corruption.
+ *   <li>A reused file has records of an older segment behind its end. They are not valid, so they count as a torn tail.
  * </ul>
  *
  * <p>Limit: damage to the last durable batch of the last segment looks like a half-written batch. A clean stop writes a

@@ -51,6 +51,7 @@ final class SegmentScan {
     private String damage;
     private int dataEnd;
     private int laterBatch = -1;
+    private boolean hasLaterHeader;
     private final CRC32C ofRest = new CRC32C();
 
     /** @param limit where the scan stops: at the recorded end of a closed segment, otherwise at the end of the file */
@@ -122,7 +123,8 @@ final class SegmentScan {
             dataEnd = end > from ? end : dataEnd;
         }
         for (int at = validEnd + RecordFormat.ALIGNMENT; at < dataEnd && laterBatch < 0; at += RecordFormat.ALIGNMENT) {
-            if (hasHeaderAt(at) && batchStart(at) > validEnd) {
+            hasLaterHeader |= hasHeaderAt(at);
+            if (hasLaterHeader && hasHeaderAt(at) && batchStart(at) > validEnd) {
                 laterBatch = at;
             }
         }
@@ -162,6 +164,14 @@ final class SegmentScan {
 
     boolean restIsZero() {
         return dataEnd == validEnd;
+    }
+
+    /**
+     * Whether nothing shows that the segment had more records: zeros follow the last record, and no valid header comes
+     * later. Other bytes may come later, because the file may have been an older segment.
+     */
+    boolean endsCleanly() {
+        return !hasLaterHeader && Arrays.equals(damaged, new byte[damaged.length]);
     }
 
     /** Offset after the last byte that is not zero. */

@@ -376,14 +376,11 @@ public final class WriteAheadLog implements Closeable {
         int count = 0;
         try {
             while (segments.size() > 1 && segments.get(0).sequence() < oldestNeeded) {
-                disk.discard(segments.get(0).path());
-                // Sync after each deletion. Suppose segments 1 and 2 were deleted with a single sync: a crash before
-                // this sync could undo only the deletion of segment 1. Then recovery would find segments 1 and 3, and
-                // report that segment 2 is missing.
-                disk.syncDirectory(directory);
+                factory.retire(segments.get(0));
                 segments.remove(0);
                 count++;
             }
+            factory.yieldSpace();
         } catch (IOException | RuntimeException broken) {
             throw latched("An obsolete segment could not be deleted", broken);
         }
@@ -463,7 +460,7 @@ public final class WriteAheadLog implements Closeable {
                     && active().end() + RecordFormat.HEADER_BYTES <= active().bytes();
             if (sealable) {
                 buffer.addSeal();
-                file.write(active().end(), buffer.placedAt(active().salt(), active().sequence(), active().end()));
+                file.write(active().end(), buffer.placedAtEndOf(active()));
                 file.sync();
             }
         }
@@ -480,7 +477,7 @@ public final class WriteAheadLog implements Closeable {
     private void appendBuffer() throws IOException {
         Segment segment = active();
         try {
-            activeFile.write(segment.end(), buffer.placedAt(segment.salt(), segment.sequence(), segment.end()));
+            activeFile.write(segment.end(), buffer.placedAtEndOf(segment));
             activeFile.sync();
         } catch (IOException | RuntimeException broken) {
             throw latched("A batch could not be written to " + disk.describe(segment.path()), broken);
@@ -509,9 +506,11 @@ public final class WriteAheadLog implements Closeable {
                 checkpointEnd,
                 previous == null ? 0 : previous.end(),
                 previous == null ? 0 : previous.salt());
-        ByteBuffer start = ByteBuffer.allocate((int) checkpointEnd);
+        Segment next = new Segment(sequence, salt, directory + "/" + Segment.fileName(sequence), SegmentHeader.BYTES, bytes);
+        ByteBuffer records = checkpoint.placedAtEndOf(next);
+        ByteBuffer start = ByteBuffer.allocate(SegmentHeader.BYTES + records.remaining());
         header.encode(start);
-        start.position(SegmentHeader.BYTES).put(checkpoint.placedAt(salt, sequence, SegmentHeader.BYTES));
+        start.position(SegmentHeader.BYTES).put(records);
         DiskFile created = factory.create(sequence, start.flip(), bytes);
         try {
             if (previous != null) {
@@ -519,8 +518,7 @@ public final class WriteAheadLog implements Closeable {
             }
         } finally {
             activeFile = created;
-            String path = directory + "/" + Segment.fileName(sequence);
-            segments.add(new Segment(sequence, salt, path, checkpointEnd, bytes));
+            segments.add(next.withEnd(checkpointEnd));
             moved.finish();
             movedGroups = List.of();
         }

@@ -106,7 +106,7 @@ class WriteAheadLogDamageTest {
         WriteAheadLog.Recovery recovery = open();
         assertThat(recovery.groups().get(1).entries()).hasSize(BATCHES - 1);
         assertThat(recovery.summary())
-                .contains("a torn tail of")
+                .contains("a torn tail was cut")
                 .contains(THIRD)
                 .contains("offset " + beforeLastBatch);
     }

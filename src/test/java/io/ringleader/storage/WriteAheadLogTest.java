@@ -336,7 +336,7 @@ class WriteAheadLogTest {
         log.sync();
     }
 
-    private static Created replica(int group) {
+    static Created replica(int group) {
         return new Created(100 + group, new Configuration(1, List.of(1L, 2L, 3L)));
     }
 
