@@ -506,7 +506,8 @@ public final class WriteAheadLog implements Closeable {
                 checkpointEnd,
                 previous == null ? 0 : previous.end(),
                 previous == null ? 0 : previous.salt());
-        Segment next = new Segment(sequence, salt, directory + "/" + Segment.fileName(sequence), SegmentHeader.BYTES, bytes);
+        Segment next =
+                new Segment(sequence, salt, directory + "/" + Segment.fileName(sequence), SegmentHeader.BYTES, bytes);
         ByteBuffer records = checkpoint.placedAtEndOf(next);
         ByteBuffer start = ByteBuffer.allocate(SegmentHeader.BYTES + records.remaining());
         header.encode(start);

@@ -25,16 +25,26 @@ class WriteAheadLogCrashTest {
 
     @Property(tries = 400)
     void afterAnyCrashTheLogHasAllThatWasAcknowledged(@ForAll long seed) throws IOException {
+        liveAndCrash(seed, 6, 120, 200);
+    }
+
+    /** A life must be long, because each start deletes the files that wait to be reused. */
+    @Property(tries = 60)
+    void afterAnyCrashALogThatReusesFilesHasAllThatWasAcknowledged(@ForAll long seed) throws IOException {
+        liveAndCrash(seed, 2, 900, 1_500);
+    }
+
+    private static void liveAndCrash(long seed, int lives, int callsMax, int steps) throws IOException {
         MemoryDisk disk = new MemoryDisk(seed);
         Random random = new Random(seed + 1);
         LogHistory history = new LogHistory(seed + 2);
-        for (int life = 0; life < 6; life++) {
+        for (int life = 0; life < lives; life++) {
             WriteAheadLog.Recovery recovery = openInSpiteOfCrashes(disk, random);
             requirePossible(history, recovery);
             history.restartFrom(recovery.groups(), recovery.deleted());
-            disk.losePowerAfter(1 + random.nextInt(120));
+            disk.losePowerAfter(1 + random.nextInt(callsMax));
             try {
-                for (int step = 0; step < 200; step++) {
+                for (int step = 0; step < steps; step++) {
                     history.step(recovery.log());
                 }
                 if (random.nextBoolean()) {

@@ -36,6 +36,8 @@ final class SnapshotSchedule<P> {
      */
     static final double BYTES_PER_LOG_BYTE = Limits.SNAPSHOT_BYTES_PER_LOG_BYTE / 0.9;
 
+    private static final long LARGE_COMMAND_BYTES = 4 << 10;
+
     private final Map<P, Long> retryNanos = new HashMap<>();
     /** Null while no snapshot is written. */
     private P writing;
@@ -49,9 +51,24 @@ final class SnapshotSchedule<P> {
     /** How many bytes the node has written to its log since the snapshot was begun. */
     private long loggedBytes;
 
-    /** Called when the node has written this many bytes to its log, for any partition. */
-    void logged(long bytes) {
+    // The recent entries of the log. Both sums are halved at each snapshot, so older entries count less and less.
+    private long recentBytes;
+    private long recentCommands;
+
+    /** Called when the node has written an entry with this many bytes and commands to its log, for any partition. */
+    void logged(long bytes, int commands) {
         loggedBytes += bytes;
+        recentBytes += bytes;
+        recentCommands += Math.max(1, commands);
+    }
+
+    /**
+     * Returns how many times larger than its log the last snapshot of a partition may be when the next one is due. Logs
+     * are kept short because a restart has to apply them. But a log of large commands is applied as fast as a snapshot is
+     * loaded. So this log may become as long as the snapshot, which halves the bytes for snapshots.
+     */
+    int bytesPerLogByte() {
+        return recentBytes > LARGE_COMMAND_BYTES * (recentCommands + 1) ? 1 : Limits.SNAPSHOT_BYTES_PER_LOG_BYTE;
     }
 
     /**
@@ -80,6 +97,8 @@ final class SnapshotSchedule<P> {
         beganNanos = nowNanos;
         writtenBytes = 0;
         loggedBytes = 0;
+        recentBytes /= 2;
+        recentCommands /= 2;
         return Optional.of(longest);
     }
 

@@ -42,6 +42,14 @@ class SnapshotScheduleTest {
         assertThat(begin(0)).contains("a");
     }
 
+    @Test
+    void onlyALogOfLargeCommandsMayGrowAsLongAsItsSnapshot() {
+        schedule.logged(1_000_000, 100);
+        assertThat(schedule.bytesPerLogByte()).isOne();
+        schedule.logged(100_000, 1_000);
+        assertThat(schedule.bytesPerLogByte()).isEqualTo(2);
+    }
+
     /** Time stands still, so a rest ends only because of new log entries. */
     @Test
     void partitionsWithEqualWritesTakeTurns() {
@@ -51,7 +59,7 @@ class SnapshotScheduleTest {
         String writing = null;
         long written = 0;
         for (long logged = 0; logged < 50 * LOG_MAX_BYTES; logged += stepBytes) {
-            schedule.logged(stepBytes);
+            schedule.logged(stepBytes, 1);
             logs.replaceAll((partition, length) -> length + (double) stepBytes / LOG_MAX_BYTES / logs.size());
             assertThat(logs.values()).allMatch(length -> length < Limits.LOG_GROWTH_MAX);
             Optional<String> begun = begin(0);
