@@ -156,12 +156,15 @@ jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, W
 
 ROUNDS ?= 5
 MEASURE = $(LAB).compare
-bench: build ## Measure beside memcached, Redis and etcd for more than 90 minutes, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
+bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH for more than 90 minutes, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
 	@$(MEASURE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)
 
 bench-chart: build ## Draw latency against load for Ringleader and its peers into docs/images/latency.svg: four minutes
 	@$(MEASURE).LatencyChart $(ARGS)
+
+bench-headline: build ## Measure the table of the README in ten minutes, and write it there
+	@$(MEASURE).Comparison --headline --seconds $(or $(SECONDS),3) --rounds $(if $(filter file,$(origin ROUNDS)),3,$(ROUNDS)) $(ARGS)
 
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)

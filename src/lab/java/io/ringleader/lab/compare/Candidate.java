@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -42,7 +44,7 @@ abstract class Candidate {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> processes.forEach(Process::destroyForcibly)));
     }
 
-    /** The system's promise about an acknowledged write. */
+    /** Where an acknowledged write is, in a few words. */
     abstract String promise();
 
     /** The version, or null if the system is not installed. */
@@ -61,9 +63,33 @@ abstract class Candidate {
     /** Starts all processes and waits until they serve. */
     abstract void start(Path directory) throws IOException;
 
+    /** Returns the sums of these values of {@code stats} over all servers, as far as the system has them. */
+    Map<String, Double> sums(List<String> names) throws IOException {
+        Map<String, Double> sums = new HashMap<>();
+        for (InetSocketAddress server : protocol == Protocol.MEMCACHED ? allServers() : List.<InetSocketAddress>of()) {
+            for (String line : ask(server, "stats", "END")) {
+                String[] words = line.split(" ", -1);
+                if (words.length == 3 && names.contains(words[1])) {
+                    sums.merge(words[1], Double.parseDouble(words[2]), Double::sum);
+                }
+            }
+        }
+        return sums;
+    }
+
+    /** Returns the servers, including those that get no clients. */
+    List<InetSocketAddress> allServers() {
+        return servers;
+    }
+
     static InetSocketAddress local(int port) {
+        return local(1, port);
+    }
+
+    /** Returns an address at 127.0.0.HOST. */
+    static InetSocketAddress local(int host, int port) {
         try {
-            return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
+            return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host}), port);
         } catch (UnknownHostException e) {
             throw new UncheckedIOException(e);
         }

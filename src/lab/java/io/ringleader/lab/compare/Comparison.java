@@ -1,11 +1,13 @@
 package io.ringleader.lab.compare;
 
+import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.ring.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,15 +16,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures several systems, or two builds of Ringleader, in turn and several times over. If all systems and all rows are
- * measured, it writes the page and the plots of {@code docs}, and the figures in the README.
+ * Measures several systems, or two builds of Ringleader, in turn and several times over. It takes the programs that it
+ * finds on the PATH. Unless rows or systems are left out, it writes the table of the README.
  */
 @Command(name = "bench", mixinStandardHelpOptions = true)
 final class Comparison implements Callable<Integer> {
     /** The shortest measurement that may be published. A shorter one is only a trial. */
     private static final int ROUNDS_MIN = 3;
 
-    private static final double SECONDS_MIN = 5;
+    private static final double SECONDS_MIN = 3;
 
     @Option(names = "--seconds", defaultValue = "10", description = "Of each measurement (${DEFAULT-VALUE}).")
     private double seconds;
@@ -36,17 +38,23 @@ final class Comparison implements Callable<Integer> {
     @Option(names = "--old", description = "A jar or a checkout of an earlier build, to measure beside this build.")
     private String old;
 
-    @Option(names = "--only", split = ",", description = "Only systems whose names contain one of these.")
+    @Option(
+            names = "--only",
+            split = ",",
+            description = "Only systems whose names contain one of these; a dot is the end of a name.")
     private List<String> only = List.of();
 
-    @Option(names = "--memory-and-fail-over", description = "Renew only these two lines of the page.")
+    @Option(names = "--memory-and-fail-over", description = "Measure only these two things.")
     private boolean onlyMemoryAndFailOver;
 
     @Option(names = "--work", defaultValue = "target/bench", description = "For data, on the disk to be measured.")
     private Path work;
 
-    @Option(names = "--docs", defaultValue = "docs", description = "Where the page goes (${DEFAULT-VALUE}).")
-    private Path docs;
+    @Option(names = "--headline", description = "Only the systems and rows of the table in the README.")
+    private boolean headline;
+
+    @Option(names = "--readme", defaultValue = "README.md", description = "Gets the table (${DEFAULT-VALUE}).")
+    private Path readme;
 
     /** @param args see {@code --help} */
     public static void main(String[] args) {
@@ -56,15 +64,18 @@ final class Comparison implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (onlyMemoryAndFailOver) {
-            return renewMemoryAndFailOver();
+            return measureMemoryAndFailOver();
         }
         List<Row> rows;
         List<Candidate> systems;
         try {
             require(rounds >= 1, "ROUNDS is " + rounds + ", but must be at least 1.");
             require(seconds > 0, "SECONDS is " + seconds + ", but must be more than 0.");
-            rows = Rows.matching(regex);
-            systems = systems(rows);
+            require(
+                    !headline || (old == null && only.isEmpty() && regex.isEmpty()),
+                    "The headline has fixed rows and systems. Use \"make bench\" with ROWS, OLD or --only.");
+            rows = headline ? Summary.ROWS : Rows.matching(regex);
+            systems = headline ? Summary.systems() : systems(rows);
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
@@ -72,21 +83,12 @@ final class Comparison implements Callable<Integer> {
         return compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private int renewMemoryAndFailOver() throws IOException, InterruptedException {
-        installOthers();
+    private int measureMemoryAndFailOver() throws InterruptedException {
         Rounds measured = new Rounds(List.of(), List.of(), seconds, work);
         measured.memoryAndFailOver();
-        Path page = docs.resolve("benchmarks.md");
-        Files.writeString(page, Summary.intoPage(Files.readString(page), measured.figures));
-        Rounds.say("Written: " + page);
+        List<Candidate> systems = all(null);
+        Rounds.say("\n" + new Page("", measured.figures, systems, Map.of(), List.of(), 1).table());
         return measured.problems.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
-    }
-
-    private static void installOthers() throws IOException, InterruptedException {
-        new ProcessBuilder("src/lab/bin/install-databases.sh")
-                .inheritIO()
-                .start()
-                .waitFor();
     }
 
     private static void require(boolean holds, String message) {
@@ -100,9 +102,12 @@ final class Comparison implements Callable<Integer> {
         List<Candidate> all = all(old == null ? null : EarlierBuild.copy(old, work.resolve("old")));
         List<Candidate> named = all.stream()
                 .filter(system -> only.isEmpty()
-                        // to compare two builds, one kind of cluster is enough
-                        ? old == null || system.shape().equals(all.get(0).shape())
-                        : only.stream().anyMatch(system.name::contains))
+                        // to compare two builds, one kind of cluster for each row is enough
+                        ? old == null
+                                || system.shape().equals(all.get(0).shape())
+                                || system.shape()
+                                        .equals(Ringleader.withAllThreads(3).shape())
+                        : only.stream().anyMatch(part -> isNamed(system, part)))
                 .toList();
         require(!named.isEmpty(), "No name of a system contains one of " + only + ". The systems are:" + names(all));
         List<Candidate> systems =
@@ -111,15 +116,30 @@ final class Comparison implements Callable<Integer> {
         return systems;
     }
 
+    private static boolean isNamed(Candidate system, String part) {
+        return (system.shape() + ".").contains(part) || system.name.contains(part);
+    }
+
     private static String names(List<Candidate> systems) {
         return systems.stream().map(system -> "\n  " + system.name).collect(Collectors.joining());
     }
 
     /** @param oldProgram starts the old build; null if there is none */
     private static List<Candidate> all(String oldProgram) {
-        Stream<Ringleader> clusters =
-                Stream.of(new Ringleader(3), Ringleader.withClientsAtLeader(3), new Ringleader(1));
-        Stream<Candidate> others = Stream.of(new Memcached(1024), new Redis(false), new Redis(true), new Etcd());
+        Stream<Ringleader> clusters = Stream.of(
+                new Ringleader(3),
+                Ringleader.withOneLeader(3),
+                Ringleader.withClientsAtLeader(3),
+                new Ringleader(1),
+                Ringleader.withAllThreads(3),
+                Ringleader.withAllThreads(1));
+        Stream<Candidate> others = Stream.of(
+                new Memcached(1024),
+                new Redis(false),
+                new Redis(true),
+                Redis.valkey(false),
+                Redis.valkey(true),
+                new Etcd());
         Stream<Candidate> builds = clusters.flatMap(cluster -> oldProgram == null
                 ? Stream.of(cluster)
                 : Stream.of(cluster.of("old", oldProgram), cluster.of("new", Ringleader.PROGRAM)));
@@ -133,9 +153,6 @@ final class Comparison implements Callable<Integer> {
 
     /** Returns false if all measurements have failed. */
     private boolean compare(List<Row> rows, List<Candidate> systems) throws IOException, InterruptedException {
-        if (systems.stream().anyMatch(system -> !(system instanceof Ringleader || system instanceof ScaledCluster))) {
-            installOthers();
-        }
         List<Candidate> installed =
                 systems.stream().filter(system -> system.version() != null).toList();
         List<ScaledCluster> scaled = installed.stream()
@@ -144,43 +161,48 @@ final class Comparison implements Callable<Integer> {
                 .toList();
         Rounds measured = new Rounds(
                 installed.stream().filter(system -> !scaled.contains(system)).toList(), rows, seconds, work);
-        systems.stream()
-                .filter(system -> !installed.contains(system))
-                .forEach(system -> measured.problem(system.name + " is not installed and was left out."));
-        boolean whole = old == null && only.isEmpty() && rows.equals(Rows.ALL) && installed.equals(systems);
+        for (Candidate system : systems) {
+            String version = installed.contains(system) ? system.version() : "not on the PATH, so it is left out";
+            Rounds.say(system.name + ": " + version + ". An acknowledged write is " + system.promise() + ".");
+        }
         if (old != null) {
             measured.runSideBySide(rounds);
         }
         for (int round = 1; old == null && round <= rounds; round++) {
-            measured.run(round, whole && round == 1);
+            measured.run(round);
         }
         new ScaleOut(measured, rows, rounds, seconds, work).run(scaled);
         if (measured.figures.rows().isEmpty()) {
             System.err.println("Nothing could be measured. See above what went wrong.");
             return false;
         }
-        boolean trial = !whole || rounds < ROUNDS_MIN || seconds < SECONDS_MIN;
-        if (!trial) {
-            measured.memoryAndFailOver();
-        }
-        Path target = trial ? work : docs;
-        Page page =
-                new Page(command(), measured.figures, installed, measured.commands, measured.problems, rounds, trial);
-        Files.writeString(target.resolve("benchmarks.md"), page.render(measured.plots.names()));
-        measured.plots.write(target);
-        if (!trial && docs.equals(Path.of("docs"))) {
-            Path readme = Path.of("README.md");
-            Files.writeString(readme, Summary.intoReadme(Files.readString(readme), measured.figures));
-        }
+        Page page = new Page(command(), measured.figures, installed, measured.commands, measured.problems, rounds);
+        Files.writeString(work.resolve("benchmarks.md"), page.render());
         Rounds.say("\n" + page.table());
         measured.problems.forEach(Rounds::say);
-        Rounds.say("Written: " + target.resolve("benchmarks.md")
-                + (trial ? " (a short or incomplete run does not go into " + docs + ")" : ""));
+        Rounds.say("Written: " + work.resolve("benchmarks.md"));
+        if (old == null && only.isEmpty() && regex.isEmpty()) {
+            publish(measured);
+        }
         return true;
     }
 
+    private void publish(Rounds measured) throws IOException {
+        List<Candidate> systems = Summary.systems();
+        String text = Summary.table(measured.figures, systems) + "\n"
+                + Summary.origin(measured.figures, systems, command(), ManualPage.machine());
+        Rounds.say("\n" + text);
+        if (rounds < ROUNDS_MIN || seconds < SECONDS_MIN || !measured.problems.isEmpty()) {
+            Rounds.say(readme + " stays as it is, because the run was short or something went wrong.");
+        } else {
+            ManualPage.write(readme, "benchmarks", text);
+            Rounds.say("Written: " + readme);
+        }
+    }
+
     private String command() {
-        return "make bench SECONDS=" + Figures.number(seconds).replaceAll("\\.0+$", "") + " ROUNDS=" + rounds
+        return (headline ? "make bench-headline" : "make bench") + " SECONDS="
+                + Figures.number(seconds).replaceAll("\\.0+$", "") + " ROUNDS=" + rounds
                 + (regex.isEmpty() ? "" : " ROWS='" + regex + "'")
                 + (old == null ? "" : " OLD='" + old + "'")
                 + (only.isEmpty() ? "" : " ARGS='--only \"" + String.join(",", only) + "\"'");

@@ -25,7 +25,7 @@ final class Etcd extends Candidate implements FailOver.Elects {
 
     @Override
     String promise() {
-        return "on the disks of a majority of 3 nodes; reads are linearizable";
+        return "on 2 of 3 disks";
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Memcached extends Candidate {
 
     @Override
     String promise() {
-        return "in the memory of one process";
+        return "in memory";
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  *
  * @param command writes the page again
  * @param commands the command of each load, by its name
- * @param trial whether the page is not for publication
  */
 record Page(
         String command,
@@ -24,35 +23,16 @@ record Page(
         List<Candidate> candidates,
         Map<String, String> commands,
         List<String> problems,
-        int rounds,
-        boolean trial) {
-    String render(List<String> plots) {
-        StringBuilder page = new StringBuilder("# Benchmarks\n\n");
-        if (trial) {
-            page.append("**This is a trial: some rows or systems are missing, or the run was short.**\n\n");
-        }
-        page.append(Summary.table(figures)).append("""
-
-                R=3 is three nodes with three replicas. All nodes and the clients shared [one machine](#method). Mixed writes
-                are `set`, `replace`, `append` and `touch`. Items have keys of 20 and values of 100 bytes; for their count, Redis ran
-                without replicas and disk. The last line is the median of five kills of the leader, with default settings. memcached has
-                no replica, and Redis elects no new primary by itself. `make bench ARGS=--memory-and-fail-over` renews only the last two
-                lines. See also how much [memory](configuration.md#memory) an item takes,
-                how long clients wait [when a node fails](failover.md), and [where the time goes](performance.md).
-
-                | system | version | an acknowledged write is |
-                | --- | --- | --- |
-                """);
+        int rounds) {
+    String render() {
+        StringBuilder page = new StringBuilder("# Benchmarks\n\n| system | version | an acknowledged write is |\n");
+        page.append("| --- | --- | --- |\n");
         for (Candidate system : candidates) {
             String version = String.valueOf(system.version()).replaceAll(" sha=.*", "");
             page.append("| %s | %s | %s |\n".formatted(system.name, version, system.promise()));
         }
         page.append("\n## All figures\n\nThe median of all rounds, with the lowest and the highest in brackets.\n\n");
         page.append(comparesBuilds() ? table() + "\n" : details());
-        if (!plots.isEmpty()) {
-            page.append("## Plots\n\nFrom the first round.\n\n");
-            plots.forEach(name -> page.append("![%s](images/benchmarks-%s.svg)\n\n".formatted(name, name)));
-        }
         page.append(method()).append(systems()).append(loads());
         if (!problems.isEmpty()) {
             page.append("\n## What went wrong\n\n");
@@ -85,13 +65,14 @@ record Page(
         return """
                 ## Method
 
-                `%s` writes this page: do not edit it. The machine:
+                `%s` writes this page. The machine:
 
                 %s
                 One system runs at a time, and begins each round with an empty directory. Systems in Java warm up for
                 %d seconds, and for %d before each further kind of load; other systems for an eighth of this time.
                 There are 100,000 keys of 20 bytes, chosen evenly, and values of 100 bytes, which are checked when they are
-                read. Connections are spread over all nodes; with Redis, all lead to the primary. At a fixed rate, latency
+                read. Large values have 100 MB together. A cluster has spread leaders unless its name says otherwise; "all
+                threads" means eight socket loops. Connections are spread over all nodes; with Redis, all lead to the primary. At a fixed rate, latency
                 counts from when a request was due. etcd is asked by gRPC, with a stream for each request of a pipeline. It
                 also keeps old versions, leases and watches.
 

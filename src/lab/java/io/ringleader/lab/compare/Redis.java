@@ -6,21 +6,39 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * A Redis that writes and syncs its log before it answers, with two replicas that do so too. Its clients may also wait
+ * A Redis or Valkey that writes and syncs its log before it answers, with two replicas that do so too. Its clients may also wait
  * for one of the replicas.
  */
 final class Redis extends Candidate {
-    private static final int PORT = 21_231;
+    private static final int FIRST_PORT = 21_251;
+    private static final int PORTS_PER_SYSTEM = 10;
     private static final int REPLICAS = 2;
+
+    private final String product;
+    private final String program;
+    /** Differs between the variants, so that they can run at the same time. */
+    private final int port;
 
     /** The limit of a Redis without a disk and without replicas; 0 for the usual setup. */
     private int memoryMiB;
 
     /** @param waits whether clients wait for a replica after each pipeline */
     Redis(boolean waits) {
-        super(waits ? "Redis, WAIT 1" : "Redis", waits ? Protocol.REDIS_WAIT : Protocol.REDIS);
+        this("Redis", waits, 0);
+    }
+
+    private Redis(String product, boolean waits, int variant) {
+        super(waits ? product + ", WAIT 1" : product, waits ? Protocol.REDIS_WAIT : Protocol.REDIS);
+        this.product = product;
+        program = product.toLowerCase(Locale.ROOT) + "-server";
+        port = FIRST_PORT + PORTS_PER_SYSTEM * (variant + (waits ? 1 : 0));
+    }
+
+    static Redis valkey(boolean waits) {
+        return new Redis("Valkey", waits, 2);
     }
 
     /** A single Redis that writes nothing to its disk, and refuses writes when its memory is full. */
@@ -37,43 +55,42 @@ final class Redis extends Candidate {
 
     @Override
     String promise() {
-        return hasOnlyWrites()
-                ? "on the disks of the primary and of a replica, after each pipeline"
-                : "on the disk of the primary; the primary does not wait for its 2 replicas";
+        return hasOnlyWrites() ? "on 1 disk, and at a replica" : "on 1 disk";
     }
 
     @Override
     String version() {
-        return firstLine(output("redis-server", "--version"));
+        String version = firstLine(output(program, "--version"));
+        return version != null && version.startsWith(product) ? version : null; // Valkey also installs "redis-server"
     }
 
     @Override
     void start(Path directory) throws IOException {
         // clients use only the primary, because a replica may return older values
-        servers.add(local(PORT));
+        servers.add(local(port));
         if (memoryMiB > 0) {
             launch(
                     directory.resolve("redis.log"),
-                    "redis-server",
+                    program,
                     "--bind",
                     "127.0.0.1",
                     "--port",
-                    Integer.toString(PORT),
+                    Integer.toString(port),
                     "--save",
                     "",
                     "--maxmemory",
                     memoryMiB + "mb");
-            await("it answers", () -> !ask(local(PORT), "PING", "+PONG").isEmpty());
+            await("it answers", () -> !ask(local(port), "PING", "+PONG").isEmpty());
             return;
         }
         for (int i = 0; i <= REPLICAS; i++) {
             Path data = Files.createDirectories(directory.resolve("redis" + i));
             List<String> command = new ArrayList<>(List.of(
-                    "redis-server",
+                    program,
                     "--bind",
                     "127.0.0.1",
                     "--port",
-                    Integer.toString(PORT + i),
+                    Integer.toString(port + i),
                     "--dir",
                     data.toString(),
                     "--appendonly",
@@ -83,11 +100,11 @@ final class Redis extends Candidate {
                     "--save",
                     ""));
             if (i > 0) {
-                command.addAll(List.of("--replicaof", "127.0.0.1 " + PORT));
+                command.addAll(List.of("--replicaof", "127.0.0.1 " + port));
             }
             launch(directory.resolve("redis" + i + ".log"), command.toArray(String[]::new));
-            int port = PORT + i;
-            await("it answers", () -> !ask(local(port), "PING", "+PONG").isEmpty());
+            int own = port + i;
+            await("it answers", () -> !ask(local(own), "PING", "+PONG").isEmpty());
         }
         await(
                 "the replicas have caught up",

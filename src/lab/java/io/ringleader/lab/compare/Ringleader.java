@@ -24,11 +24,29 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     /** Starts nodes of the present build. */
     static final String PROGRAM = "bin/ringleader";
 
+    /** Where the leaders and the clients are. */
+    private enum Arrangement {
+        /** As in production: each node has an address of its own, so the ring spreads the leaders. */
+        SPREAD(""),
+        /** All nodes have the same address, so one node leads all partitions. */
+        ONE_LEADER(", one leader"),
+        /** All clients use the node that leads, as clients of Redis use the primary. */
+        AT_LEADER(", clients at the one leader"),
+        /** Spread leaders with the threads of a large machine. All clients use the first node. */
+        ALL_THREADS(", all threads");
+
+        private final String suffix;
+
+        Arrangement(String suffix) {
+            this.suffix = suffix;
+        }
+    }
+
     private final int nodes;
-    private final String shape;
+    private final Arrangement arrangement;
     private final String settings;
-    private final boolean atLeader;
     private final String program;
+    private final List<InetSocketAddress> all = new ArrayList<>();
     /** Flags for the Java of each node. */
     private String javaOptions = "";
     /** Is added to all ports, so that two builds can run at the same time. */
@@ -38,12 +56,16 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         this(nodes, "");
     }
 
-    private Ringleader(int nodes, String shape, String settings, boolean atLeader, String build, String program) {
-        super(shape + build, Protocol.MEMCACHED);
+    /** @param settings more lines for the configuration, before the nodes */
+    Ringleader(int nodes, String settings) {
+        this(nodes, Arrangement.SPREAD, settings, "", PROGRAM);
+    }
+
+    private Ringleader(int nodes, Arrangement arrangement, String settings, String build, String program) {
+        super("Ringleader R=" + nodes + arrangement.suffix + build, Protocol.MEMCACHED);
         this.nodes = nodes;
-        this.shape = shape;
+        this.arrangement = arrangement;
         this.settings = settings;
-        this.atLeader = atLeader;
         this.program = program;
     }
 
@@ -54,7 +76,7 @@ final class Ringleader extends Candidate implements FailOver.Elects {
      * @param startedBy the script that starts the build
      */
     Ringleader of(String build, String startedBy) {
-        Ringleader made = new Ringleader(nodes, shape, settings, atLeader, ", " + build, startedBy);
+        Ringleader made = new Ringleader(nodes, arrangement, settings, ", " + build, startedBy);
         made.portShift = startedBy.equals(PROGRAM) ? 0 : OTHER_BUILD_PORT_SHIFT;
         return made;
     }
@@ -66,32 +88,40 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         return made;
     }
 
-    /**
-     * All clients use the node that leads, as clients of Redis use the primary. On one machine, a single node leads all
-     * partitions.
-     */
-    static Ringleader withClientsAtLeader(int nodes) {
-        return new Ringleader(nodes, "Ringleader R=" + nodes + ", clients at the leader", "", true, "", PROGRAM);
+    static Ringleader withOneLeader(int nodes) {
+        return new Ringleader(nodes, Arrangement.ONE_LEADER, "", "", PROGRAM);
     }
 
-    /** @param settings more lines for the configuration, before the nodes */
-    Ringleader(int nodes, String settings) {
-        this(nodes, "Ringleader R=" + nodes, settings, false, "", PROGRAM);
+    static Ringleader withClientsAtLeader(int nodes) {
+        return new Ringleader(nodes, Arrangement.AT_LEADER, "", "", PROGRAM);
+    }
+
+    static Ringleader withAllThreads(int nodes) {
+        return new Ringleader(nodes, Arrangement.ALL_THREADS, "", "", PROGRAM);
+    }
+
+    boolean hasAllThreads() {
+        return arrangement == Arrangement.ALL_THREADS;
+    }
+
+    @Override
+    List<InetSocketAddress> allServers() {
+        return all;
     }
 
     @Override
     String shape() {
-        return shape;
+        return "Ringleader R=" + nodes + arrangement.suffix;
     }
 
     @Override
     boolean hasOnlyWrites() {
-        return atLeader;
+        return arrangement == Arrangement.AT_LEADER;
     }
 
     @Override
     String promise() {
-        return nodes == 1 ? "on its disk" : "on the disks of a majority of " + nodes + " nodes; reads are linearizable";
+        return nodes == 1 ? "on 1 disk" : "on " + (nodes / 2 + 1) + " of " + nodes + " disks";
     }
 
     @Override
@@ -101,25 +131,33 @@ final class Ringleader extends Candidate implements FailOver.Elects {
 
     @Override
     void start(Path directory) throws IOException {
-        StringBuilder text = new StringBuilder("[cluster]\nname = \"bench\"\nreplicas = " + nodes + "\n" + settings);
+        StringBuilder text =
+                new StringBuilder("[cluster]\nname = \"bench\"\npeer_secret = \"known only to the benchmark\"\n");
+        text.append("replicas = " + nodes + "\n" + settings);
+        if (hasAllThreads()) {
+            boolean hasSocketLoops = program.equals(PROGRAM) || !version().matches("ringleader 0\\.[0-3]\\..*");
+            text.append("[limits]\nloop_threads = 3\n").append(hasSocketLoops ? "socket_threads = 8\n" : "");
+        }
+        all.clear();
         for (int id = 1; id <= nodes; id++) {
+            int host = arrangement == Arrangement.SPREAD || hasAllThreads() ? id : 1;
             text.append("""
                     [[node]]
                     id = %d
-                    client = "127.0.0.1:%d"
-                    peer = "127.0.0.1:%d"
+                    client = "127.0.0.%d:%d"
+                    peer = "127.0.0.%d:%d"
                     data = "node%d"
-                    """.formatted(id, CLIENT_PORT + portShift + id, PEER_PORT + portShift + id, id));
-            servers.add(local(CLIENT_PORT + portShift + id));
+                    """.formatted(id, host, CLIENT_PORT + portShift + id, host, PEER_PORT + portShift + id, id));
+            all.add(local(host, CLIENT_PORT + portShift + id));
         }
+        servers.addAll(all);
         Files.writeString(directory.resolve("cluster.toml"), text);
         launchNodes(directory);
         List<Integer> leaders = awaitRest();
-        if (atLeader) {
-            if (leaders.size() != 1) {
-                throw new IOException("The nodes " + leaders + " lead partitions, but it should be one node.");
-            }
-            servers.retainAll(List.of(local(CLIENT_PORT + portShift + leaders.get(0))));
+        if (arrangement == Arrangement.AT_LEADER && leaders.size() != 1) {
+            throw new IOException("The nodes " + leaders + " lead partitions, but it should be one node.");
+        } else if (arrangement == Arrangement.AT_LEADER || hasAllThreads()) {
+            servers.retainAll(List.of(all.get(hasAllThreads() ? 0 : leaders.get(0) - 1)));
         }
     }
 
@@ -143,7 +181,7 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         launch(directory.resolve("node" + id + ".log"), command.toArray(String[]::new));
     }
 
-    /** On one machine, a single node leads all partitions. */
+    /** Only for a cluster {@link #withOneLeader}. */
     @Override
     public int leader() throws IOException {
         return awaitRest().get(0) - 1;

@@ -4,10 +4,8 @@ import io.ringleader.bench.BenchException;
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchResult;
 import io.ringleader.bench.LoadGenerator;
-import io.ringleader.cli.bench.ServerCpu;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.Load.Kind;
-import io.ringleader.lab.compare.Load.Outcome;
 import io.ringleader.lab.compare.Load.Quantity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +20,7 @@ import java.util.stream.Collectors;
 /** Measures the same rows of all systems, round by round, and keeps the results. */
 final class Rounds {
     private static final int SYNCS = 1000;
+    private static final double SHOWN_MICROS_MIN = 0.05;
 
     /**
      * How long a new cluster runs before its first measurement. In this time, three Java virtual machines on two cores
@@ -31,13 +30,7 @@ final class Rounds {
     /** The same before loads of another kind. Most of their code is compiled already. */
     static final double WARM_MORE_SECONDS = 8;
 
-    /** The numbers of connections and pipelined requests for the first plots. */
-    private static final int[][] LOADS = {{1, 1}, {8, 1}, {50, 1}, {50, 16}, {50, 64}};
-
-    private static final double[] SHARES = {0.25, 0.5, 0.75, 0.9};
-
     final Figures figures = new Figures();
-    final Plots plots = new Plots();
     /** The command of each load, by its name. */
     final Map<String, String> commands = new LinkedHashMap<>();
 
@@ -46,6 +39,7 @@ final class Rounds {
     private final List<Row> rows;
     private final double seconds;
     private final Path work;
+    private final long begunNanos = System.nanoTime();
     /** For each load that has set a rate in this round, what the first system of a shape has reached. */
     private final Map<String, Double> peaks = new HashMap<>();
 
@@ -60,24 +54,30 @@ final class Rounds {
         this.work = work;
     }
 
-    /**
-     * Measures each system once. Only one system runs at a time.
-     *
-     * @param plotted whether the loads of the plots run, too
-     */
-    void run(int round, boolean plotted) throws InterruptedException {
+    /** Measures each system once. Only one system runs at a time. */
+    void run(int round) throws InterruptedException {
         for (Candidate candidate : inTurn(candidates, round)) {
-            run(List.of(candidate), round, round, plotted);
+            run(List.of(candidate), round, round);
         }
     }
 
     /**
-     * Measures builds of the same cluster, which run at the same time and get each load in turn. The speed of a machine
-     * can change by a fifth within a minute, so small differences show only if the turns are short.
+     * Measures the builds of a cluster and the other systems, which run at the same time and get each load in turn. The
+     * speed of a machine can change by a fifth within a minute, so small differences show only if the turns are short.
      */
     void runSideBySide(int rounds) throws InterruptedException {
-        for (String shape : candidates.stream().map(Candidate::shape).distinct().toList()) {
-            run(candidates.stream().filter(each -> each.shape().equals(shape)).toList(), 1, rounds, false);
+        List<String> shapes = candidates.stream()
+                .filter(Ringleader.class::isInstance)
+                .map(Candidate::shape)
+                .distinct()
+                .toList();
+        for (String shape : shapes.isEmpty() ? List.of("") : shapes) {
+            run(
+                    candidates.stream()
+                            .filter(each -> each.shape().equals(shape) || !(each instanceof Ringleader))
+                            .toList(),
+                    1,
+                    rounds);
         }
     }
 
@@ -90,17 +90,16 @@ final class Rounds {
         return turn;
     }
 
-    private void run(List<Candidate> together, int firstRound, int lastRound, boolean plotted)
-            throws InterruptedException {
+    private void run(List<Candidate> together, int firstRound, int lastRound) throws InterruptedException {
+        if (together.isEmpty()) {
+            return;
+        }
         String what = together.stream().map(each -> each.name).collect(Collectors.joining(" and ")) + " in round "
                 + firstRound + (lastRound > firstRound ? " to " + lastRound : "");
-        say("\n== " + what);
+        say("\n== " + what + ", after " + (System.nanoTime() - begunNanos) / 1_000_000_000 + " s");
         peaks.clear();
         try {
             measure(together, firstRound, lastRound);
-            if (plotted && !together.get(0).hasOnlyWrites()) {
-                sweeps(together.get(0));
-            }
         } catch (BenchException | IOException e) {
             problem(what + ": " + e.getMessage());
         } finally {
@@ -127,6 +126,9 @@ final class Rounds {
         for (List<Load> group : groups.values()) {
             for (Load warmUp : group.stream().map(Load::warmUp).distinct().toList()) {
                 for (Candidate candidate : together) {
+                    if (group.stream().noneMatch(load -> load.suits(candidate))) {
+                        continue;
+                    }
                     // the code of other systems is compiled already, so they need only a moment
                     double needed = candidate instanceof Ringleader ? warmSeconds : warmSeconds / 8;
                     run(
@@ -139,7 +141,9 @@ final class Rounds {
             for (Load load : group) {
                 for (int round = firstRound; round <= lastRound; round++) {
                     for (Candidate candidate : inTurn(together, round)) {
-                        measure(candidate, round, load);
+                        if (load.suits(candidate)) {
+                            measure(candidate, round, load);
+                        }
                     }
                 }
             }
@@ -164,14 +168,18 @@ final class Rounds {
                                 seconds,
                                 peaks.get(candidate.shape() + load.peak().name()) / 2))
                 .build();
-        Conflicts conflicts = new Conflicts(candidate);
-        ServerCpu cpu = new ServerCpu(candidate.pids());
-        BenchResult result = run(candidate, load.name(), options, cpu);
+        Meter meter = new Meter(candidate);
+        meter.finish(run(candidate, load.name(), options, meter));
         // two builds of Ringleader get the same rate
-        peaks.putIfAbsent(candidate.shape() + load.name(), result.perSecond());
-        Outcome outcome = new Outcome(result, cpu.seconds(), conflicts.percent());
+        peaks.putIfAbsent(candidate.shape() + load.name(), meter.result().perSecond());
+        if (load.quantities().contains(Quantity.BUSIEST_THREAD)) {
+            say(meter.threadMicros().stream()
+                    .filter(thread -> thread.getValue() >= SHOWN_MICROS_MIN)
+                    .map(thread -> thread.getKey() + " " + Figures.number(thread.getValue()))
+                    .collect(Collectors.joining(", ", "us per command: ", "")));
+        }
         for (Quantity quantity : load.quantities()) {
-            double figure = quantity.of(outcome);
+            double figure = quantity.of(meter);
             if (rows.contains(load.row(quantity)) && !Double.isNaN(figure)) {
                 figures.add(load.row(quantity), candidate.name, round, figure);
             }
@@ -180,50 +188,14 @@ final class Rounds {
         commands.putIfAbsent(load.name(), options.asCommand());
     }
 
-    private void sweeps(Candidate candidate) throws BenchException, InterruptedException {
-        for (Kind kind : List.of(Kind.SETS, Kind.GETS)) {
-            boolean get = kind == Kind.GETS;
-            double peak = 0;
-            for (int[] at : LOADS) {
-                Load load = Load.of("plot", kind, at[0], at[1]);
-                BenchResult result = run(
-                        candidate,
-                        load.name(),
-                        load.options(candidate, seconds / 2).build());
-                plots.throughput(get, candidate.name, result);
-                peak = Math.max(peak, result.perSecond());
-            }
-            for (double share : SHARES) {
-                Load load = Load.of("plot", kind, 50, 16);
-                double rate = peak * share;
-                BenchResult result = run(
-                        candidate,
-                        load.name(),
-                        load.options(candidate, seconds / 2, rate).build());
-                plots.offered(get, candidate.name, rate, result);
-            }
-        }
-    }
-
     private BenchResult run(Candidate candidate, String name, BenchOptions options)
             throws BenchException, InterruptedException {
-        return run(candidate, name, options, new ServerCpu(List.of()));
+        return run(candidate, name, options, new LoadGenerator.Observer() {});
     }
 
-    private BenchResult run(Candidate candidate, String name, BenchOptions options, ServerCpu cpu)
+    private BenchResult run(Candidate candidate, String name, BenchOptions options, LoadGenerator.Observer observer)
             throws BenchException, InterruptedException {
-        BenchResult result = new LoadGenerator(options, new LoadGenerator.Observer() {
-                    @Override
-                    public void counting() {
-                        cpu.begin();
-                    }
-
-                    @Override
-                    public void counted() {
-                        cpu.end();
-                    }
-                })
-                .run();
+        BenchResult result = new LoadGenerator(options, observer).run();
         say(candidate.name + ": " + name
                 + (options.ratePerSecond() > 0 ? " at " + Math.round(options.ratePerSecond()) + "/s" : ""));
         say(result.asText(Double.NaN));
@@ -239,7 +211,7 @@ final class Rounds {
             Capacity.measure(Capacity.ITEMS, work)
                     .forEach((system, items) -> figures.add(Rows.CAPACITY, system, 1, items));
             for (int round = 1; round <= FailOver.KILLS; round++) {
-                failOver(new Ringleader(3), round);
+                failOver(Ringleader.withOneLeader(3), round);
                 failOver(new Etcd(), round);
             }
         } catch (BenchException | IOException e) {

@@ -1,11 +1,17 @@
 package io.ringleader.lab.compare;
 
+import static io.ringleader.lab.compare.Load.Quantity.ALL_THREADS;
+import static io.ringleader.lab.compare.Load.Quantity.BUSIEST_THREAD;
 import static io.ringleader.lab.compare.Load.Quantity.CPU;
+import static io.ringleader.lab.compare.Load.Quantity.DISK;
 import static io.ringleader.lab.compare.Load.Quantity.LOCKED;
+import static io.ringleader.lab.compare.Load.Quantity.MESSAGES;
 import static io.ringleader.lab.compare.Load.Quantity.P50;
 import static io.ringleader.lab.compare.Load.Quantity.P99;
 import static io.ringleader.lab.compare.Load.Quantity.P999;
 import static io.ringleader.lab.compare.Load.Quantity.RATE;
+import static io.ringleader.lab.compare.Load.Quantity.SYNCS;
+import static io.ringleader.lab.compare.Load.Quantity.WAKE_UPS;
 
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.Load.Kind;
@@ -23,7 +29,7 @@ final class Rows {
     /** This is like the load of three nodes that share a disk. */
     static final Row SYNC_OF_THREE = new Row("the same, of three files side by side, p50", "us", false);
 
-    /** Only a run for publication measures this row and the next, after all rounds. */
+    /** This row and the next are measured only once, and only on request. */
     static final Row CAPACITY =
             new Row("memory: what fits into 2 GiB (Redis without replicas and disk)", "items", true);
 
@@ -36,7 +42,7 @@ final class Rows {
 
     private static final List<Load> LOADS = List.of(
             Load.of("set, 1 connection", Kind.SETS, 1, 1, P50),
-            Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P50, P99, CPU),
+            Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P50, P99, CPU, MESSAGES, SYNCS, WAKE_UPS),
             MOST_SETS,
             new Load("set at half of the peak rate", Kind.SETS, 50, 16, MOST_SETS, List.of(P999)),
             Load.of("get, 50 connections", Kind.GETS, 50, 1, RATE, P50, P99, CPU),
@@ -50,7 +56,11 @@ final class Rows {
             transactions("2 of 100000 keys, 50 connections, pipeline 16", Kind.TRANSACTIONS, 50, 16),
             transactions("2 of 100 keys, 50 connections", Kind.HOT_TRANSACTIONS, 50, 1),
             transactions("2 keys of one partition, 1 connection", Kind.TRANSACTIONS_IN_A_PARTITION, 1, 1),
-            transactions("2 keys of one partition, 50 connections", Kind.TRANSACTIONS_IN_A_PARTITION, 50, 1));
+            transactions("2 keys of one partition, 50 connections", Kind.TRANSACTIONS_IN_A_PARTITION, 50, 1),
+            Load.of("threads: get, 400 connections at one node", Kind.GETS, 400, 1, BUSIEST_THREAD, ALL_THREADS),
+            Load.of("threads: set, 400 connections at one node", Kind.SETS, 400, 1, BUSIEST_THREAD, ALL_THREADS),
+            Load.of("large: set of 10 KB, 50 connections", Kind.SETS_OF_10_KB, 50, 1, RATE, DISK),
+            Load.of("large: set of 500 KB, 8 connections", Kind.SETS_OF_500_KB, 8, 1, RATE, DISK));
 
     static final List<Row> ALL = Stream.of(
                     Stream.of(SYNC, SYNC_OF_THREE),

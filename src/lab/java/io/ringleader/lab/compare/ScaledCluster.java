@@ -137,14 +137,6 @@ final class ScaledCluster extends Candidate {
 
     /** Returns the sum of a value of {@code stats} over all nodes; NaN if the build does not have this value. */
     double sum(String stat) throws IOException {
-        double sum = 0;
-        for (InetSocketAddress server : servers) {
-            sum += ask(server, "stats", "END").stream()
-                    .filter(line -> line.startsWith("STAT " + stat + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.split(" ")[2]))
-                    .findFirst()
-                    .orElse(Double.NaN);
-        }
-        return sum;
+        return sums(List.of(stat)).getOrDefault(stat, Double.NaN);
     }
 }

@@ -8,99 +8,79 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The figures that users ask for first, with titles in plain words: for the top of the page, and for the README. */
+/** The figures that users ask for first, with titles in plain words: the table of the README. */
 final class Summary {
-    private static final String BEGIN = "<!-- benchmarks: begin -->\n";
-    private static final String END = "<!-- benchmarks: end -->";
-    private static final Pattern TABLE = Pattern.compile("(?m)(^\\|.*\n)+");
-
-    private static final List<String> SYSTEMS =
-            List.of("Ringleader R=3", "memcached", "Redis", "Redis, WAIT 1", "etcd");
+    private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
+    private static final Row PROMISE = new Row("an acknowledged write is", "", true);
 
     /** @param row the title of the measured row */
-    private record Line(String title, String row, boolean isInReadme) {}
+    private record Line(String title, String row) {}
 
     private static final List<Line> LINES = List.of(
-            new Line("sets per second, 50 clients that wait", "set, 50 connections", true),
-            new Line("sets per second, pipelines of 16", "set, 50 connections, pipeline 16", true),
-            new Line("gets per second, 50 clients that wait", "get, 50 connections", true),
-            new Line("gets per second, pipelines of 16", "get, 50 connections, pipeline 16", false),
-            new Line("mixed writes per second, pipelines of 16", "mixed writes, 50 connections, pipeline 16", false),
-            new Line("transactions per second, 50 clients", "transaction of 2 of 100000 keys, 50 connections", false),
-            new Line("median µs for a set, 1 client", "set, 1 connection, p50", true),
-            new Line("p99 µs for a set, 50 clients", "set, 50 connections, p99", false),
-            new Line("median µs for a get, 50 clients", "get, 50 connections, p50", false),
-            new Line("p99 µs for a get, 50 clients", "get, 50 connections, p99", false),
-            new Line("items in 2 GiB", Rows.CAPACITY.title(), false),
-            new Line("ms without writes after `kill -9`", Rows.FAIL_OVER.title(), false));
+            new Line("sets/s, 50 clients that wait", "set, 50 connections"),
+            new Line("sets/s, pipelines of 16", "set, 50 connections, pipeline 16"),
+            new Line("gets/s, 50 clients that wait", "get, 50 connections"),
+            new Line("gets/s, pipelines of 16", "get, 50 connections, pipeline 16"),
+            new Line("median µs of a set, 1 client", "set, 1 connection, p50"));
+
+    /** The rows that must be measured. */
+    static final List<Row> ROWS = Stream.concat(
+                    Stream.of(Rows.SYNC),
+                    LINES.stream()
+                            .map(line -> Rows.matching("^" + line.row + "$").get(0)))
+            .toList();
 
     private Summary() {}
 
-    /** The table for the page, or nothing if none of its figures were measured. */
-    static String table(Figures figures) {
-        return table(figures, LINES);
+    /** Returns the systems of the table. Valkey stands for Redis without {@code WAIT}, if both are installed. */
+    static List<Candidate> systems() {
+        Redis valkey = Redis.valkey(false);
+        return List.of(
+                new Ringleader(3),
+                new Etcd(),
+                Redis.valkey(true),
+                new Redis(true),
+                valkey.version() == null ? new Redis(false) : valkey,
+                new Memcached(1024));
     }
 
-    /** Returns the page with new figures in its first table. Adds the other figures of this table to {@code figures}. */
-    static String intoPage(String page, Figures figures) {
-        Matcher table = TABLE.matcher(page);
-        if (!table.find()) {
-            throw new IllegalArgumentException("The page has no table. \"make bench\" writes one.");
-        }
-        List<List<String>> cells = table.group()
-                .lines()
-                .map(line ->
-                        Stream.of(line.split("\\|")).skip(1).map(String::strip).toList())
-                .toList();
-        List<String> head = cells.get(0);
+    /** Returns the table, with a column for each of these systems that was measured. */
+    static String table(Figures figures, List<Candidate> systems) {
+        Map<Row, String> titles = new LinkedHashMap<>(Map.of(PROMISE, PROMISE.title()));
         for (Line line : LINES) {
-            Row row = new Row(line.row, "", true);
-            if (figures.rows().stream().anyMatch(measured -> measured.title().equals(line.row))) {
-                continue;
-            }
-            for (List<String> old : cells) {
-                for (int i = 1; old.get(0).equals(line.title) && i < head.size(); i++) {
-                    if (!old.get(i).equals(Figures.NONE)) {
-                        figures.add(
-                                row,
-                                head.get(i),
-                                1,
-                                Double.parseDouble(old.get(i).replace(",", "")));
-                    }
-                }
-            }
-        }
-        return page.substring(0, table.start()) + table(figures) + page.substring(table.end());
-    }
-
-    /** Returns the README with new figures between its two marks. */
-    static String intoReadme(String readme, Figures figures) {
-        int begin = readme.indexOf(BEGIN);
-        int end = readme.indexOf(END);
-        if (begin < 0 || end < begin) {
-            throw new IllegalArgumentException("README.md needs the lines " + BEGIN.strip() + " and " + END + ".");
-        }
-        return readme.substring(0, begin + BEGIN.length())
-                + table(figures, LINES.stream().filter(Line::isInReadme).toList())
-                + readme.substring(end);
-    }
-
-    private static String table(Figures figures, List<Line> lines) {
-        Map<Row, String> titles = new LinkedHashMap<>();
-        for (Line line : lines) {
             figures.rows().stream()
                     .filter(row -> row.title().equals(line.row))
                     .forEach(row -> titles.put(row, line.title));
         }
         List<Row> rows = List.copyOf(titles.keySet());
-        List<Column> columns = new ArrayList<>(List.of(new Column("what", false, titles::get)));
-        for (String system : SYSTEMS) {
-            if (rows.stream().anyMatch(row -> figures.has(row, system))) {
-                columns.add(new Column(system, true, row -> figures.median(row, system)));
+        List<Column> columns = new ArrayList<>(List.of(new Column("", false, titles::get)));
+        for (Candidate system : systems) {
+            if (rows.stream().anyMatch(row -> figures.has(row, system.name))) {
+                columns.add(new Column(
+                        system.name,
+                        true,
+                        row -> row.equals(PROMISE) ? system.promise() : figures.median(row, system.name)));
             }
         }
-        return columns.size() == 1 ? "" : Table.render(rows, columns);
+        return Table.render(rows, columns);
+    }
+
+    /** Returns the lines below the table, which say how it was measured. */
+    static String origin(Figures figures, List<Candidate> systems, String command, String machine) {
+        String versions = systems.stream()
+                .filter(system -> figures.has(Rows.SYNC, system.name))
+                .map(system -> system.name.split("[ ,]", -1)[0] + " " + number(system.version()))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return "R=3 is three nodes with spread leaders. `%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
+                .formatted(command, machine, figures.median(Rows.SYNC, systems.get(0).name), versions);
+    }
+
+    private static String number(String version) {
+        Matcher found = VERSION.matcher(String.valueOf(version));
+        return found.find() ? found.group() : version;
     }
 }

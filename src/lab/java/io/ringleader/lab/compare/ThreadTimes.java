@@ -10,13 +10,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the processor time of Java processes during a load, without the threads of their compilers. With nine
+ * Measures the processor time of processes during a load, without the threads of Java's compilers. With nine
  * processes on a small machine, the compilers are busy for minutes, but a cluster in use pays for them only once.
  */
 final class ThreadTimes implements LoadGenerator.Observer {
+    /** @param wakeUps how often the thread has got a processor */
+    private record Sample(String name, long nanos, long wakeUps) {}
+
     private final List<Long> pids;
-    private Map<Path, Long> before = Map.of();
-    private long nanos;
+    private Map<Path, Sample> before = Map.of();
+    private final Map<String, Double> micros = new HashMap<>();
+    private long wakeUps;
 
     ThreadTimes(List<Long> pids) {
         this.pids = pids;
@@ -29,33 +33,45 @@ final class ThreadTimes implements LoadGenerator.Observer {
 
     @Override
     public void counted() {
-        read().forEach((thread, now) -> nanos += now - before.getOrDefault(thread, 0L));
+        read().forEach((thread, now) -> {
+            Sample then = before.getOrDefault(thread, new Sample(now.name, 0, 0));
+            String name = micros.containsKey(now.name) ? now.name + " " + thread.getFileName() : now.name;
+            micros.put(name, (now.nanos - then.nanos) / 1e3);
+            wakeUps += now.wakeUps - then.wakeUps;
+        });
     }
 
     double micros() {
-        return nanos / 1e3;
+        return micros.values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    private Map<Path, Long> read() {
-        Map<Path, Long> times = new HashMap<>();
+    /** If several threads have the same name, their ids are added to the name. */
+    Map<String, Double> microsByName() {
+        return Map.copyOf(micros);
+    }
+
+    long wakeUps() {
+        return wakeUps;
+    }
+
+    private Map<Path, Sample> read() {
+        Map<Path, Sample> samples = new HashMap<>();
         for (long pid : pids) {
             File[] threads = new File("/proc/" + pid + "/task").listFiles();
-            if (threads == null) {
-                throw new IllegalStateException("Process " + pid + " has ended, or this is not Linux.");
-            }
-            for (File thread : threads) {
+            for (File thread : threads == null ? new File[0] : threads) {
                 Path path = thread.toPath();
                 try {
-                    if (!Files.readString(path.resolve("comm")).contains("Compiler")) {
-                        String[] fields =
-                                Files.readString(path.resolve("schedstat")).split(" ");
-                        times.put(path, Long.parseLong(fields[0]));
+                    String name = Files.readString(path.resolve("comm")).strip();
+                    String[] fields =
+                            Files.readString(path.resolve("schedstat")).strip().split(" ", -1);
+                    if (!name.contains("Compiler")) {
+                        samples.put(path, new Sample(name, Long.parseLong(fields[0]), Long.parseLong(fields[2])));
                     }
                 } catch (IOException e) {
                     // the thread has just ended
                 }
             }
         }
-        return times;
+        return samples;
     }
 }

@@ -2,9 +2,6 @@ package io.ringleader.lab.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +18,7 @@ class PageTest {
     private final Map<String, String> commands = new LinkedHashMap<>();
 
     private Page page(int rounds, Candidate... candidates) {
-        return new Page("make bench", figures, List.of(candidates), commands, List.of(), rounds, false);
+        return new Page("make bench", figures, List.of(candidates), commands, List.of(), rounds);
     }
 
     @Test
@@ -29,8 +26,7 @@ class PageTest {
         figures.add(RATE, "memcached", 1, 2000);
         figures.add(RATE, "Redis", 1, 1000);
         figures.add(TIME, "Redis", 1, 500);
-        assertThat(page(1, new Memcached(64), new Redis(false)).render(List.of()))
-                .contains("""
+        assertThat(page(1, new Memcached(64), new Redis(false)).render()).contains("""
                         | load             | memcached | Redis |
                         | ---------------- | --------: | ----: |
                         | set (per second) |     2,000 | 1,000 |
@@ -45,51 +41,27 @@ class PageTest {
     void aLoadShowsOnlyTheOptionsThatDifferFromTheFirstLoad() {
         commands.put("one", "bench --connections 1 --keys 5 --verify");
         commands.put("many", "bench --connections 50 --keys 5 --mixed-writes --verify");
-        assertThat(page(1).render(List.of()))
+        assertThat(page(1).render())
                 .contains("    bench --connections 1 --keys 5 --verify\n")
                 .contains("- many: `--connections 50 --mixed-writes`\n");
     }
 
     @Test
-    void everyLineOfTheSummaryIsAMeasuredRow() {
-        Rows.ALL.forEach(row -> figures.add(row, CLUSTER.name, 1, 7));
-        figures.add(Rows.CAPACITY, CLUSTER.name, 1, 7);
-        figures.add(Rows.FAIL_OVER, CLUSTER.name, 1, 7);
-        assertThat(Summary.table(figures).lines().filter(line -> line.endsWith("7.00 |")))
-                .hasSize(12);
-    }
-
-    @Test
-    void aNewLineOfTheSummaryLeavesTheOtherLinesAsTheyAre() {
-        figures.add(Rows.FAIL_OVER, "etcd", 1, 1_500);
-        assertThat(Summary.intoPage("""
-                        # Benchmarks
-                        | what | memcached | etcd |
-                        | --- | --: | --: |
-                        | items in 2 GiB | 11,200,000 | – |
-                        Text
-                        """, figures)).isEqualTo("""
-                        # Benchmarks
-                        | what                              |  memcached |  etcd |
-                        | --------------------------------- | ---------: | ----: |
-                        | items in 2 GiB                    | 11,200,000 |     – |
-                        | ms without writes after `kill -9` |          – | 1,500 |
-                        Text
-                        """);
-    }
-
-    @Test
-    void theReadmeGetsNewFiguresBetweenItsMarks() throws IOException {
+    void theSummaryShowsWhatEachMeasuredSystemPromises() {
         figures.add(Rows.matching("^set, 50 connections$").get(0), CLUSTER.name, 1, 12_345);
-        assertThat(Summary.intoReadme(Files.readString(Path.of("README.md")), figures))
-                .startsWith("# Ringleader\n")
-                .contains("""
-                        <!-- benchmarks: begin -->
-                        | what                                  | Ringleader R=3 |
-                        | ------------------------------------- | -------------: |
-                        | sets per second, 50 clients that wait |         12,300 |
-                        <!-- benchmarks: end -->
+        assertThat(Summary.table(figures, List.of(CLUSTER, new Etcd()))).isEqualTo("""
+                        |                              |  Ringleader R=3 |
+                        | ---------------------------- | --------------: |
+                        | an acknowledged write is     | on 2 of 3 disks |
+                        | sets/s, 50 clients that wait |          12,300 |
                         """);
+    }
+
+    @Test
+    void theHeadlineMeasuresEveryLineOfTheSummary() {
+        Summary.ROWS.forEach(row -> figures.add(row, CLUSTER.name, 1, 7));
+        assertThat(Summary.table(figures, List.of(CLUSTER)).lines().filter(line -> line.endsWith("7.00 |")))
+                .hasSize(5);
     }
 
     @Test

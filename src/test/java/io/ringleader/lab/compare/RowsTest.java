@@ -70,6 +70,12 @@ class RowsTest {
     }
 
     @Test
+    void aClusterWithAllThreadsRunsOnlyTheLoadsThatMeasureThreads() {
+        assertThat(loads("", Ringleader.withAllThreads(3))).hasSize(2).allMatch(name -> name.startsWith("threads:"));
+        assertThat(loads("^threads", CLUSTER)).isEmpty();
+    }
+
+    @Test
     void onlyScaledClustersFillTheRowsOfScaleOut() {
         Candidate scaled = ScaledCluster.ALL.get(0);
         assertThat(Rows.areFor(scaled, Rows.matching("^scale-out"))).isTrue();
