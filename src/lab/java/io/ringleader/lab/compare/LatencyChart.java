@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -54,7 +55,8 @@ final class LatencyChart implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         List<Curves> all = new ArrayList<>();
-        for (Candidate system : List.of(new Ringleader(3), new Redis(true), new Etcd(), new Memcached(1024))) {
+        Redis waiting = Redis.valkey(true).version() == null ? new Redis(true) : Redis.valkey(true);
+        for (Candidate system : List.of(new Ringleader(3), waiting, new Etcd(), new Memcached(1024))) {
             if (system.version() == null) {
                 System.out.println(system.name + " is not installed and was left out.");
             } else {
@@ -90,12 +92,17 @@ final class LatencyChart implements Callable<Integer> {
                     .build());
             Latencies latencies = gets ? result.gets() : result.sets();
             Point point = new Point(rate, latencies.p50Nanos() / 1e6, latencies.p99Nanos() / 1e6);
-            boolean keepsUp = result.perSecond() >= KEEPS_UP * rate;
-            System.out.println(system.name
-                    + (gets ? ", gets: " : ", sets: ")
-                    + point
-                    + (keepsUp ? "" : ", but only " + Math.round(result.perSecond()) + " per second succeed"));
-            if (!keepsUp) {
+
+            System.out.printf(
+                    Locale.ROOT,
+                    "%s, %,d %s per second: %,.0f succeed, median %.2f ms, p99 %.2f ms%n",
+                    system.name,
+                    rate,
+                    gets ? "gets" : "sets",
+                    result.perSecond(),
+                    point.medianMillis(),
+                    point.p99Millis());
+            if (result.perSecond() < KEEPS_UP * rate) {
                 break;
             }
             points.add(point);

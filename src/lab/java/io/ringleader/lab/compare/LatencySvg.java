@@ -46,11 +46,12 @@ final class LatencySvg {
         for (int i = 0; i < all.size(); i++) {
             picture.legend(LEFT + i * LEGEND_STEP, colour(i), all.get(i).system());
         }
-        picture.text(LEFT + 2 * PANEL + GAP, 22, "end", "median ──   p99 ╌╌");
+        picture.text(LEFT + 2 * PANEL + GAP, 22, "end", "solid: median, dashed: p99");
         picture.panel(LEFT, "sets", all, Curves::sets);
         picture.panel(LEFT + PANEL + GAP, "gets", all, Curves::gets);
+        picture.add("<g font-size='11'>");
         picture.text(WIDTH / 2.0, HEIGHT - 10, "middle", method);
-        picture.add("</svg>");
+        picture.add("</g></svg>");
         return picture.svg.toString();
     }
 

@@ -1,0 +1,27 @@
+package io.ringleader.lab.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.compare.LatencySvg.Curves;
+import io.ringleader.lab.compare.LatencySvg.Point;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LatencySvgTest {
+    private static String chartOf(Point point) {
+        return LatencySvg.render(List.of(new Curves("system", List.of(point), List.of())), "method");
+    }
+
+    @Test
+    void aPointLiesWhereTheLinesOfItsRateAndItsLatencyCross() {
+        assertThat(chartOf(new Point(10_000, 1, 10)))
+                .contains("<circle cx='182.0' cy='238.0'")
+                .containsPattern("d='M182.0 70V350'.*\n.*>10,000<")
+                .containsPattern("d='M62 238.0h360'.*\n.*>1 ms<");
+    }
+
+    @Test
+    void aLatencyBeyondTheAxisStaysInThePicture() {
+        assertThat(chartOf(new Point(1_000, 0, 60_000))).contains("points='62.0,350.0'", "points='62.0,70.0'");
+    }
+}
