@@ -32,14 +32,18 @@ public final class ClientHost {
 
     /** Connects a client whose answers only the caller judges. */
     public TextClient unjudgedClient(int node) {
-        return client(cluster.configurationInForce(node).node(node).orElseThrow(), 0, TextClient.Listener.NONE);
+        return unjudgedClient(node, true);
     }
 
-    TextClient client(NodeConfig node, long patienceMillis, TextClient.Listener judge) {
+    public TextClient unjudgedClient(int node, boolean logsIn) {
+        return client(cluster.configurationInForce(node).node(node).orElseThrow(), 0, TextClient.Listener.NONE, logsIn);
+    }
+
+    TextClient client(NodeConfig node, long patienceMillis, TextClient.Listener judge, boolean logsIn) {
         TextClient client = new TextClient(cluster.world(), patienceMillis, cluster::toString, tracing);
         client.inform(judge);
         connect(node.client().toSocketAddress(), client);
-        cluster.options().login().ifPresent(login -> client.send(login, answer -> {}));
+        cluster.options().login().filter(login -> logsIn).ifPresent(login -> client.send(login, answer -> {}));
         return client;
     }
 

@@ -62,6 +62,8 @@ public final class ClusterOptions implements Cloneable {
     public long commandTimeoutMillis = 3_000;
     public long stopMillis = 3_000;
     public long memoryBytes = 64L << 20;
+    /** How much heap the items may take, with their holes and old versions; 0 for no limit. */
+    public long itemHeapBytes;
     public long maxConnections = 1_000;
     public long itemMaxBytes = 16 << 10;
     public long batchMaxBytes = 32 << 10;
@@ -287,6 +289,6 @@ public final class ClusterOptions implements Cloneable {
                 8 * frameMaxBytes,
                 0,
                 0,
-                0);
+                itemHeapBytes);
     }
 }

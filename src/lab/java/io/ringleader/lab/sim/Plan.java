@@ -135,6 +135,7 @@ final class Plan {
         cluster.itemMaxBytes = itemBytes;
         cluster.memoryBytes =
                 mayFill ? Math.max(2L * cluster.partitions * itemBytes, pick(random, 64, 256) << 10) : 1_024 * MIB;
+        cluster.itemHeapBytes = mayFill ? pick(random, 0, 1, 2) * cluster.memoryBytes : 0;
         cluster.batchMaxBytes = Math.max(itemBytes + COMMAND_BYTES, pick(random, 0, 32 << 10));
         cluster.entriesMinBytes = pick(random, 0, 64 << 10, 1 << 20);
         cluster.frameMaxBytes = Math.max(2L * itemBytes, pick(random, 80 << 10, 128 << 10));

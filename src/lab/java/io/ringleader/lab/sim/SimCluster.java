@@ -639,7 +639,7 @@ public class SimCluster implements Target {
     }
 
     public TextClient client(NodeConfig node, long patienceMillis) {
-        return clients.client(node, patienceMillis, clients.judgeAt(node.id()));
+        return clients.client(node, patienceMillis, clients.judgeAt(node.id()), true);
     }
 
     /** Returns the process of all clients. */

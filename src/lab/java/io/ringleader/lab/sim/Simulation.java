@@ -3,6 +3,7 @@ package io.ringleader.lab.sim;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.lab.sim.check.FlippedBit;
 import io.ringleader.lab.sim.check.HeapWatch;
 import io.ringleader.lab.sim.check.Progress;
 import io.ringleader.lab.sim.check.SafetyChecks;
@@ -34,7 +35,8 @@ import java.util.stream.Stream;
  *   <li>Faults: clients work while faults begin and end.
  *   <li>Progress: only a majority is healed, and all other faults stay. The cluster must serve, see {@link Progress}.
  *   <li>Rest: all nodes are healed, and the clients stop. All replicas must become equal, a leader must be able to
- *       transfer its leadership, and every node must have given back all that it took.
+ *       transfer its leadership, every node must have given back all that it took, and a damaged replica must be
+ *       replaced.
  *   <li>Durability: all nodes lose their power at once. Every acknowledged write must be there at every node.
  * </ol>
  *
@@ -67,6 +69,8 @@ public final class Simulation {
     private final List<Clients> clients = new ArrayList<>();
     /** These clients continue while minutes pass. Null if the run has none. */
     private Clients steady;
+
+    private ZoneWatch zones;
 
     private Simulation(long seed, Ears ears, TraceRecorder recorder) {
         plan = new Plan(seed);
@@ -112,7 +116,7 @@ public final class Simulation {
                         Faults.expectedCoverage(),
                         SpecChecks.expectedCoverage(),
                         Workload.expectedCoverage(),
-                        List.of(ANOTHER_RING))
+                        List.of(ANOTHER_RING, FlippedBit.REPAIRED))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -152,7 +156,8 @@ public final class Simulation {
         setClocksApart();
         cluster.start().awaitLeaders().awaitVoters();
         cluster.runMillis(CONNECTED_MILLIS + plan.cluster.lookUpsMillis());
-        new ZoneWatch(cluster).watch();
+        zones = new ZoneWatch(cluster);
+        zones.watch();
         heaps.keepBudgets();
         clients.addAll(
                 Workload.create(plan.workloads, scene, coverage, history, plan.letterBytes(), plan.load.keepsUp()));
@@ -234,6 +239,13 @@ public final class Simulation {
             client.close();
         }
         requireTransfer();
+        if (random.nextInt(8) == 0) {
+            scene.disturb("flipped bit");
+            zones.stop();
+            if (FlippedBit.requireRepair(cluster, random)) {
+                coverage.saw(FlippedBit.REPAIRED);
+            }
+        }
     }
 
     /** Some nodes may not be connected again yet. Then votes may be lost, so the transfer gets a few tries. */

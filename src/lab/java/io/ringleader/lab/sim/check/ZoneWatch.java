@@ -29,6 +29,11 @@ public final class ZoneWatch {
         cluster.nodes().forEach(node -> cluster.member(node).zone().ifPresent(dispensable::add));
     }
 
+    /** A group drops a damaged replica before it has a new one, and then needs all other voters. */
+    public void stop() {
+        dispensable.clear();
+    }
+
     public void watch() {
         RingRecord record = cluster.ring();
         if (record.version() > version + 1) {

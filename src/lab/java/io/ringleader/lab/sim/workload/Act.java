@@ -14,7 +14,7 @@ enum Act {
     RESIZE(crowd -> "delete " + crowd.key() + " noreply\r\n" + TextClient.set(crowd.key(), 0, crowd.anyValue())),
     APPEND(crowd -> crowd.oneIn(4) ? "append " + crowd.key() + " 0 0 1\r\n7" : crowd.set(crowd.key(), 0)),
     DELETE(crowd -> "delete " + crowd.key()),
-    INCREMENT(crowd -> "incr " + crowd.key() + " 1"),
+    INCREMENT(crowd -> "incr " + crowd.key() + pick(crowd.random, " 1", " 1", " 18446744073709551615")),
     GET(crowd -> "get " + crowd.key()),
     GET_SEVERAL(crowd -> "get " + String.join(" ", crowd.keys())),
     GET_AND_TOUCH(
@@ -25,7 +25,7 @@ enum Act {
         case 1 ->
             "ms " + crowd.key() + " 3" + crowd.flags("c k I T9 F1 N30 C7 E7")
                     + pick(crowd.random, "", " MA", " MP", " ME", " MR") + "\r\n"
-                    + pick(crowd.random, "123", " 12", "12 ", "+12", "-12", "1 2", "abc");
+                    + pick(crowd.random, "123", " 12", "12 ", "+12", "-12", "1 2", "abc", "-00", "1\t2");
         case 2 -> "md " + crowd.key() + crowd.flags("k I x T9 C7 E7");
         default -> "ma " + crowd.key() + crowd.flags("v t c N30 J5 T9 D9 MD C7 E7");
     }),
@@ -64,7 +64,11 @@ enum Act {
             "cache_memlimit 9",
             "slabs automove 1",
             "stats detail on",
-            "nonsense"));
+            "nonsense")),
+    /** Commands of different kinds meet in the queue of one connection. */
+    SEVERAL(Crowd::several),
+    /** The client sends this text on a connection of its own, see {@link Blunders}. */
+    BLUNDER(crowd -> Blunders.draw(crowd.random, crowd::plainCommand));
 
     final Function<Crowd, String> command;
 

@@ -140,7 +140,12 @@ public final class Crowd extends PausingClients<SimCluster> {
             retire();
             return;
         }
-        List<String> commands = List.of(nextCommand().split(THEN));
+        Act act = habits.acts.get(random.nextInt(habits.acts.size()));
+        if (act == Act.BLUNDER) {
+            blunder(client, act.command.apply(this));
+            return;
+        }
+        List<String> commands = List.of(act.command.apply(this).split(THEN));
         int[] left = {commands.size()};
         for (String command : commands) {
             trafficBytes -= command.length() + ITEM_BYTES;
@@ -157,8 +162,14 @@ public final class Crowd extends PausingClients<SimCluster> {
         return habits.isRude && client % 3 == 1;
     }
 
-    private String nextCommand() {
-        return habits.acts.get(random.nextInt(habits.acts.size())).command.apply(this);
+    private void blunder(int client, String text) {
+        trafficBytes -= text.length() + habits.valueBytes;
+        TextClient careless = cluster.clientHost().unjudgedClient(cluster.anyNode(random), !oneIn(4));
+        careless.sendOnly(text);
+        cluster.world().after(random.nextInt(pick(random, 3, 50)), () -> {
+            careless.close();
+            rest(client);
+        });
     }
 
     /**
@@ -200,6 +211,18 @@ public final class Crowd extends PausingClients<SimCluster> {
     }
 
     // ---- parts of commands
+
+    /** Returns a command of any kind that consists of no other kinds. */
+    String plainCommand() {
+        return Act.values()[random.nextInt(Act.SEVERAL.ordinal())].command.apply(this);
+    }
+
+    String several() {
+        Act repeated = Act.values()[random.nextInt(Act.SEVERAL.ordinal())];
+        return Stream.generate(() -> oneIn(2) ? repeated.command.apply(this) : plainCommand())
+                .limit(2 + random.nextInt(4))
+                .collect(Collectors.joining(THEN));
+    }
 
     boolean oneIn(int count) {
         return random.nextInt(count) == 0;

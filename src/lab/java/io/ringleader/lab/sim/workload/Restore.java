@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs the real {@code restore} command on a new cluster, of which a node is killed and started again meanwhile. In the
@@ -37,6 +38,7 @@ final class Restore {
         this.backup = backup;
         cluster = new SimCluster(seed, options.copy(other -> {
             other.memoryBytes = 1 << 30;
+            other.itemHeapBytes = 0;
             other.partitions = 1 + options.partitions % 3;
             other.nodes = Math.min(options.nodes, 3);
             other.layout = Layout.SPREAD;
@@ -49,11 +51,8 @@ final class Restore {
         cluster.start().awaitLeaders().awaitVoters();
         cluster.runMillis(DOWN_MILLIS);
         int victim = cluster.anyNode(random);
-        // The command first asks each node for its state, and ends if no node serves.
-        cluster.world().after(50 + random.nextInt(20), () -> {
-            cluster.kill(victim);
-            cluster.world().after(DOWN_MILLIS, () -> cluster.start(victim));
-        });
+        long emptyBytes = cluster.node(victim).storedBytes();
+        killOnce(victim, () -> cluster.node(victim).storedBytes() > emptyBytes);
         List<ItemRecord> items = new ArrayList<>();
         try {
             Summary summary = BackupReader.read(new ByteArrayInputStream(backup), items::add);
@@ -69,6 +68,18 @@ final class Restore {
         } catch (IOException | CommandFailedException e) {
             throw cluster.failure("A backup cannot be restored: " + e, null);
         }
+    }
+
+    /** The command ends if no node serves at its beginning, so the node is killed only when it has an item. */
+    private void killOnce(int victim, BooleanSupplier hasItem) {
+        cluster.world().after(1 + random.nextInt(20), () -> {
+            if (hasItem.getAsBoolean()) {
+                cluster.kill(victim);
+                cluster.world().after(DOWN_MILLIS, () -> cluster.start(victim));
+            } else {
+                killOnce(victim, hasItem);
+            }
+        });
     }
 
     private void requireAll(TextClient client, List<ItemRecord> items, long lastCas) {
