@@ -38,6 +38,8 @@ public final class Routes {
     private final Set<Integer> connected = new TreeSet<>();
 
     private final Map<Integer, Detour> detours = new HashMap<>();
+    /** By partition: which of all nodes was last asked for the leader, see {@link #another}. */
+    private final Map<Integer, Integer> searches = new HashMap<>();
     /** By node: how many relays have failed to reach the node, see {@link #relayFor}. */
     private final Map<Integer, Integer> failedRelays = new HashMap<>();
 
@@ -85,7 +87,8 @@ public final class Routes {
     int another(int partition, Batch batch) {
         boolean elsewhere = batch.attempts % ELSEWHERE_EACH == ELSEWHERE_EACH - 1;
         List<Integer> replicas = elsewhere ? allNodes() : ring.replicas(partition);
-        int turn = elsewhere ? batch.attempts / ELSEWHERE_EACH : batch.attempts;
+        // The search outlasts a batch. Otherwise, with a short timeout, each batch would ask only the same first nodes.
+        int turn = elsewhere ? searches.merge(partition, 1, (count, one) -> (count + one) % replicas.size()) : batch.attempts;
         for (int i = 0; i < replicas.size(); i++) {
             int next = replicas.get((turn + i) % replicas.size());
             if (isReached(batch, next) || (batch.attempts >= SEARCH_AFTER && !reaches(next))) {
