@@ -110,6 +110,23 @@ class ConnectedMajorityTest {
         assertThat(cluster.leaderOf(0)).isNotIn(0, hanging);
     }
 
+    /** The leader commits entries with the follower that has the whole log, but cannot apply them. */
+    @Test
+    void aRestartedLeaderThatCannotReadItsLogIsReplaced() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.reluctant = List.of(2, 3);
+        });
+        cluster.set(1, "key", "v");
+        cluster.nodes().forEach(cluster::kill);
+        cluster.start(1);
+        cluster.stallLoop(1, "read", FOR_EVER_MILLIS);
+        cluster.start();
+        List<SteadyWriter> writers = writers(cluster, List.of(2, 3), 100);
+        cluster.runMillis(20_000);
+        assertServed(writers, 14 * ELECTION_MILLIS);
+    }
+
     private static void assertThatAHangingLeaderIsReplaced(OneThreadCluster cluster, long syncMillis, int percent) {
         varySyncs(cluster, syncMillis, percent);
         List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 20);

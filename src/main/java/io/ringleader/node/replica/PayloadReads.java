@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
 import io.ringleader.storage.DiskFullException;
 import io.ringleader.storage.DiskWork;
@@ -16,14 +17,19 @@ import java.util.function.Consumer;
  * these reads.
  */
 final class PayloadReads {
+    /** A leader whose reads hang could neither apply its log nor fill a follower. */
+    final Stall stall = new Stall();
+
     private final RaftLinks links;
+    private final Clock clock;
     private final LogGate gate;
     private final Consumer<Runnable> raftLoop;
     /** The buffer into which entries are read from the disk; null before the first read. Used only by the read loop. */
     private ByteBuffer buffer;
 
-    PayloadReads(RaftLinks links, LogGate gate, Consumer<Runnable> raftLoop) {
+    PayloadReads(RaftLinks links, Clock clock, LogGate gate, Consumer<Runnable> raftLoop) {
         this.links = links;
+        this.clock = clock;
         this.gate = gate;
         this.raftLoop = raftLoop;
     }
@@ -55,6 +61,7 @@ final class PayloadReads {
     private void read(Request request, boolean mayLookAgain) {
         long first = request.entries.get(0).index();
         Entry last = request.entries.get(request.entries.size() - 1);
+        stall.onHandOver(clock.monotonicNanos());
         // the log can find an entry only after the entry was synced
         gate.whenDurable(
                 gate.token(),
@@ -64,8 +71,15 @@ final class PayloadReads {
                             .execute(() -> DiskWork.onceThereIsSpace(
                                     links.readLoop(),
                                     "Old entries of the log cannot be read",
-                                    () -> raftLoop.accept(read(request, located, mayLookAgain))));
+                                    () -> finish(read(request, located, mayLookAgain))));
                 }));
+    }
+
+    private void finish(Runnable then) {
+        raftLoop.accept(() -> {
+            stall.onDone(stall.done() + 1);
+            then.run();
+        });
     }
 
     /** Reads the entries, on the read loop. Returns what the raft loop does then. */
