@@ -64,6 +64,7 @@ public final class ClusterOptions implements Cloneable {
     public long memoryBytes = 64L << 20;
     /** How much heap the items may take, with their holes and old versions; 0 for no limit. */
     public long itemHeapBytes;
+
     public long maxConnections = 1_000;
     public long itemMaxBytes = 16 << 10;
     public long batchMaxBytes = 32 << 10;

@@ -88,7 +88,9 @@ public final class Routes {
         boolean elsewhere = batch.attempts % ELSEWHERE_EACH == ELSEWHERE_EACH - 1;
         List<Integer> replicas = elsewhere ? allNodes() : ring.replicas(partition);
         // The search outlasts a batch. Otherwise, with a short timeout, each batch would ask only the same first nodes.
-        int turn = elsewhere ? searches.merge(partition, 1, (count, one) -> (count + one) % replicas.size()) : batch.attempts;
+        int turn = elsewhere
+                ? searches.merge(partition, 1, (count, one) -> (count + one) % replicas.size())
+                : batch.attempts;
         for (int i = 0; i < replicas.size(); i++) {
             int next = replicas.get((turn + i) % replicas.size());
             if (isReached(batch, next) || (batch.attempts >= SEARCH_AFTER && !reaches(next))) {

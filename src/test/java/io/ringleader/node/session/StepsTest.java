@@ -14,6 +14,8 @@ import io.ringleader.store.Result;
 import io.ringleader.store.ResultBits;
 import io.ringleader.store.Vote;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests where the steps of a connection begin and end. The test answers for the partitions. */
@@ -38,11 +40,24 @@ class StepsTest extends SessionHarness {
 
     @Test
     void noKeyOfAGatOvertakesAnEarlierWrite() {
-        client.says("incr " + key + " 1\r\ngat -1 " + sibling + " " + other + "\r\n");
+        client.says("gat 5 " + key + "\r\ngat -1 " + sibling + " " + other + "\r\n");
         Asked first = side.next();
         assertThat(side.asked).as("the key in the other partition").isEmpty();
-        side.fail(first, Status.REFUSED);
-        assertThat(side.next().request().partition()).isEqualTo(1);
+        side.answer(first, Result.MISS);
+        List<Integer> partitions = new ArrayList<>();
+        side.answerAll(next -> {
+            partitions.add(next.request().partition());
+            side.answer(next, Result.MISS);
+        });
+        assertThat(partitions).contains(1);
+    }
+
+    @Test
+    void theRemainingKeysOfAFailedGatAreNotSent() {
+        client.says("incr " + key + " 1\r\ngat -1 " + sibling + " " + other + "\r\nmn\r\n");
+        side.fail(side.next(), Status.REFUSED);
+        assertThat(client.heard()).endsWith("MN\r\n");
+        assertThat(side.asked).isEmpty();
     }
 
     @Test

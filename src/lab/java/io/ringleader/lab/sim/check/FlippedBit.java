@@ -24,7 +24,8 @@ public final class FlippedBit {
         List<Integer> replicas = cluster.ring().ring().replicas(partition);
         int node = replicas.get(random.nextInt(replicas.size()));
         String key = cluster.keyOf(partition, 1);
-        if (replicas.size() < 3 || !ask(cluster, node, TextClient.set(key, 0, "x")).equals("STORED")) {
+        if (replicas.size() < 3
+                || !ask(cluster, node, TextClient.set(key, 0, "x")).equals("STORED")) {
             return false;
         }
         cluster.awaitEqualReplicas();
@@ -49,7 +50,8 @@ public final class FlippedBit {
         return (partition, capture) -> {
             CaptureItems items = new CaptureItems(capture, 0);
             for (Item item = items.next(); item != null; item = items.next()) {
-                if (key.equals(new String(item.data(), item.keyOffset(), item.keyLength(), StandardCharsets.ISO_8859_1))) {
+                if (key.equals(
+                        new String(item.data(), item.keyOffset(), item.keyLength(), StandardCharsets.ISO_8859_1))) {
                     item.data()[item.valueOffset()] ^= 1;
                 }
             }

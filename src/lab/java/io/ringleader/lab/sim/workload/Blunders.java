@@ -13,15 +13,38 @@ import java.util.function.Supplier;
  */
 final class Blunders {
     private static final String[] WORDS = {
-        "", "0", "-1", "1", "2592001", "4294967296", "9223372036854775807", "18446744073709551615",
-        "18446744073709551616", "noreply", "q", "x", "k".repeat(251)
+        "",
+        "0",
+        "-1",
+        "1",
+        "2592001",
+        "4294967296",
+        "9223372036854775807",
+        "18446744073709551615",
+        "18446744073709551616",
+        "noreply",
+        "q",
+        "x",
+        "k".repeat(251)
     };
     private static final String[] OUT_OF_PLACE = {
-        "begin", "begin noreply", "commit", "commit noreply", "rollback", "rollback noreply", "shutdown sideways",
-        "watch", "watch fetchers mutations", "stats cachedump 1 2", "lru_crawler metadump all", "backup 0 1",
-        "set login 0 0 9\r\nann wrong", "quit",
+        "begin",
+        "begin noreply",
+        "commit",
+        "commit noreply",
+        "rollback",
+        "rollback noreply",
+        "shutdown sideways",
+        "watch",
+        "watch fetchers mutations",
+        "stats cachedump 1 2",
+        "lru_crawler metadump all",
+        "backup 0 1",
+        "set login 0 0 9\r\nann wrong",
+        "quit",
         // If "begin noreply" is refused, the node closes the connection. So this flush_all must never take effect.
-        "begin noreply\r\nflush_all", "begin noreply\r\nflush_all noreply\r\ncommit"
+        "begin noreply\r\nflush_all",
+        "begin noreply\r\nflush_all noreply\r\ncommit"
     };
 
     private Blunders() {}
