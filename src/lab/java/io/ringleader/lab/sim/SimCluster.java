@@ -568,6 +568,7 @@ public class SimCluster implements Target {
     public void heal() {
         note("heal");
         world.mendAllLinks();
+        spares().forEach(id -> world.setPowered(host(id), true)); // clients may still wait for a silent machine
     }
 
     // ---- queries
