@@ -1,6 +1,7 @@
 package io.ringleader.node;
 
 import io.ringleader.store.CommandBatch;
+import io.ringleader.store.Result;
 import java.util.SplittableRandom;
 
 /**
@@ -10,8 +11,14 @@ import java.util.SplittableRandom;
  * @param from the node that sends the request
  * @param id unique among all requests of that node, even across its restarts
  * @param bytes for writes, a whole {@link CommandBatch}; for reads, commands without a header. Never modified
+ * @param mayDefer whether the replica may {@linkplain Result#DEFERRED defer} single reads. Only within one node
  */
-public record BatchRequest(int from, long id, int partition, boolean write, int commandCount, byte[] bytes) {
+public record BatchRequest(
+        int from, long id, int partition, boolean write, int commandCount, byte[] bytes, boolean mayDefer) {
+    public BatchRequest(int from, long id, int partition, boolean write, int commandCount, byte[] bytes) {
+        this(from, id, partition, write, commandCount, bytes, false);
+    }
+
     /** Whether the batch consists of entries of transactions, such as PREPARE and COMMIT. */
     public boolean isOfTransactions() {
         return write

@@ -3,8 +3,8 @@ package io.ringleader.store;
 import java.util.Arrays;
 
 /**
- * The keys of a batch of reads. Finds out whether a log entry that is not applied yet may change the results. Keys are
- * compared by their hashes, so a collision only makes the reads slower. This class is not thread-safe.
+ * The keys of a batch of reads. Finds out which of them may be changed by log entries that are not applied yet. Keys
+ * are compared by their hashes, so a collision only makes a read slower. This class is not thread-safe.
  */
 public final class ReadKeys {
     private final CommandReader commands = new CommandReader();
@@ -12,6 +12,11 @@ public final class ReadKeys {
     /** Sorted. Null until an entry with keys is searched, because there often is no such entry. */
     private long[] hashes;
 
+    /** For each hash, whether an entry names it. */
+    private boolean[] named;
+
+    private boolean isAnyNamed;
+    private boolean areAllNamed;
     private int count;
     private int searched;
 
@@ -42,59 +47,60 @@ public final class ReadKeys {
         return searched;
     }
 
+    /** Returns whether a searched entry may change or lock any of the keys. */
+    public boolean mayAnyChange() {
+        return areAllNamed || isAnyNamed;
+    }
+
+    /** Returns whether a searched entry may change or lock the key of the read at which the reader is placed. */
+    boolean mayChange(CommandReader read) {
+        return areAllNamed || (isAnyNamed && named[Arrays.binarySearch(hashes, hashOfKey(read))]);
+    }
+
     /**
-     * Returns whether a command of this valid {@link CommandBatch} may change or lock one of the keys. The time stamp of
-     * the batch may also make items expire, which the caller must check.
+     * Notes the keys that the commands of this valid {@link CommandBatch} may change or lock. The time stamp of the
+     * batch may also make items expire, which the caller must check.
      */
-    public boolean mayBeChangedBy(byte[] batch, int offset, int length) {
+    public void search(byte[] batch, int offset, int length) {
         int headerBytes = CommandBatch.headerBytes(batch, offset);
         commands.reset(batch, offset + headerBytes, length - headerBytes);
         while (commands.next()) {
-            if (mayBeChangedByCommand(batch)) {
-                return true;
+            switch (commands.op()) {
+                case Op.PREPARE -> searchParts(batch);
+                case Op.RUN -> searchRun(batch);
+                // The end of a transaction changes only locked keys. The read finds the lock if the PREPARE or RUN is
+                // applied. Otherwise this class finds the key in that entry.
+                case Op.COMMIT, Op.ABORT, Op.WITHDRAW -> {}
+                case Op.SETTLE, Op.FORGET, Op.HOLD, Op.RAISE_CAS, Op.RING, Op.DIGEST -> {}
+                default -> {
+                    areAllNamed |= commands.keyLength() == 0; // such as flush_all
+                    note(hashOfKey(commands));
+                }
             }
         }
-        return false;
+        commands.release();
     }
 
-    private boolean mayBeChangedByCommand(byte[] batch) {
-        return switch (commands.op()) {
-            case Op.PREPARE -> isInParts(batch);
-            case Op.RUN -> isInRun(batch);
-            // The end of a transaction changes only locked keys. The read finds the lock if the PREPARE or RUN is
-            // applied. Otherwise the caller finds the key in that entry.
-            case Op.COMMIT, Op.ABORT, Op.WITHDRAW -> false;
-            case Op.SETTLE, Op.FORGET, Op.HOLD, Op.RAISE_CAS, Op.RING, Op.DIGEST -> false;
-            // Any other command without a key, such as flush_all, may change every key.
-            default -> commands.keyLength() == 0 || contains(hashOfKey(commands));
-        };
-    }
-
-    private boolean isInParts(byte[] batch) {
+    private void searchParts(byte[] batch) {
         int from = TransactionCommands.partsAt(batch, commands.valueOffset());
         PartReader parts = new PartReader().reset(batch, from, commands.position() - from);
         while (parts.next()) {
-            if (contains(parts.hash())) {
-                return true;
-            }
+            note(parts.hash());
         }
-        return false;
     }
 
-    private boolean isInRun(byte[] batch) {
+    private void searchRun(byte[] batch) {
         int from = TransactionCommands.partsAt(batch, commands.valueOffset());
         CommandReader run = new CommandReader().reset(batch, from, commands.position() - from);
         while (run.next()) {
-            if (contains(hashOfKey(run))) {
-                return true;
-            }
+            note(hashOfKey(run));
         }
-        return false;
     }
 
-    private boolean contains(long hash) {
+    private void note(long hash) {
         if (hashes == null) {
             hashes = new long[count];
+            named = new boolean[count];
             CommandReader own = new CommandReader().reset(reads, 0, reads.length);
             for (int i = 0; own.next(); i++) {
                 hashes[i] = hashOfKey(own);
@@ -102,7 +108,11 @@ public final class ReadKeys {
             Arrays.sort(hashes);
         }
         searched++;
-        return Arrays.binarySearch(hashes, hash) >= 0;
+        int place = Arrays.binarySearch(hashes, hash);
+        if (place >= 0) {
+            named[place] = true;
+            isAnyNamed = true;
+        }
     }
 
     private static long hashOfKey(CommandReader command) {

@@ -53,17 +53,19 @@ public final class Result {
      * is a group of pipelined commands that take effect together, see {@link RunExecutor}.
      */
     public static final byte RAN = 19;
+    /** The replica cannot answer this read at once. Only the router of the same node gets this result. */
+    public static final byte DEFERRED = 20;
 
     /** The names of the results, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("STORED NOT_STORED EXISTS NOT_FOUND DELETED TOUCHED OK VALUE MISS NUMBER TOO_LARGE OUT_OF_MEMORY "
-                            + "NON_NUMERIC ITEM NEEDS_LOG VOTE LOCKED LOOKED RAN")
+                            + "NON_NUMERIC ITEM NEEDS_LOG VOTE LOCKED LOOKED RAN DEFERRED")
                     .split(" ");
 
     private Result() {}
 
     public static boolean isKnown(byte code) {
-        return code >= STORED && code <= RAN;
+        return code >= STORED && code <= DEFERRED;
     }
 
     public static String name(byte code) {

@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.store.StoreCounters.Counter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -200,9 +201,11 @@ class LocalReadsTest {
 
     @Test
     void aHolderOnTheSameMachineSyncsAtOnce() {
-        startWithLease(options -> options.oneMachine = true);
-        assertThat(cluster.millisOf(() -> OneThreadCluster.setKeys(writer, 20, i -> "v")))
-                .isLessThan(80);
+        start(options -> options.oneMachine = true);
+        keepAsking(cluster.client(3), "get other"); // without a lease, the node with the highest id syncs 5 ms late
+        cluster.runMillis(1_500);
+        cluster.world().latency(10_000, 20_000);
+        assertThat(writeMillis()).isLessThan(5);
     }
 
     // ---- entries that the holder has not applied
@@ -230,6 +233,15 @@ class LocalReadsTest {
         startWithLease(options -> {});
         assertThat(valueAfter("begin", TextClient.set("key", 0, "new"), TextClient.set("b", 0, "v"), "commit"))
                 .isEqualTo("new");
+    }
+
+    @Test
+    void aHolderReturnsWhatAPipelineHasJustWritten() {
+        startWithLease(options -> {});
+        String append = "append key 0 0 1\r\n+";
+        cluster.askRaw(leader, (append + "\r\nget other\r\n").repeat(4) + "mn\r\n", "MN\r\n");
+        assertThat(cluster.node(leader).counters().get(Counter.RUNS)).isPositive();
+        assertThat(reader.value("key")).isEqualTo("value++++");
     }
 
     @Test
@@ -312,6 +324,47 @@ class LocalReadsTest {
         assertThat(cluster.raft(leader).lastIndex()).isGreaterThan(lastIndex);
     }
 
+    @ParameterizedTest
+    @EnumSource(ReadPolicy.Mode.class)
+    void aReadThatWaitsForAnExpiryDelaysNoOtherClient(ReadPolicy.Mode mode) {
+        start(options -> options.reads = new ReadPolicy(mode, 10));
+        writer.ask(TextClient.set("brief", 1, "v"));
+        reader.ask("get key");
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 40));
+        cluster.runMillis(1_005);
+        List<String> answers = new ArrayList<>();
+        cluster.client(holder).send("get brief", answers::add);
+        cluster.runMillis(10);
+        assertThat(reader.value("key")).isEqualTo("value");
+        assertThat(answers).isEmpty();
+        cluster.runMillis(200);
+        assertThat(answers).containsExactly("END");
+    }
+
+    @Test
+    void aKeyThatWasJustWrittenSendsNoOtherKeyOfItsBatchToTheLeader() {
+        start(options -> {});
+        reader.ask("get key");
+        cluster.runMillis(300);
+        writer.ask(TextClient.set("new", 0, "v"));
+        assertThat(localReadsOf(
+                        holder, () -> assertThat(reader.ask("get a new key")).contains("VALUE new ", "VALUE key ")))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aReadDoesNotPassADeferredReadOfItsClient() {
+        start(options -> {});
+        reader.ask("get key");
+        cluster.runMillis(300);
+        writer.ask(TextClient.set("new", 0, "v"));
+        cluster.world().clogLink(SimCluster.host(leader), SimCluster.host(holder), 40);
+        reader.send("get new", answer -> {});
+        cluster.runMillis(5);
+        reader.send("get key", answer -> {});
+        assertThat(localReadsOf(holder, () -> cluster.runMillis(20))).isZero();
+    }
+
     @Test
     void afterAnItemHasExpiredTheHolderContinuesToAnswer() {
         start(options -> {});
@@ -335,12 +388,7 @@ class LocalReadsTest {
                 .toArray(Integer[]::new));
     }
 
-    @Test
-    void aNodeWithoutAReplicaReadsFromAHolderInItsZone() {
-        int stranger = startWithStranger();
-        TextClient client = cluster.client(stranger);
-        client.ask("get key");
-        cluster.runMillis(300);
+    private void requireAnswerWithinZone(int stranger, TextClient client) {
         for (int node : cluster.nodes()) {
             if (node != holder && node != stranger) {
                 cluster.world().clogLink(SimCluster.host(node), SimCluster.host(holder), 50);
@@ -349,6 +397,26 @@ class LocalReadsTest {
         }
         assertThat(cluster.millisOf(() -> assertThat(client.value("key")).isEqualTo("value")))
                 .isLessThan(5);
+    }
+
+    @Test
+    void aNodeWithoutAReplicaReadsFromAHolderInItsZone() {
+        int stranger = startWithStranger();
+        TextClient client = cluster.client(stranger);
+        client.ask("get key");
+        cluster.runMillis(300);
+        requireAnswerWithinZone(stranger, client);
+    }
+
+    @Test
+    void aNodeWithoutAReplicaStaysInItsZoneAfterAnItemWasDue() {
+        int stranger = startWithStranger();
+        TextClient client = cluster.client(stranger);
+        writer.ask(TextClient.set("brief", 1, "v"));
+        client.ask("get key");
+        cluster.runMillis(1_005);
+        assertThat(client.value("brief")).isNull();
+        requireAnswerWithinZone(stranger, client);
     }
 
     @Test

@@ -15,6 +15,7 @@ final class Participant {
     private static final int[] ONE = {7};
 
     PartitionStore store;
+    byte[] lastEntry;
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = StoreDriver.START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
@@ -136,6 +137,7 @@ final class Participant {
         CommandBatch.wallClock(batch, nowMillis);
         byte[] stamped = CommandBatch.payload(batch, nowMillis, partitionMaxBytes, itemMaxBytes, mostFreeBytes);
         CommandBatch.rules(stamped, rules);
+        lastEntry = stamped;
         results.clear();
         store.apply(store.appliedIndex() + 1, stamped, results);
     }

@@ -53,7 +53,7 @@ class TransactionsTest {
         here.advanceMillis(3_600_000).plain();
         assertThat(here.read("k")).containsExactly("LOCKED");
         byte[] get = Command.encode(List.of(Command.get("k")));
-        assertThat(here.store.readUnlocked(here.nowMillis(), get, 1, new ByteWriter(), 1_000))
+        assertThat(here.store.read(here.nowMillis(), get, 1, new ByteWriter(), 1_000, ReadKeys.of(get), false))
                 .isZero();
     }
 

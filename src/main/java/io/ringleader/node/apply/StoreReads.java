@@ -8,15 +8,16 @@ import io.ringleader.node.apply.Pending.ReadWork;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.MalformedBytesException;
 import io.ringleader.store.PartitionStore;
+import io.ringleader.store.ReadKeys;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers batches of reads from the stores of this node. A store answers the reads before the first key that is locked,
- * or whose item is due to expire. The router sends the remaining reads again. Only the store loop uses this class,
- * except where a method says otherwise.
+ * Answers batches of reads from the stores of this node. If a store cannot answer a read at once, it defers this read
+ * if the request {@linkplain BatchRequest#mayDefer permits} that, and otherwise answers only the reads before it. The
+ * router sends the unanswered reads again. Only the store loop uses this class, except where a method says otherwise.
  */
 public final class StoreReads {
     private static final Logger log = LoggerFactory.getLogger(StoreReads.class);
@@ -59,26 +60,24 @@ public final class StoreReads {
     }
 
     /**
-     * Serves a read by a read lease. No entry that the store has yet to apply names one of the keys.
+     * Serves a read by a read lease.
      *
+     * @param keys have searched all entries that the store has yet to apply
      * @param stampMillis the highest time stamp in these entries. Suppose the clock of this node is slow: an item may
      *     have expired at the leader, although it is not due by the time of this node
      * @param isOwn whether the read comes from a client of this node
-     * @param otherwise called if the first key is locked or its item is due. The transaction may have ended, or the item
-     *     may have expired, in an entry that is committed and not applied. So the read needs a read index
+     * @param otherwise called if the first read needs a read index, and may not be deferred
      */
-    public void serveByLease(ReadWork read, long stampMillis, boolean isOwn, Runnable otherwise) {
+    public void serveByLease(ReadWork read, ReadKeys keys, long stampMillis, boolean isOwn, Runnable otherwise) {
         BatchRequest request = read.request();
         whenThereIsRoom(request, store -> {
-            long nowMillis = Math.max(timeOf(read), stampMillis);
-            int answered =
-                    store.readUnlocked(nowMillis, request.bytes(), request.commandCount(), results, room.maxBytes());
+            int answered = read(store, request, Math.max(timeOf(read), stampMillis), keys);
             if (answered == 0) {
                 Marks.reached("the holder of a read lease finds a key locked or due");
                 otherwise.run();
                 return 0;
             }
-            local += isOwn ? answered : 0;
+            local += isOwn ? answered - store.deferred() : 0;
             return send(store, request);
         });
     }
@@ -129,12 +128,22 @@ public final class StoreReads {
         return Math.min(read.nowMillis(), times.millis(read.request().partition()));
     }
 
+    private int read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease) {
+        return store.read(
+                nowMillis,
+                request.bytes(),
+                request.commandCount(),
+                results,
+                room.maxBytes(),
+                byLease,
+                request.mayDefer());
+    }
+
     private int answer(PartitionStore store, ReadWork read, boolean mayWait) {
         BatchRequest request = read.request();
         int partition = request.partition();
         long nowMillis = timeOf(read);
-        byte[] bytes = request.bytes();
-        int answered = store.read(nowMillis, bytes, 0, bytes.length, request.commandCount(), results, room.maxBytes());
+        int answered = read(store, request, nowMillis, null);
         if (answered == 0 && !store.isStopped()) {
             // The first item is due. Items expire only by the time stamps in the log, so the leader must first append
             // an entry with the time of this read. Suppose this replica used its own clock instead: another replica,

@@ -75,19 +75,20 @@ public final class ReplicaReads {
             return false;
         }
         OptionalLong stampMillis = searchUnapplied(group, keys);
-        if (stampMillis.isEmpty()) {
+        if (stampMillis.isEmpty() || (keys.mayAnyChange() && !request.mayDefer())) {
             Marks.reached("the holder of a read lease has an entry that may change the key");
             return false;
         }
         ReadWork read = new ReadWork(request, group.timeMillis());
         Runnable otherwise = () -> loop.execute(() -> askRaft(request));
-        feed.add(store -> store.reads.serveByLease(read, stampMillis.getAsLong(), request.from() == self, otherwise));
+        feed.add(store ->
+                store.reads.serveByLease(read, keys, stampMillis.getAsLong(), request.from() == self, otherwise));
         return true;
     }
 
     /**
-     * Searches the entries that may be committed, and that the store has not received. If none of them changes one of
-     * the keys, the store has the present values. Then this method returns the highest time stamp of these entries.
+     * Searches the keys in the entries that may be committed, and that the store has not received. The store has the
+     * present values of all other keys. Returns the highest time stamp of these entries; empty if they cannot be searched.
      */
     private static OptionalLong searchUnapplied(PartitionGroup group, ReadKeys keys) {
         Raft raft = group.raft;
@@ -105,9 +106,7 @@ public final class ReplicaReads {
             if (last - passed + keys.searched() > most || !entry.isInMemory()) {
                 return OptionalLong.empty();
             } else if (PartitionTimes.hasStamp(entry)) {
-                if (keys.mayBeChangedBy(entry.bytes(), entry.offset(), entry.length())) {
-                    return OptionalLong.empty();
-                }
+                keys.search(entry.bytes(), entry.offset(), entry.length());
                 stampMillis = Math.max(stampMillis, CommandBatch.timeMillis(entry.bytes(), entry.offset()));
             }
         }

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  *
  * <p>Because only one batch is under way, the commands keep their order. Each batch of writes has a number, by which
  * the state machine recognises a repeated batch.
+ *
+ * <p>The replica of this node may <em>defer</em> single reads, for example the read of an item that is due to expire.
+ * These reads continue in a queue of their own, so the reads of other clients do not wait for them.
  */
 final class PartitionQueue {
     /**
@@ -57,6 +60,9 @@ final class PartitionQueue {
      * could not serve an earlier read.
      */
     long avoidNearReplicaUntilNanos = Long.MIN_VALUE;
+
+    /** Only in the usual queue of reads: the queue for the reads that were deferred. Otherwise null. */
+    PartitionQueue deferred;
 
     Batch inFlight;
     /**
@@ -111,7 +117,21 @@ final class PartitionQueue {
         resultMaxBytes = 0;
     }
 
-    /** Adds a command, see {@link Router#ask}. */
+    /** Adds a command, see {@link Router#ask}. Begins a new batch if the command does not fit. */
+    void ask(
+            Encodable command,
+            long commandBytes,
+            long resultBytes,
+            ResultHandler handler,
+            long slot,
+            long sinceNanos,
+            RouterSettings settings) {
+        if (isGathering() && !hasRoomFor(commandBytes, resultBytes, settings)) {
+            sealed.add(seal());
+        }
+        add(command, resultBytes, handler, slot, sinceNanos, sinceNanos + settings.commandTimeoutNanos());
+    }
+
     void add(Encodable command, long resultBytes, ResultHandler handler, long slot, long nowNanos, long deadlineNanos) {
         int before = commands.length();
         command.encode(commands);
@@ -176,9 +196,7 @@ final class PartitionQueue {
         if (write || (sealed.isEmpty() && !isGathering())) {
             return false;
         }
-        Set<ResultHandler> clients = new HashSet<>(rest.waitingHandlers());
-        if (!Collections.disjoint(clients, gathering.waitingHandlers())
-                || sealed.stream().anyMatch(each -> !Collections.disjoint(clients, each.waitingHandlers()))) {
+        if (hasClientOf(rest, null)) {
             return false;
         }
         if (isGathering()) {
@@ -187,6 +205,30 @@ final class PartitionQueue {
         sealed.add(rest);
         inFlight = null;
         return true;
+    }
+
+    /** Returns whether a client of the batch has a command that waits in this queue, or is in {@code other}. */
+    private boolean hasClientOf(Batch batch, Batch other) {
+        Set<ResultHandler> clients = new HashSet<>(batch.waitingHandlers());
+        return Stream.concat(Stream.of(other, gathering), sealed.stream())
+                .anyMatch(each -> each != null && !Collections.disjoint(clients, each.waitingHandlers()));
+    }
+
+    /**
+     * If the batch must wait for deferred reads, makes it the next batch of this queue and returns true. A client's reads
+     * must keep their order, so the batch waits if one of its clients has a deferred read. A batch for another node
+     * always waits, because other nodes keep only the newest reads of this node.
+     */
+    boolean holdsBack(Batch batch, boolean isForThisNode) {
+        boolean waits = deferred != null
+                && (deferred.inFlight != null || deferred.isGathering() || !deferred.sealed.isEmpty())
+                && (!isForThisNode || deferred.hasClientOf(batch, deferred.inFlight));
+        if (waits) {
+            Marks.reached("reads wait for deferred reads");
+            sealed.addFirst(batch);
+            inFlight = null;
+        }
+        return waits;
     }
 
     /**

@@ -7,8 +7,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Contains all queues of this node's router. Each partition has three: for reads, for writes, and for entries of
- * transactions. This class also remembers which queues may have a batch to send.
+ * Contains all queues of this node's router. Each partition has four: for reads, for writes, for entries of
+ * transactions, and for deferred reads. This class also remembers which queues may have a batch to send.
  */
 final class PartitionQueues implements Iterable<PartitionQueue> {
     private static final long NEVER = Long.MAX_VALUE;
@@ -27,15 +27,21 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
             queues.add(new PartitionQueue(partition, false, false, eachBytes));
             queues.add(new PartitionQueue(partition, true, false, eachBytes));
             queues.add(new PartitionQueue(partition, true, true, eachBytes));
+            queues.add(new PartitionQueue(partition, false, false, 0));
+            of(partition, false).deferred = queues.get(queues.size() - 1);
         }
     }
 
     PartitionQueue of(int partition, boolean write) {
-        return queues.get(3 * partition + (write ? 1 : 0));
+        return queues.get(4 * partition + (write ? 1 : 0));
     }
 
     PartitionQueue ofTransactions(int partition) {
-        return queues.get(3 * partition + 2);
+        return queues.get(4 * partition + 2);
+    }
+
+    List<PartitionQueue> allOf(int partition) {
+        return queues.subList(4 * partition, 4 * partition + 4);
     }
 
     void onAsked(int partition, long nowNanos) {
@@ -56,6 +62,15 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         if (!queue.dirty) {
             queue.dirty = true;
             dirty.add(queue);
+        }
+    }
+
+    /** Called when the batch that was under way has ended. Reads may have waited for a batch of deferred reads. */
+    void onFinished(PartitionQueue queue) {
+        touch(queue);
+        PartitionQueue reads = of(queue.partition, false);
+        if (queue == reads.deferred) {
+            touch(reads);
         }
     }
 

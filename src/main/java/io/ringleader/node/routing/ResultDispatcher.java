@@ -1,7 +1,10 @@
 package io.ringleader.node.routing;
 
+import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.Durations;
+import io.ringleader.store.CommandReader;
+import io.ringleader.store.Encodable;
 import io.ringleader.store.Result;
 import io.ringleader.store.ResultReader;
 
@@ -13,18 +16,39 @@ public final class ResultDispatcher {
     public final Durations writes = new Durations();
 
     private final ResultReader results = new ResultReader();
+    private final CommandReader commands = new CommandReader();
+    private final PartitionQueues queues;
+    private final RouterSettings settings;
+
+    ResultDispatcher(PartitionQueues queues, RouterSettings settings) {
+        this.queues = queues;
+        this.settings = settings;
+    }
 
     /**
      * Gives the result of each command to the handler of the command, and removes these commands from the batch.
-     * Returns how many commands were answered.
+     * Passes deferred reads to their queue. Returns how many commands were answered or deferred.
      */
-    int dispatch(boolean write, Batch batch, BatchResult result, long nowNanos) {
+    int dispatch(PartitionQueue queue, Batch batch, BatchResult result, long nowNanos) {
+        boolean write = queue.write;
+        int skipped = 0;
         results.reset(result.results(), 0, result.results().length);
         int answered = 0;
         while (answered < result.answered() && batch.commandCount() > 0) {
             int start = results.position();
             if (!results.next()) {
                 break;
+            }
+            if (results.code() == Result.DEFERRED && queue.deferred != null) {
+                if (skipped == 0) {
+                    commands.reset(batch.bytes, 0, batch.bytes.length);
+                }
+                for (; skipped < answered; skipped++) {
+                    commands.next();
+                }
+                defer(queue.deferred, batch);
+                skipped = ++answered;
+                continue;
             }
             ResultHandler handler = batch.handler();
             long slot = batch.slot();
@@ -48,6 +72,19 @@ public final class ResultDispatcher {
             }
             answered++;
         }
+        commands.release();
         return answered;
+    }
+
+    /** Moves the first unanswered read of the batch, before which {@link #commands} is placed, to the queue. */
+    private void defer(PartitionQueue deferred, Batch batch) {
+        Marks.reached("a read is deferred");
+        int from = commands.position();
+        commands.next();
+        int length = commands.position() - from;
+        Encodable read = out -> out.putBytes(batch.bytes, from, length);
+        deferred.ask(read, length, 0, batch.handler(), batch.slot(), batch.askedNanos(), settings);
+        queues.touch(deferred);
+        batch.advance();
     }
 }
