@@ -1,6 +1,7 @@
 package io.ringleader.lab.faults.jepsen;
 
 import io.ringleader.cli.common.Version;
+import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
@@ -49,13 +50,20 @@ public final class Jepsen {
 
     /** The options of the command line. The expressions must match a whole name. */
     private record Settings(
-            Duration time, Pattern workloads, Pattern nemeses, String mutant, long seed, boolean writes) {
+            Duration time,
+            Pattern workloads,
+            Pattern nemeses,
+            List<Mode> reads,
+            String mutant,
+            long seed,
+            boolean writes) {
         static Settings of(String[] given) {
             String[] args =
                     Stream.of(given).filter(word -> !word.equals("--write")).toArray(String[]::new);
             Duration time = Duration.ofMinutes(60);
             String workloads = ".*";
             String nemeses = ".*";
+            List<Mode> reads = List.of(Mode.INDEX, Mode.LOCAL, Mode.INDEX, Mode.LOCAL, Mode.LEASE);
             String mutant = "";
             long seed = System.currentTimeMillis();
             for (int i = 0; i < args.length; i += 2) {
@@ -64,6 +72,7 @@ public final class Jepsen {
                     case "--minutes" -> time = Duration.ofSeconds(Math.round(60 * Double.parseDouble(value)));
                     case "--workload" -> workloads = value.isEmpty() ? ".*" : value;
                     case "--nemesis" -> nemeses = value.isEmpty() ? ".*" : value;
+                    case "--reads" -> reads = List.of(modeOf(value));
                     case "--mutant" -> mutant = value;
                     case "--seed" -> seed = Long.parseLong(value);
                     default -> throw new IllegalArgumentException("There is no option " + args[i] + ".");
@@ -73,10 +82,20 @@ public final class Jepsen {
                     time,
                     Pattern.compile(workloads),
                     Pattern.compile(nemeses),
+                    reads,
                     mutant,
                     seed,
                     args.length < given.length);
         }
+    }
+
+    private static Mode modeOf(String word) {
+        for (Mode mode : Mode.values()) {
+            if (mode.word().equals(word)) {
+                return mode;
+            }
+        }
+        throw new IllegalArgumentException("--reads is \"" + word + "\", but must be index, local or lease.");
     }
 
     private record Combination(String workload, Supplier<Workload> work, Nemesis nemesis) {}
@@ -101,7 +120,6 @@ public final class Jepsen {
 
     private int run() throws IOException, InterruptedException {
         List<Combination> combinations = combinations();
-        Optional<Path> brokenClasses = brokenClasses();
         long fitting = Math.max(1, settings.time().dividedBy(ATTACKS_MIN.plus(AROUND)));
         if (fitting < combinations.size()) {
             System.out.println("The time is enough for " + fitting + " of " + combinations.size() + " pairs.");
@@ -116,6 +134,9 @@ public final class Jepsen {
         int number = 0;
         for (Combination each : combinations) {
             number++;
+            Mode reads = settings.reads()
+                    .get(Math.floorMod(
+                            settings.seed() + number, settings.reads().size()));
             Plan plan = new Plan(
                     each.workload(),
                     each.work().get(),
@@ -123,9 +144,10 @@ public final class Jepsen {
                     attacks,
                     CHECK_LIMIT,
                     settings.seed() + number,
-                    brokenClasses,
+                    reads,
+                    changedClasses(reads),
                     settings.mutant());
-            String name = each.workload() + "-" + each.nemesis().name();
+            String name = each.workload() + "-" + each.nemesis().name() + "-" + reads.word();
             Path directory = DIRECTORY.resolve(LocalDateTime.now().format(TIME) + "-" + name);
             String title = "[" + number + "/" + combinations.size() + " " + name + "]";
             try {
@@ -205,12 +227,18 @@ public final class Jepsen {
         return combinations;
     }
 
-    private Optional<Path> brokenClasses() throws IOException {
-        if (settings.mutant().isEmpty()) {
+    /** Compiles the mutant, and for a run with leases the {@link DriftingClocks}. */
+    private Optional<Path> changedClasses(Mode reads) throws IOException {
+        if (settings.mutant().isEmpty() && reads == Mode.INDEX) {
             return Optional.empty();
         }
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "mutants")), "classes");
-        MutantClasses.compile(settings.mutant(), JAR, directory);
+        if (!settings.mutant().isEmpty()) {
+            MutantClasses.compile(settings.mutant(), JAR, directory);
+        }
+        if (reads != Mode.INDEX) {
+            DriftingClocks.compile(JAR, directory);
+        }
         return Optional.of(directory);
     }
 

@@ -1,5 +1,6 @@
 package io.ringleader.lab.faults.jepsen;
 
+import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
 import io.ringleader.lab.faults.jepsen.Journal.FaultSpan;
 import io.ringleader.lab.faults.jepsen.Nemesis.Attack;
@@ -36,8 +37,8 @@ final class JepsenRun {
 
     /**
      * @param time the duration of the attacks
-     * @param brokenClasses classes that replace those of the jar in every node
-     * @param mutant the name of these classes
+     * @param changedClasses classes that replace those of the jar in every node
+     * @param mutant the name of the mutant among these classes; empty if there is none
      */
     record Plan(
             String workload,
@@ -46,7 +47,8 @@ final class JepsenRun {
             Duration time,
             Duration checkLimit,
             long seed,
-            Optional<Path> brokenClasses,
+            ReadPolicy.Mode reads,
+            Optional<Path> changedClasses,
             String mutant) {}
 
     /** @param directory the directory with the results */
@@ -78,6 +80,8 @@ final class JepsenRun {
     private Map<Integer, Set<Integer>> placement = Map.of();
     /** The number of replicas that have left their node since the beginning. */
     private long movedReplicas;
+    /** How many reads the last process of each node has answered by a read lease. */
+    private long localReads;
 
     JepsenRun(Plan plan, Path directory, Progress progress) {
         this.plan = plan;
@@ -91,7 +95,7 @@ final class JepsenRun {
         RunFiles files;
         Nemesis nemesis = plan.nemesis();
         try (NamespaceCluster cluster =
-                new NamespaceCluster(nemesis.nodes(), settings(), nemesis.features(), plan.brokenClasses())) {
+                new NamespaceCluster(nemesis.nodes(), settings(), nemesis.features(), plan.changedClasses())) {
             files = new RunFiles(directory);
             try {
                 cluster.startAll();
@@ -117,6 +121,7 @@ final class JepsenRun {
     private Map<String, Object> settings() {
         Map<String, Object> settings = new TreeMap<>(SETTINGS);
         settings.put("cluster.replicas", plan.nemesis().replicas());
+        settings.put("cluster.reads", '"' + plan.reads().word() + '"');
         settings.put("limits.loop_threads", 1 + random.nextInt(3));
         settings.put("limits.socket_threads", 1 + random.nextInt(2));
         return settings;
@@ -141,6 +146,9 @@ final class JepsenRun {
         }
         cluster.awaitReady();
         checkRing(cluster);
+        for (NamespaceNode node : cluster.nodes()) {
+            localReads += Long.parseLong(node.stats("").get("reads_local"));
+        }
         FinalReads reads = new FinalReads(journal, FINAL_READS);
         for (NamespaceNode node : cluster.nodes()) {
             List<String> unread = node.isAlive()
@@ -184,7 +192,7 @@ final class JepsenRun {
                 }
             }
             if (!attack.brief()) {
-                pause(Nemesis.hold(random));
+                pause(attack.hold().apply(random));
             }
             cluster.healAll();
             if (attack.moves()) {
@@ -257,6 +265,7 @@ final class JepsenRun {
     private Finding cluster() {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("problems", problems);
+        details.put("local-reads", localReads);
         details.put("strange-answers", journal.strangeAnswers());
         return new Finding(
                 "cluster",

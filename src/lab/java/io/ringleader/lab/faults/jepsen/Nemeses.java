@@ -25,10 +25,11 @@ final class Nemeses {
 
     /** The faults that a run cannot inject, with the reasons. Every summary names them. */
     static final Map<String, String> UNAVAILABLE = Map.of(
-            "clock",
+            "wall-clock",
             "not done: all nodes share the clock of one machine, and Linux gives no namespace a wall clock of its own");
 
     private static final Duration LEADER_PATIENCE = Duration.ofSeconds(20);
+    private static final int SHORT_PAUSE_MILLIS = 600;
     private static final int LOSS_PERCENT_MIN = 10;
     private static final int LOSS_PERCENT_SPAN = 40;
 
@@ -76,6 +77,7 @@ final class Nemeses {
                 new Nemesis("partition-one-way", Nemeses::oneWay),
                 new Nemesis("kill", Nemeses::kill),
                 new Nemesis("pause", Nemeses::pause),
+                new Nemesis("short-pause", Nemeses::shortPause),
                 new Nemesis("loss", Nemeses::loss),
                 new Nemesis("rolling-restart", rollingRestart()),
                 new Nemesis("leaders", Nemeses::leaders));
@@ -143,6 +145,12 @@ final class Nemeses {
         List<Fault> faults = new ArrayList<>();
         order.subList(0, count).forEach(node -> faults.add(new Fault.Paused(node)));
         return new Attack("pause", faults, false);
+    }
+
+    /** Pauses nodes for about as long as a lease lasts, so that they continue just before or after its end. */
+    private static Attack shortPause(NamespaceCluster cluster, Random random) {
+        List<Fault> faults = pause(cluster, random).faults();
+        return new Attack("short-pause", faults, false, hold -> Duration.ofMillis(hold.nextInt(SHORT_PAUSE_MILLIS)));
     }
 
     /** Loses packets on all links of two nodes. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Chooses the next fault. The caller injects and repairs it.
@@ -36,8 +37,13 @@ record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan
      * @param faults the faults, which are injected in this order, and repaired in the opposite order
      * @param brief whether the faults are repaired at once. Then all partitions must have leaders again before the next
      *     attack
+     * @param hold draws how long the faults last, unless they are brief
      */
-    record Attack(String kind, List<Fault> faults, boolean brief) {
+    record Attack(String kind, List<Fault> faults, boolean brief, Function<Random, Duration> hold) {
+        Attack(String kind, List<Fault> faults, boolean brief) {
+            this(kind, faults, brief, Nemesis::hold);
+        }
+
         /** Whether replicas must move after the attack. */
         boolean moves() {
             return faults.stream().anyMatch(fault -> fault instanceof Fault.Reshaped || fault instanceof Fault.Emptied);

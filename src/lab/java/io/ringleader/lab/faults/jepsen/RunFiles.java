@@ -114,6 +114,7 @@ final class RunFiles {
         all.put(keyword("nemesis-name"), plan.nemesis().name());
         all.put(keyword("seconds"), plan.time().toSeconds());
         all.put(keyword("seed"), plan.seed());
+        all.put(keyword("reads"), plan.reads().word());
         if (!plan.mutant().isEmpty()) {
             all.put(keyword("mutant"), plan.mutant());
         }

@@ -3,6 +3,7 @@ package io.ringleader.lab.faults.jepsen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Result;
@@ -37,6 +38,7 @@ class JepsenIT {
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(15),
                 SEED,
+                ReadPolicy.Mode.INDEX,
                 Optional.empty(),
                 "");
         Result result;
