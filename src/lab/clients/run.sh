@@ -4,6 +4,7 @@
 # table, and a third for lock libraries.
 #   --write    also puts the tables into docs/compatibility.md, docs/clients.md and docs/locks.md
 # ONLY=regex: only kills a node, and only for clients whose names match. ONLY=locks: only the lock libraries.
+# ONLY=caches: Django and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
 # What is missing is installed if that is possible (apt-get as root, npm); what cannot be is said so in the table.
 # PORT: client port of the first node (21411); those of the second cluster are 10 higher, those of the third 20.
 set -uo pipefail
@@ -23,31 +24,8 @@ missing=()
 need() { # a command that succeeds when it is there; the package
     eval "$1" >/dev/null 2>&1 || missing+=("$2")
 }
-need 'command -v memccapable' libmemcached-tools
-need 'php -r "exit(class_exists(\"Memcached\") ? 0 : 1);"' 'php-cli php-memcached'
-need 'ruby -e "require %q(dalli)"' 'ruby ruby-dalli'
-# the interpreter Debian installs packages for, not one that hides it
-python=/usr/bin/python3
-need "$python -c 'import pymemcache'" python3-pymemcache
-need 'command -v npm' npm
-need 'php -r "exit(class_exists(\"Memcache\") ? 0 : 1);"' php-memcache
-need '[[ -f /usr/share/php/Illuminate/Cache/autoload.php ]]' php-illuminate-cache
-need "$python -c 'import memcache'" python3-memcache
-need "$python -c 'import pylibmc'" python3-pylibmc
-need "$python -c 'import django'" python3-django
-need 'ruby -e "require %q(active_support)"' ruby-activesupport
-need 'perl -MCache::Memcached -e 1' libcache-memcached-perl
-need 'perl -MCache::Memcached::Fast -e 1' libcache-memcached-fast-perl
-need '[[ -d /usr/share/gocode/src/github.com/bradfitz/gomemcache ]]' 'golang-go golang-github-bradfitz-gomemcache-dev'
-need '[[ -f /usr/include/libmemcached/memcached.h ]]' 'gcc libc6-dev libmemcached-dev'
-need 'command -v haproxy' haproxy
-need 'command -v memcached' memcached
-need '[[ -d /usr/share/php/Symfony/Component/Cache ]]' php-symfony-cache
-need '[[ -d /usr/share/php/Symfony/Component/Lock ]]' php-symfony-lock
-need "$python -c 'import flask_caching'" python3-flask-caching
-need "$python -c 'import oslo_cache'" python3-oslo.cache
-need "$python -c 'import tooz'" python3-tooz
-if ((${#missing[@]})); then
+install_missing() {
+    ((${#missing[@]})) || return 0
     if [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null; then
         apt-get update -qq >"$work/logs/apt.log" 2>&1
         for packages in "${missing[@]}"; do
@@ -57,7 +35,38 @@ if ((${#missing[@]})); then
     else
         echo "To run all clients: apt-get install ${missing[*]}" >&2
     fi
+}
+need 'php -r "exit(class_exists(\"Memcached\") ? 0 : 1);"' 'php-cli php-memcached'
+# the interpreter Debian installs packages for, not one that hides it
+python=/usr/bin/python3
+need "$python -c 'import pymemcache'" python3-pymemcache
+need "$python -c 'import django'" python3-django
+need "$python -c 'import cachalot'" python3-django-cachalot
+need '[[ -d /usr/share/php/Symfony/Component/Cache ]]' php-symfony-cache
+need '[[ -d /usr/share/php/Symfony/Component/Lock ]]' php-symfony-lock
+need 'command -v memcached' memcached
+if [[ ${ONLY:-} == caches || ${ONLY:-} == hit-rate ]]; then
+    install_missing
+    [[ $ONLY == caches ]] && program=run.py || program=hit_rate.py
+    PORT=$((port + 20)) exec $python $scripts/caches/$program
 fi
+need 'command -v memccapable' libmemcached-tools
+need 'ruby -e "require %q(dalli)"' 'ruby ruby-dalli'
+need 'command -v npm' npm
+need 'php -r "exit(class_exists(\"Memcache\") ? 0 : 1);"' php-memcache
+need '[[ -f /usr/share/php/Illuminate/Cache/autoload.php ]]' php-illuminate-cache
+need "$python -c 'import memcache'" python3-memcache
+need "$python -c 'import pylibmc'" python3-pylibmc
+need 'ruby -e "require %q(active_support)"' ruby-activesupport
+need 'perl -MCache::Memcached -e 1' libcache-memcached-perl
+need 'perl -MCache::Memcached::Fast -e 1' libcache-memcached-fast-perl
+need '[[ -d /usr/share/gocode/src/github.com/bradfitz/gomemcache ]]' 'golang-go golang-github-bradfitz-gomemcache-dev'
+need '[[ -f /usr/include/libmemcached/memcached.h ]]' 'gcc libc6-dev libmemcached-dev'
+need 'command -v haproxy' haproxy
+need "$python -c 'import flask_caching'" python3-flask-caching
+need "$python -c 'import oslo_cache'" python3-oslo.cache
+need "$python -c 'import tooz'" python3-tooz
+install_missing
 if command -v npm >/dev/null && ! [[ -d $NODE_PATH/memjs && -d $NODE_PATH/memcached && -d $NODE_PATH/memcache-client ]]; then
     npm install --silent --no-audit --no-fund --prefix "$work" memjs@1.3.2 memcached@2.2.2 memcache-client@1.0.5 >"$work/logs/npm.log" 2>&1
 fi

@@ -43,11 +43,11 @@ TRIALS = itertools.count(1)
 class Cluster:
     """Three nodes that have the addresses 127.0.1.1 to 127.0.1.3; on the page they are 10.0.0.1 to 10.0.0.3."""
 
-    def __init__(self):
+    def __init__(self, settings: str = ""):
         shutil.rmtree(WORK / "data", ignore_errors=True)
         (WORK / "data").mkdir(parents=True)
         self.config = WORK / "data/cluster.toml"
-        text = '[cluster]\nname = "clients"\npartitions = 8\n'
+        text = '[cluster]\nname = "clients"\npartitions = 8\n' + settings
         for node in (1, 2, 3):
             text += f'[[node]]\nid = {node}\nclient = "127.0.1.{node}:{PORT}"\npeer = "127.0.1.{node}:{PORT + 1}"\n'
             text += f'data = "node{node}"\n'
@@ -95,6 +95,13 @@ def ask(node, command):
                 break
             answer += piece
         return answer
+
+
+def stats(node: int) -> dict[str, str]:
+    with socket.create_connection((f"127.0.1.{node}", PORT), timeout=10) as connection:
+        connection.sendall(b"stats\r\n")
+        lines = itertools.takewhile(lambda line: line.startswith("STAT "), connection.makefile())
+        return {line.split()[1]: line.split()[2] for line in lines}
 
 
 def number(text):
