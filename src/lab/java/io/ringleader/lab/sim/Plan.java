@@ -68,6 +68,8 @@ final class Plan {
     /** The share of the sizes in the product that are smaller than usual, see {@link DrawnSizes}. */
     final double smallShare;
 
+    final CachePlan cache;
+
     private boolean mayFill;
 
     Plan(long seed) {
@@ -97,6 +99,7 @@ final class Plan {
                 Math.max(
                         workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : 0,
                         greedy == null ? COMMAND_BYTES : Math.max(COMMAND_BYTES, greedy.valueBytes())));
+        cache = CachePlan.draw(random, this);
     }
 
     private void drawCluster(Random random) {
@@ -222,7 +225,7 @@ final class Plan {
                 + " ms, store loop up to "
                 + cluster.storeDelayNanos / 1_000 + " us late, snapshots loaded within " + cluster.loadMaxMillis
                 + " ms; "
-                + load + ", tempo " + tempo + ", lasting " + lasting + ", " + workloads
+                + load + cache + ", tempo " + tempo + ", lasting " + lasting + ", " + workloads
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
                 + "; " + faultMillis + " ms of faults: " + faults;

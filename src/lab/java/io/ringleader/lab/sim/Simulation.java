@@ -154,6 +154,7 @@ public final class Simulation {
 
     private void begin() {
         setClocksApart();
+        plan.cache.spoilFile(cluster);
         cluster.start().awaitLeaders().awaitVoters();
         cluster.runMillis(CONNECTED_MILLIS + plan.cluster.lookUpsMillis());
         zones = new ZoneWatch(cluster);
@@ -161,6 +162,7 @@ public final class Simulation {
         heaps.keepBudgets();
         clients.addAll(
                 Workload.create(plan.workloads, scene, coverage, history, plan.letterBytes(), plan.load.keepsUp()));
+        clients.addAll(plan.cache.clients(cluster, random, coverage, plan.mix.flushes() > 0));
         if (plan.steady != null) {
             steady = new Crowd(cluster, new Random(random.nextLong()), "steady", plan.steady);
             clients.add(steady);

@@ -10,6 +10,7 @@ import io.ringleader.node.apply.CacheMessage.Uses;
 import io.ringleader.raft.Entry;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.CachedItems;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Victims;
@@ -160,6 +161,12 @@ public final class StoreCache {
     /** Returns the size of the items that may be evicted, as of the last report. Any thread may call this. */
     public long bytes() {
         return bytes;
+    }
+
+    /** Returns the size of the partition's items that must not be evicted, or {@link CachedItems#UNKNOWN}. */
+    public long durableBytes(int partition) {
+        PartitionStore store = stores.get(partition);
+        return store == null || !isOn() ? CachedItems.UNKNOWN : store.cached().durableBytes();
     }
 
     private Report reportOf(PartitionStore store) {

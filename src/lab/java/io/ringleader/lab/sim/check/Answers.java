@@ -48,6 +48,7 @@ public final class Answers {
     private final SimCluster cluster;
     private final Load load;
     private final IntConsumer onCommand;
+    private final Refusals refusals;
     private long acknowledged;
     /** These nodes must serve all partitions whatever troubles last, see {@link Progress}. */
     private Set<Integer> promised = Set.of();
@@ -60,6 +61,7 @@ public final class Answers {
         this.cluster = scene.cluster();
         this.load = load;
         this.onCommand = onCommand;
+        refusals = new Refusals(cluster);
     }
 
     /** Returns the number of commands that were answered without an error. */
@@ -155,6 +157,7 @@ public final class Answers {
 
         private void judge(Asked asked, String answer, long waitedMillis) {
             long askedMillis = cluster.nowMillis() - waitedMillis;
+            refusals.look();
             int lastLine = answer.startsWith("VA ") ? 0 : answer.lastIndexOf('\n') + 1;
             if (!answer.startsWith(ERROR, lastLine)) {
                 acknowledged++;
@@ -175,7 +178,7 @@ public final class Answers {
         private boolean isAllowed(String command, String error, long askedMillis) {
             Limits limits = cluster.config().limits();
             if (error.startsWith("out of memory")) {
-                return load.mayFill;
+                return load.mayFill && refusals.isJustified(command);
             } else if (error.contains("too large")) {
                 // Other commands than set can make a large value from small parts.
                 return command.length() > limits.itemMaxBytes() || hasBegunTransaction || !command.startsWith("set ");

@@ -101,6 +101,10 @@ public final class Faults {
         return planned.stream().anyMatch(each -> each.fault.is(trait));
     }
 
+    public boolean changeRing() {
+        return planned.stream().anyMatch(each -> RingChanges.ALL.contains(each.fault));
+    }
+
     // ---- when
 
     /** Lets faults happen until the scene freezes. */

@@ -107,7 +107,9 @@ public final class Crowd extends PausingClients<SimCluster> {
         long roomBytes =
                 limits.memoryBytes() * cluster.nodes().size() / cluster.config().replicas();
         long itemBytes = habits.valueBytes + prefix.length() + ITEM_BYTES;
-        long filling = habits.fillPercent == 100 ? FILLING_KEYS_MAX : roomBytes / 100 * habits.fillPercent / itemBytes;
+        boolean isCached = cluster.options().cachePrefixes.stream().anyMatch(prefix::startsWith);
+        boolean untilRefused = habits.fillPercent == 100 && !isCached;
+        long filling = untilRefused ? FILLING_KEYS_MAX : roomBytes / 100 * habits.fillPercent / itemBytes;
         long count =
                 Math.max(Math.min(habits.keys, 2 + trafficBytes / 4 / itemBytes), Math.min(filling, FILLING_KEYS_MAX));
         int[] refusals = new int[1];

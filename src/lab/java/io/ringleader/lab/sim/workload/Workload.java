@@ -59,6 +59,7 @@ public enum Workload {
                 ENDED,
                 BACKUP,
                 RESTORE,
+                Caches.EVICTED,
                 LISTED));
         return expected;
     }

@@ -1,0 +1,70 @@
+package io.ringleader.lab.sim;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.lab.sim.workload.Caches;
+import io.ringleader.lab.sim.workload.Clients;
+import io.ringleader.lab.sim.workload.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * What a run may evict. Only {@link Caches} and the crowds have keys with these prefixes. So the checks of all other
+ * workloads notice if anything else is missing.
+ *
+ * @param overfills whether the cached items are more than the memory holds
+ * @param wrongNode this node's file calls all keys cached; 0 if all files are right
+ */
+record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
+    private static final List<String> OF_CROWDS = List.of("greedy", "steady", "churn");
+    /** More than the durable items of any workload need, apart from the history. */
+    private static final long TIGHT_BYTES = 256 << 10;
+
+    /** Draws the prefixes, and puts them into the options of the plan. May also make its memory small. */
+    static CachePlan draw(Random random, Plan plan) {
+        ClusterOptions options = plan.cluster;
+        boolean keepsRing = !plan.faults.changeRing();
+        // In a tight run, no write may be refused, so it can have the workloads that do not bear a full memory.
+        boolean isTight = !plan.load.mayFill()
+                && keepsRing
+                && options.itemMaxBytes <= 8 << 10
+                && !plan.workloads.contains(Workload.HISTORY)
+                && random.nextBoolean();
+        boolean overfills = isTight || plan.load.mayFill();
+        if (!isTight && random.nextInt(6) >= (overfills ? 4 : 1)) {
+            return new CachePlan(List.of(), false, 0);
+        }
+        List<String> prefixes = new ArrayList<>(List.of(Caches.PREFIX));
+        prefixes.addAll(isTight ? OF_CROWDS : Settings.some(random, OF_CROWDS, pick(random, 0, 2, 3)));
+        options.cachePrefixes = prefixes;
+        options.memoryBytes = isTight ? TIGHT_BYTES : options.memoryBytes;
+        // If the ring shrank to the node with the wrong file, all files would agree.
+        boolean hasWrongFile = keepsRing && options.nodes > 1 && random.nextBoolean();
+        return new CachePlan(prefixes, overfills, hasWrongFile ? 1 + random.nextInt(options.nodes) : 0);
+    }
+
+    /** Called before the nodes start. */
+    void spoilFile(SimCluster cluster) {
+        if (wrongNode != 0) {
+            cluster.configure(
+                    wrongNode,
+                    cluster.file(cluster.config().ringRecord(), options -> options.cachePrefixes = List.of("")));
+        }
+    }
+
+    /** @param flushes whether other clients remove all items */
+    List<Clients> clients(SimCluster cluster, Random random, Coverage coverage, boolean flushes) {
+        return prefixes.isEmpty() || flushes
+                ? List.of()
+                : List.of(new Caches(cluster, new Random(random.nextLong()), coverage, overfills));
+    }
+
+    @Override
+    public String toString() {
+        return prefixes.isEmpty()
+                ? ""
+                : ", cached " + prefixes + (overfills ? " overfill the memory" : "")
+                        + (wrongNode == 0 ? "" : ", wrong prefixes on node " + wrongNode);
+    }
+}

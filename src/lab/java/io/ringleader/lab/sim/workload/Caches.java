@@ -1,0 +1,168 @@
+package io.ringleader.lab.sim.workload;
+
+import static io.ringleader.lab.sim.Settings.pick;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Hit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * Clients that cache pages, and store durable items whose keys nearly have the prefix of the pages. A durable item
+ * must never be missing. A page may be missing if the memory is too small, but must never be out of date.
+ */
+public final class Caches extends PausingClients<SimCluster> {
+    public static final String PREFIX = "cache:";
+
+    static final String EVICTED = "caches: a page was evicted";
+
+    private static final List<String> NEAR_MISSES = List.of("cache", "cache;", "Cache:", "a-cache:");
+    private static final int DURABLE_MAX = 40;
+    private static final int ITEM_BYTES = 110;
+    /** About so many pages fit into the memory, unless values have to be smaller. */
+    private static final int PAGES = 100;
+
+    private final Coverage coverage;
+    private final boolean overfills;
+    private final long roomBytes;
+    private final int valueMaxBytes;
+    private final List<String> durable = new ArrayList<>();
+    /**
+     * By key: the version that was acknowledged last. A key is written again only after an acknowledgement, so no late
+     * write can bring an older version back.
+     */
+    private final Map<String, Integer> versions = new HashMap<>();
+
+    private final List<String> pages = new ArrayList<>();
+    private final List<String> writable = new ArrayList<>();
+    private long trafficBytes;
+    private int count;
+
+    /** @param overfills whether the pages must be more than the memory holds. Otherwise no page may be missing */
+    public Caches(SimCluster cluster, Random random, Coverage coverage, boolean overfills) {
+        super(cluster, random, 1 + random.nextInt(4));
+        this.coverage = coverage;
+        this.overfills = overfills;
+        long allBytes =
+                cluster.config().limits().memoryBytes() * cluster.nodes().size();
+        roomBytes = overfills ? allBytes / cluster.config().replicas() : 16 << 10;
+        valueMaxBytes = (int) Math.min(cluster.config().limits().itemMaxBytes(), roomBytes / pick(random, 8, PAGES));
+        trafficBytes = roomBytes + Math.min(3 * roomBytes, 4 << 20);
+    }
+
+    @Override
+    public void prepare() {
+        TextClient client = cluster.client(cluster.anyNode(random));
+        for (int i = 0; i < DURABLE_MAX / 4; i++) {
+            storeDurable(client, () -> {});
+        }
+        int fillingBytes = (int) Math.min(valueMaxBytes, roomBytes / PAGES);
+        for (long end = trafficBytes - roomBytes; trafficBytes > end && !client.isClosed(); ) {
+            for (long piece = trafficBytes - (16 << 10); trafficBytes > piece; ) {
+                storePage(client, "set", fillingBytes, () -> {});
+            }
+            cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the first pages are stored");
+        }
+        client.close();
+    }
+
+    @Override
+    void begin(int number) {
+        if (clients[number] == null || clients[number].isClosed() || random.nextInt(8) == 0) {
+            if (clients[number] != null) {
+                clients[number].close();
+            }
+            clients[number] = cluster.client(cluster.anyNode(random));
+        }
+        TextClient client = clients[number];
+        int[] left = {pick(random, 1, 1, 4)};
+        Runnable done = () -> {
+            if (--left[0] == 0) {
+                rest(number);
+            }
+        };
+        for (int i = left[0]; i > 0; i--) {
+            int dice = random.nextInt(10);
+            if (dice < 5 && trafficBytes > 0) {
+                storePage(
+                        client, pick(random, "set", "set", "add"), Settings.nearBoundary(random, valueMaxBytes), done);
+            } else if (dice == 5 && durable.size() < DURABLE_MAX) {
+                storeDurable(client, done);
+            } else {
+                read(client, dice < 8 ? pages : durable, done);
+            }
+        }
+    }
+
+    private void storeDurable(TextClient client, Runnable done) {
+        String key = NEAR_MISSES.get(random.nextInt(NEAR_MISSES.size())) + ++count;
+        int version = count;
+        client.send(TextClient.set(key, 0, version + " "), answer -> {
+            if (answer.equals("STORED")) {
+                versions.put(key, version);
+                durable.add(key);
+            }
+            done.run();
+        });
+    }
+
+    private void storePage(TextClient client, String verb, int bytes, Runnable done) {
+        boolean isNew = writable.isEmpty() || verb.equals("add") || random.nextInt(4) > 0;
+        int version = ++count;
+        String key = isNew ? PREFIX + version : writable.remove(random.nextInt(writable.size()));
+        String head = version + " ";
+        String value = head + "7".repeat(Math.max(0, bytes - head.length()));
+        trafficBytes -= value.length() + ITEM_BYTES;
+        client.send(verb + TextClient.set(key, 0, value).substring("set".length()), answer -> {
+            if (answer.equals("STORED")) {
+                if (versions.put(key, version) == null) {
+                    pages.add(key);
+                }
+                writable.add(key);
+            } else if (answer.startsWith("SERVER_ERROR out of memory")) {
+                versions.put(key, version); // the refusal has removed the old version
+            }
+            done.run();
+        });
+    }
+
+    private void read(TextClient client, List<String> keys, Runnable done) {
+        String key = keys.isEmpty() ? PREFIX : keys.get(keys.size() - 1 - random.nextInt(Math.min(PAGES, keys.size())));
+        Integer version = versions.get(key);
+        client.send("get " + key, answer -> {
+            if (version != null && answer.endsWith("END")) {
+                check(key, version, answer.equals("END") ? null : TextClient.valueOf(answer));
+            }
+            done.run();
+        });
+    }
+
+    private void check(String key, int version, String value) {
+        if (value == null && overfills && key.startsWith(PREFIX)) {
+            coverage.saw(EVICTED);
+        } else if (value == null) {
+            throw cluster.failure("An item is missing that must not be evicted: " + key, null);
+        } else if (Integer.parseInt(value.substring(0, value.indexOf(' '))) < version && !mayOutliveRefusal(key)) {
+            throw cluster.failure("A page is out of date: " + key + " is older than version " + version, null);
+        }
+    }
+
+    /** A refused set keeps the old version while eviction waits for the prefixes of a new node. */
+    private boolean mayOutliveRefusal(String key) {
+        return cluster.ring().version() > 1 && !writable.contains(key);
+    }
+
+    @Override
+    public void verify(int node) {
+        TextClient client = cluster.client(node);
+        durable.forEach(key -> check(key, versions.get(key), client.value(key)));
+        Settings.some(random, pages, 10).forEach(key -> check(key, versions.get(key), client.value(key)));
+        client.close();
+    }
+}
