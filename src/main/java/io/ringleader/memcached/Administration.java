@@ -149,11 +149,11 @@ public sealed interface Administration {
                 switch (words.get(0)) {
                     case "slabs" ->
                         isOneOf(first, "reassign", "automove")
-                                ? refusal("there are no slabs: memory is not divided and nothing is evicted")
+                                ? refusal("there are no slabs: memory is not divided")
                                 : error();
                     case "lru" ->
                         isOneOf(first, "tune", "mode", "temp_ttl")
-                                ? refusal("there is no lru: nothing is evicted")
+                                ? refusal("there is no lru to tune: cache.prefixes says what may be evicted")
                                 : error();
                     case "lru_crawler" -> crawler(first, arguments);
                     case "extstore" ->

@@ -24,7 +24,7 @@ class TextProtocolTest {
     private static final String EXPTIME = "CLIENT_ERROR invalid exptime argument";
     private static final String DELTA = "CLIENT_ERROR invalid numeric delta argument";
     private static final String LARGE = "SERVER_ERROR object too large for cache";
-    private static final String SLABS = "CLIENT_ERROR there are no slabs: memory is not divided and nothing is evicted";
+    private static final String SLABS = "CLIENT_ERROR there are no slabs: memory is not divided";
     private static final String K250 = "k".repeat(250);
     private static final String K251 = "k".repeat(251);
     private static final List<Arguments> TABLE = new ArrayList<>();

@@ -46,7 +46,7 @@ public final class Caches extends PausingClients<SimCluster> {
 
     /** @param overfills whether the pages must be more than the memory holds. Otherwise no page may be missing */
     public Caches(SimCluster cluster, Random random, Coverage coverage, boolean overfills) {
-        super(cluster, random, 1 + random.nextInt(4));
+        super(cluster, random, 2 + random.nextInt(4));
         this.coverage = coverage;
         this.overfills = overfills;
         long allBytes =
@@ -65,7 +65,7 @@ public final class Caches extends PausingClients<SimCluster> {
         int fillingBytes = (int) Math.min(valueMaxBytes, roomBytes / PAGES);
         for (long end = trafficBytes - roomBytes; trafficBytes > end && !client.isClosed(); ) {
             for (long piece = trafficBytes - (16 << 10); trafficBytes > piece; ) {
-                storePage(client, "set", fillingBytes, () -> {});
+                storePage(client, "add", fillingBytes, () -> {});
             }
             cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the first pages are stored");
         }
@@ -81,7 +81,7 @@ public final class Caches extends PausingClients<SimCluster> {
             clients[number] = cluster.client(cluster.anyNode(random));
         }
         TextClient client = clients[number];
-        int[] left = {pick(random, 1, 1, 4)};
+        int[] left = {pick(random, 1, 4, 12)};
         Runnable done = () -> {
             if (--left[0] == 0) {
                 rest(number);
