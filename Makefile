@@ -27,7 +27,11 @@ test-classes:
 run: build ## Run a cluster on this machine until Ctrl-C (ARGS="--nodes 5")
 	@exec bin/ringleader local $(ARGS)
 
-build: $(JAR) ## Make target/ringleader.jar, without tests
+build: $(JAR) target/ringleader.jsa ## Make target/ringleader.jar, without tests
+
+# Without this archive of classes, a node only starts more slowly.
+target/ringleader.jsa: $(JAR)
+	@bin/ringleader prepare || true
 
 $(JAR): pom.xml $(shell find src/main src/lab/java src/lab/resources -type f)
 	$(MVN) -Dmaven.test.skip=true package
@@ -83,7 +87,7 @@ POINTS ?= target/points.json
 grade: test-classes ## Run the tests of all exercises in a folder, and write the points as JSON (FROM=exercise, POINTS=target/points.json)
 	@$(LAB_WITH_TESTS).learn.Grade '$(FROM)' '$(POINTS)'
 
-##@ Use Raft in your own program
+##@ Use it in your own program
 
 LIBRARY := target/ringleader-raft
 library: $(LIBRARY).jar ## Make target/ringleader-raft.jar, with its sources and Javadoc
@@ -91,10 +95,12 @@ library: $(LIBRARY).jar ## Make target/ringleader-raft.jar, with its sources and
 $(LIBRARY).jar: pom.xml src/lab/bin/library.sh $(wildcard src/main/java/io/ringleader/raft/*)
 	src/lab/bin/library.sh target
 
-install: library ## Put ringleader-raft.jar into the local Maven repository
-	$(MVN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=$(LIBRARY).jar -DpomFile=$(LIBRARY).pom \
+INSTALL := $(MVN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file
+install: library build ## Put ringleader-raft, and ringleader for a cluster inside your tests, into the local Maven repository
+	$(INSTALL) -Dfile=target/ringleader-embedded.jar -DpomFile=pom.xml
+	$(INSTALL) -Dfile=$(LIBRARY).jar -DpomFile=$(LIBRARY).pom \
 		-Dsources=$(LIBRARY)-sources.jar -Djavadoc=$(LIBRARY)-javadoc.jar
-	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use the library."
+	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use Raft, and docs/clients.md how to test with a cluster."
 
 example: PORT = 7101
 example: library ## Run a replicated counter on that jar as three processes, until Ctrl-C (PORT=7101)

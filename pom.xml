@@ -62,6 +62,7 @@
     </dependencies>
   </dependencyManagement>
 
+  <!-- Optional: the program needs these libraries, but a project that only uses EmbeddedCluster does not. -->
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -73,11 +74,13 @@
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
       <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.tomlj</groupId>
@@ -93,16 +96,19 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>${prometheus.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
       <version>${prometheus.version}</version>
+      <optional>true</optional>
     </dependency>
 
     <dependency>
@@ -360,6 +366,23 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- For "make install": without libraries, and without files that would configure the log of another project. -->
+          <execution>
+            <id>embedded</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>embedded</classifier>
+              <excludes combine.self="override">
+                <exclude>io/ringleader/lab/**</exclude>
+                <exclude>META-INF/services/**</exclude>
+                <exclude>log*.xml</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>

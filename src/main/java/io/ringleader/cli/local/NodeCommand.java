@@ -15,14 +15,19 @@ final class NodeCommand {
     /** bin/ringleader writes its own path into this environment variable. */
     private static final String LAUNCHER = "RINGLEADER_LAUNCHER";
 
-    private static final String MAIN = "io.ringleader.cli.Main";
+    static final String MAIN = "io.ringleader.cli.Main";
 
     private NodeCommand() {}
+
+    /** Returns the Java that runs this process. */
+    static String java() {
+        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
 
     /** @param nodes how many nodes share the memory */
     static List<String> of(Path configFile, int nodes, int id) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(java());
         List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
         for (String flag : flags) {
             // Leave out flags for agents. For example, a node could not open the port for a debugger, because
