@@ -8,10 +8,12 @@ import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Reason;
-import io.ringleader.net.ListenAddress;
+import io.ringleader.net.Lobby;
 import io.ringleader.net.NetStats;
 import io.ringleader.node.status.NodeFacts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,10 +37,7 @@ public final class HttpPort implements AutoCloseable {
      * The most requests that are answered at a time. This is enough for the pages, probes and monitoring of a cluster.
      */
     private static final int REQUESTS_MAX = 64;
-    /**
-     * The most connections at a time. The server of the JDK cannot close a silent connection to make room for another.
-     * So there is room for many of them, and they end after {@link #REQUEST_SECONDS}. They need no thread.
-     */
+    /** The most connections at a time. Beyond it, the {@link Lobby} closes the oldest silent connection. */
     private static final int CONNECTIONS_MAX = 1_024;
 
     private static final int CONNECTIONS_MIN = 4;
@@ -79,6 +78,7 @@ public final class HttpPort implements AutoCloseable {
     private final Site site;
     private final Events events;
     private final HttpServer server;
+    private final Lobby lobby;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Set<ReplyWriter> writers = ConcurrentHashMap.newKeySet();
 
@@ -97,21 +97,31 @@ public final class HttpPort implements AutoCloseable {
             Consumer<Runnable> threads)
             throws IOException {
         this.clock = clock;
-        int connectionsMax = (int) Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors));
+        int connectionsMax = (int) Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors / Lobby.DESCRIPTORS_PER_CONNECTION));
         requestsMax = Math.min(REQUESTS_MAX, connectionsMax);
         arriving = new ArrivingRequests(Math.min(REQUESTS_MAX, connectionsMax - 1), threads);
         SharedFacts node = new SharedFacts(surroundings.inspect(), clock);
         site = new Site(surroundings, node);
         History history = new History();
         events = new Events(self, surroundings, node, history, requestsMax * 3 / 4, threads);
-        server = server(address, connectionsMax);
+        server = server(connectionsMax);
         server.setExecutor(arriving::execute);
         server.createContext("/", this::handle);
         server.start();
+        try {
+            long silentNanos = TimeUnit.SECONDS.toNanos(REQUEST_SECONDS);
+            Lobby.Limits limits = new Lobby.Limits(connectionsMax, silentNanos, ReplyWriter.STUCK_NANOS);
+            lobby = new Lobby(address.toSocketAddress(), server.getAddress(), limits, clock);
+        } catch (IOException | RuntimeException e) {
+            server.stop(0);
+            throw new IOException("Cannot listen at " + address + ": " + Reason.of(e), e);
+        }
+        threads.accept(lobby);
         threads.accept(() -> remember(node, history));
     }
 
-    private static HttpServer server(HostPort address, int connectionsMax) throws IOException {
+    /** Creates the server at a free port of this machine. Clients reach it through the {@link Lobby}. */
+    private static HttpServer server(int connectionsMax) throws IOException {
         // Java reads these properties when the process creates its first HTTP server, so they must be set before that.
         System.setProperty("jdk.httpserver.maxConnections", Integer.toString(connectionsMax));
         System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(connectionsMax / 8));
@@ -119,11 +129,7 @@ public final class HttpPort implements AutoCloseable {
         System.setProperty("sun.net.httpserver.clockTick", "500"); // milliseconds between looks at silent connections
         System.setProperty("sun.net.httpserver.maxReqHeaderSize", Integer.toString(HEADERS_READ_MAX_BYTES));
         System.setProperty("sun.net.httpserver.nodelay", "true");
-        try {
-            return HttpServer.create(ListenAddress.exactly(address.toSocketAddress()), connectionsMax);
-        } catch (IOException | RuntimeException e) {
-            throw new IOException("Cannot listen at " + address + ": " + Reason.of(e), e);
-        }
+        return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), connectionsMax);
     }
 
     /** At regular intervals, adds the state of the node to the history, and disconnects clients that do not read. */
@@ -142,6 +148,7 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        lobby.close();
         server.stop(0);
     }
 

@@ -44,6 +44,9 @@ class HttpPortTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicLong skippedNanos = new AtomicLong();
+    /** Null while the clock runs. */
+    private volatile Long frozenNanos;
+
     private final List<NodeConfig> nodes = new ArrayList<>();
     private final Map<Integer, HttpPort> ports = new ConcurrentHashMap<>();
     /** For each node, what happens when its HTTP port asks for the state of the node. */
@@ -91,7 +94,7 @@ class HttpPortTest {
     private final class SkippingClock implements Clock {
         @Override
         public long monotonicNanos() {
-            return SystemClock.INSTANCE.monotonicNanos() + skippedNanos.get();
+            return frozenNanos != null ? frozenNanos : SystemClock.INSTANCE.monotonicNanos() + skippedNanos.get();
         }
 
         @Override
@@ -177,6 +180,25 @@ class HttpPortTest {
             silent.add(begin(beginning));
         }
         assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
+        for (Socket socket : silent) {
+            socket.close();
+        }
+    }
+
+    /** The clock stands still, so no connection is closed because of its age. */
+    @Test
+    @Tag("long")
+    void aNewConnectionDisplacesTheOldestSilentOne() throws IOException {
+        frozenNanos = SystemClock.INSTANCE.monotonicNanos();
+        List<Socket> silent = new ArrayList<>();
+        for (int i = 0; i < 1_100; i++) {
+            silent.add(begin(""));
+        }
+        assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
+        assertThat(silent.get(0).getInputStream().read()).isEqualTo(-1);
+        Socket newest = silent.get(silent.size() - 1);
+        newest.getOutputStream().write("GET /livez HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertThat(newest.getInputStream().read()).isEqualTo('H');
         for (Socket socket : silent) {
             socket.close();
         }
