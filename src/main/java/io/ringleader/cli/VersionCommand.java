@@ -4,10 +4,16 @@ import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IVersionProvider;
 
 /** {@code ringleader version}. */
 @Command(name = "version", description = "Prints the version.", mixinStandardHelpOptions = true)
-final class VersionCommand extends Subcommand {
+final class VersionCommand extends Subcommand implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+        return new String[] {Version.text()};
+    }
+
     @Override
     public Integer call() {
         out().println(Version.text());

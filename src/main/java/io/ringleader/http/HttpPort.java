@@ -97,7 +97,8 @@ public final class HttpPort implements AutoCloseable {
             Consumer<Runnable> threads)
             throws IOException {
         this.clock = clock;
-        int connectionsMax = (int) Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors / Lobby.DESCRIPTORS_PER_CONNECTION));
+        int connectionsMax = (int)
+                Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors / Lobby.DESCRIPTORS_PER_CONNECTION));
         requestsMax = Math.min(REQUESTS_MAX, connectionsMax);
         arriving = new ArrivingRequests(Math.min(REQUESTS_MAX, connectionsMax - 1), threads);
         SharedFacts node = new SharedFacts(surroundings.inspect(), clock);

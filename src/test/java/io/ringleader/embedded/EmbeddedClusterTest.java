@@ -7,11 +7,19 @@ import io.ringleader.QuietLog;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import org.jctools.queues.MpscArrayQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.Logger;
+import org.tomlj.Toml;
 
 @Tag("long")
 @Timeout(180)
@@ -60,6 +68,30 @@ class EmbeddedClusterTest {
                 SocketClient ofOther = connect(other, 1)) {
             assertThat(ofOne.set("a", "1")).isEqualTo("STORED");
             assertThat(ofOther.get("a")).isEmpty();
+        }
+    }
+
+    /** A project that depends on the installed jar does not get the libraries that pom.xml calls optional. */
+    @Test
+    void aClusterNeedsNoOptionalLibrary() throws Exception {
+        List<URL> path = new ArrayList<>();
+        for (Class<?> type : List.of(EmbeddedCluster.class, Logger.class, Toml.class, MpscArrayQueue.class)) {
+            path.add(type.getProtectionDomain().getCodeSource().getLocation());
+        }
+        System.setProperty("slf4j.internal.verbosity", "ERROR"); // no warning that the project has no logger
+        try (URLClassLoader project =
+                new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Object cluster = project.loadClass(EmbeddedCluster.class.getName())
+                    .getMethod("start", int.class)
+                    .invoke(null, 1);
+            try (AutoCloseable closed = (AutoCloseable) cluster) {
+                List<?> addresses =
+                        (List<?>) closed.getClass().getMethod("addresses").invoke(cluster);
+                try (SocketClient client = new SocketClient(((InetSocketAddress) addresses.get(0)).getPort())) {
+                    assertThat(client.set("a", "1")).isEqualTo("STORED");
+                    assertThat(client.stats("")).containsEntry("curr_items", "1");
+                }
+            }
         }
     }
 

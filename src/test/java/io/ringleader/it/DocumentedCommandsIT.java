@@ -66,7 +66,8 @@ class DocumentedCommandsIT {
     /** Runs the line of the README with other ports and another directory, and without a new build. */
     private void make(String line, int port, Path log) throws IOException {
         String settings = "--data '" + directory + "/data' --partitions 4 --base-port " + port;
-        String options = " -s -C '" + ROOT + "' -o target/ringleader.jar -o target/ringleader.jsa ARGS=\"" + settings + "\"";
+        String options =
+                " -s -C '" + ROOT + "' -o target/ringleader.jar -o target/ringleader.jsa ARGS=\"" + settings + "\"";
         processes.start(inShell("exec " + line.replaceAll(" +#.*", "") + options), log);
     }
 

@@ -3,10 +3,9 @@ package io.ringleader.cli.common;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.jar.Manifest;
-import picocli.CommandLine.IVersionProvider;
 
 /** The version of the program, from its jar. */
-public final class Version implements IVersionProvider {
+public final class Version {
     private static final String UNKNOWN = "unknown";
     private static final String COMMIT = readCommit();
     /**
@@ -14,6 +13,8 @@ public final class Version implements IVersionProvider {
      * bytes, and does not check the length.
      */
     private static final int CLIENTS_MAX_LENGTH = 23;
+
+    private Version() {}
 
     /** Returns three numbers with dots between them, because clients of memcached expect such a version. */
     public static String number() {
@@ -59,10 +60,5 @@ public final class Version implements IVersionProvider {
 
     public static String text() {
         return "ringleader " + number() + " (" + commit() + ")";
-    }
-
-    @Override
-    public String[] getVersion() {
-        return new String[] {text()};
     }
 }

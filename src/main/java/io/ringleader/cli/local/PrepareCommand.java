@@ -51,7 +51,10 @@ public final class PrepareCommand extends Subcommand {
                 Path unfinished = work.resolve("archive");
                 listClasses(work, classes);
                 Process dump = java(
-                        work, "-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + unfinished);
+                        work,
+                        "-Xshare:dump",
+                        "-XX:SharedClassListFile=" + classes,
+                        "-XX:SharedArchiveFile=" + unfinished);
                 awaitSuccess(dump, work);
                 Files.move(unfinished, archive, StandardCopyOption.ATOMIC_MOVE);
             } finally {
@@ -59,8 +62,7 @@ public final class PrepareCommand extends Subcommand {
             }
             return ExitCode.OK;
         } catch (IOException e) {
-            throw new CommandFailedException(
-                    archive + " cannot be made, so nodes start more slowly: " + Reason.of(e));
+            throw new CommandFailedException(archive + " cannot be made, so nodes start more slowly: " + Reason.of(e));
         }
     }
 
