@@ -56,7 +56,8 @@ public final class ListenAddress {
         }
     }
 
-    private static boolean hasIpv6() throws IOException {
+    /** Returns whether this process can listen at an IPv6 address. */
+    public static boolean hasIpv6() throws IOException {
         try {
             ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
             return true;

@@ -64,13 +64,13 @@ public final class Lobby implements Runnable, Closeable {
         }
     }
 
-    /** Serves the connections until {@link #close}, or until the thread is interrupted. */
+    /** Serves the connections until {@link #close}. */
     @Override
     public void run() {
         try (selector;
                 listener) {
             long lookedNanos = clock.monotonicNanos();
-            while (!isClosed && !Thread.currentThread().isInterrupted()) {
+            while (!isClosed) {
                 selector.select(LOOK_MILLIS);
                 serveSelected();
                 if (clock.monotonicNanos() - lookedNanos >= LOOK_MILLIS * Clock.NANOS_PER_MILLI) {
@@ -169,7 +169,7 @@ public final class Lobby implements Runnable, Closeable {
 
         private boolean isRequestOver;
         private boolean isReplyOver;
-        /** When the connection was opened, or when its client last had read all that it could. */
+        /** When the connection was opened, or when a reply last began or moved. */
         private long movedNanos = clock.monotonicNanos();
 
         Guest(SocketChannel client) throws IOException {

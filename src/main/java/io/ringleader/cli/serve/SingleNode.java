@@ -5,6 +5,9 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.HostPort;
+import io.ringleader.net.ListenAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +50,7 @@ final class SingleNode {
     @Option(
             names = {"-l", "--listen"},
             paramLabel = "HOST",
-            description = "The address for clients ($RINGLEADER_LISTEN, otherwise 127.0.0.1).")
+            description = "The address for clients; * means all ($RINGLEADER_LISTEN, otherwise 127.0.0.1).")
     private String listen = variable("RINGLEADER_LISTEN", "127.0.0.1");
 
     @Option(
@@ -162,17 +165,25 @@ final class SingleNode {
         if (port != null && (port < 1 || port > 65_535)) {
             throw new IllegalArgumentException("-p is " + port + " but must be 1 to 65535.");
         } else if (listen.contains(",")) {
-            throw new IllegalArgumentException("-l is " + listen + ", but a node listens at one address. For all"
-                    + " addresses, write 0.0.0.0 (IPv4) or :: (IPv4 and IPv6).");
+            throw new IllegalArgumentException(
+                    "-l is " + listen + ", but a node listens at one address. For all" + " addresses, write -l '*'.");
         }
         boolean isBareIpv6 = !listen.startsWith("[") && listen.indexOf(':') != listen.lastIndexOf(':');
-        String host = isBareIpv6 ? "[" + listen + "]" : listen;
+        String host = listen.equals("*") ? everyAddress() : isBareIpv6 ? "[" + listen + "]" : listen;
         boolean hasPort = host.contains(":") && !host.endsWith("]");
         try {
             return HostPort.of(hasPort ? host : host + ":" + (port == null ? USUAL_PORT : port));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "-l is \"" + listen + "\" but must be an address, such as 127.0.0.1, ::1 or localhost:11211.", e);
+        }
+    }
+
+    private static String everyAddress() {
+        try {
+            return ListenAddress.hasIpv6() ? "[::]" : "0.0.0.0";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
