@@ -7,7 +7,8 @@ import java.util.TreeMap;
 /** Compares the contents of all replicas by the digests that the nodes report. */
 final class Replicas {
     private static final long PAUSE_MILLIS = 100;
-    private static final long DIGESTS_MILLIS = 10_000;
+    /** The snapshot loop may still be in a task with several syncs that began while the disk was slow. */
+    private static final long DIGESTS_MILLIS = 40_000;
 
     private final SimCluster cluster;
 

@@ -14,6 +14,8 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
@@ -30,6 +32,7 @@ public final class Terminal implements Outside {
 
     private final SimCluster cluster;
     private final long killedMillis;
+    private final List<BlockingSocket> sockets = new ArrayList<>();
 
     /** @param millis after this time, the operator kills the command */
     public Terminal(SimCluster cluster, long millis) {
@@ -40,6 +43,7 @@ public final class Terminal implements Outside {
     private boolean await(BooleanSupplier condition, long millis) {
         boolean holds = cluster.world().runUntil(condition, Math.min(millis, killedMillis - cluster.nowMillis()));
         if (cluster.nowMillis() >= killedMillis) {
+            sockets.forEach(BlockingSocket::close); // as the operating system does
             throw new Killed();
         }
         return holds;
@@ -48,7 +52,9 @@ public final class Terminal implements Outside {
     @Override
     public Socket socket() {
         try {
-            return new BlockingSocket();
+            BlockingSocket socket = new BlockingSocket();
+            sockets.add(socket);
+            return socket;
         } catch (SocketException e) {
             throw new UncheckedIOException(e);
         }

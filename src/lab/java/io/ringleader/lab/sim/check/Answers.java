@@ -182,6 +182,8 @@ public final class Answers {
             } else if (error.contains("too large")) {
                 // Other commands than set can make a large value from small parts.
                 return command.length() > limits.itemMaxBytes() || hasBegunTransaction || !command.startsWith("set ");
+            } else if (error.contains("other clients take all memory") && hasBegunTransaction && load.mayFill) {
+                return true; // open transactions that wait for each other's memory must give up
             } else if (error.startsWith("not read: a transaction has changed a key")) {
                 long keys = command.chars().filter(each -> each == ' ').count();
                 return keys * load.valueMaxBytes > limits.connectionOutputMaxBytes() / 4;

@@ -14,12 +14,18 @@ import java.util.stream.Collectors;
 final class FinalReads implements Conversation.Listener {
     private static final int KEYS_AT_ONCE = 20;
     private static final int ANSWER_BYTES_MAX = 128 << 10;
+    /** All nodes have just started, and may need this long to apply their logs. */
+    private static final long APPLYING_MILLIS = 10_000;
+
+    private static final long PAUSE_MILLIS = 200;
 
     private final SimCluster cluster;
     private final Journal journal;
     private final List<Key> keys;
     private final int firstClient;
     private final int keysAtOnce;
+    private boolean mayFail;
+    private boolean hasFailed;
     private int asked;
     private String lastLine = "";
 
@@ -41,9 +47,15 @@ final class FinalReads implements Conversation.Listener {
             String names = some.stream().map(Key::toString).collect(Collectors.joining(" "));
             ClientRequest request = new ClientRequest(
                     Kind.GETS.toString(), some, Command.get(), "gets " + names + "\r\n", Form.VALUES, null, false);
-            int[] operations = journal.asks(firstClient + node, request);
-            conversation.send(List.of(new Sent(request, operations, cluster.nowMillis(), 0)));
-            await(() -> conversation.waiting().isEmpty(), "node " + node + " answers " + Dialect.describe(request));
+            long endMillis =
+                    cluster.nowMillis() + APPLYING_MILLIS + cluster.options().slowWorkMillis();
+            do {
+                mayFail = cluster.nowMillis() < endMillis;
+                int[] operations = journal.asks(firstClient + node, request);
+                conversation.send(List.of(new Sent(request, operations, cluster.nowMillis(), 0)));
+                await(() -> conversation.waiting().isEmpty(), "node " + node + " answers " + Dialect.describe(request));
+                cluster.runMillis(hasFailed ? PAUSE_MILLIS : 0);
+            } while (hasFailed);
         }
         conversation.breakOff();
     }
@@ -59,13 +71,11 @@ final class FinalReads implements Conversation.Listener {
 
     @Override
     public void answered(Sent sent, List<Heard> heard) {
-        for (Heard each : heard) {
-            if (!each.isKnown()) {
-                throw cluster.failure(
-                        "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to "
-                                + sent,
-                        null);
-            }
+        hasFailed = heard.stream().anyMatch(each -> !each.isKnown());
+        if (hasFailed && !mayFail) {
+            throw cluster.failure(
+                    "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to " + sent,
+                    null);
         }
         journal.hears(sent.request(), sent.operations(), new ArrayList<>(heard));
     }
