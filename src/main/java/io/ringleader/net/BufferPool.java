@@ -77,9 +77,23 @@ final class BufferPool {
                     + inUseBytes + " bytes are in use: one was given back twice.");
         }
         inUseBytes = stillInUseBytes;
+        if (direct && pooledBytes + buffer.capacity() > pooledMaxBytes) {
+            dropOneOfAnotherSize(sizeClass(buffer.capacity()));
+        }
         if (buffer.capacity() <= POOLED_MAX_BYTES && pooledBytes + buffer.capacity() <= pooledMaxBytes) {
             pooledBytes += buffer.capacity();
             free.get(sizeClass(buffer.capacity())).add(buffer);
+        }
+    }
+
+    /** A direct buffer is expensive to create, so buffers that nobody asks for any more must not fill the pool. */
+    private void dropOneOfAnotherSize(int sizeClass) {
+        for (int other = SIZE_CLASSES - 1; other >= 0; other--) {
+            List<ByteBuffer> buffers = free.get(other);
+            if (other != sizeClass && !buffers.isEmpty()) {
+                pooledBytes -= buffers.remove(buffers.size() - 1).capacity();
+                return;
+            }
         }
     }
 

@@ -173,7 +173,7 @@ final class HandedSocket implements SelectorLoop.Pollable {
     boolean takes(OutputQueue output) {
         if (lent == null && output.pendingBytes() > 0 && network.lendableBuffers() > 0) {
             lent = output.lend(network.lendableBuffers());
-            network.countLent(lent.length);
+            network.countLent(lent, 1);
             socketLoop.toSockets.add(write);
         }
         return lent != null;
@@ -181,7 +181,7 @@ final class HandedSocket implements SelectorLoop.Pollable {
 
     private void onWritten() {
         boolean isKernelFull = lent[lent.length - 1].hasRemaining();
-        network.countLent(-lent.length);
+        network.countLent(lent, -1);
         lent = null;
         connection.onWritten(writtenBytes, isKernelFull, writeFailure);
     }

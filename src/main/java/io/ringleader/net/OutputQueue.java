@@ -19,6 +19,8 @@ final class OutputQueue {
     private static final int GATHER_MAX = 64;
 
     private final BufferPool pool;
+    private final int chunkBytes;
+    private boolean beginsShort;
     private ByteBuffer[] chunks = new ByteBuffer[2];
     private int head;
     private int tail;
@@ -28,8 +30,17 @@ final class OutputQueue {
 
     private final ByteBuffer[] onlyOne = new ByteBuffer[1];
 
-    OutputQueue(BufferPool pool) {
+    OutputQueue(BufferPool pool, int chunkBytes) {
         this.pool = pool;
+        this.chunkBytes = chunkBytes;
+    }
+
+    /**
+     * Lets short output begin in a short buffer. Suppose 1,000 clients get a short reply at once, and each buffer is
+     * lent for a moment: with buffers of the full size, the pool would be too small for them.
+     */
+    void beginShort() {
+        beginsShort = true;
     }
 
     long pendingBytes() {
@@ -40,7 +51,7 @@ final class OutputQueue {
         int from = offset;
         int left = length;
         while (left > 0) {
-            ByteBuffer chunk = chunkWithSpace();
+            ByteBuffer chunk = chunkWithSpace(left);
             int end = chunk.limit();
             int count = Math.min(left, chunk.capacity() - end);
             chunk.limit(end + count);
@@ -51,7 +62,7 @@ final class OutputQueue {
         pendingBytes += length;
     }
 
-    private ByteBuffer chunkWithSpace() {
+    private ByteBuffer chunkWithSpace(int wantedBytes) {
         if (tail > head + lent) {
             ByteBuffer last = chunks[tail - 1];
             if (last.limit() < last.capacity()) {
@@ -61,7 +72,9 @@ final class OutputQueue {
         if (tail == chunks.length) {
             makeSpaceAtTail();
         }
-        ByteBuffer fresh = pool.take(1).limit(0);
+        ByteBuffer fresh = pool.take(
+                        beginsShort && tail == head + lent ? Math.min(wantedBytes, chunkBytes) : chunkBytes)
+                .limit(0);
         chunks[tail++] = fresh;
         return fresh;
     }

@@ -30,6 +30,9 @@ final class Rounds {
     /** The same before loads of another kind. Most of their code is compiled already. */
     static final double WARM_MORE_SECONDS = 8;
 
+    /** With large values, the warm-up writes this much. Then the log has its usual length, and reuses its files. */
+    private static final double WARM_BYTES = 4e8;
+
     final Figures figures = new Figures();
     /** The command of each load, by its name. */
     final Map<String, String> commands = new LinkedHashMap<>();
@@ -126,15 +129,9 @@ final class Rounds {
         for (List<Load> group : groups.values()) {
             for (Load warmUp : group.stream().map(Load::warmUp).distinct().toList()) {
                 for (Candidate candidate : together) {
-                    if (group.stream().noneMatch(load -> load.suits(candidate))) {
-                        continue;
+                    if (group.stream().anyMatch(load -> load.suits(candidate))) {
+                        warmUp(candidate, warmUp, warmSeconds);
                     }
-                    // the code of other systems is compiled already, so they need only a moment
-                    double needed = candidate instanceof Ringleader ? warmSeconds : warmSeconds / 8;
-                    run(
-                            candidate,
-                            warmUp.name(),
-                            warmUp.options(candidate, needed).build());
                 }
                 warmSeconds = WARM_MORE_SECONDS;
             }
@@ -148,6 +145,24 @@ final class Rounds {
                 }
             }
         }
+    }
+
+    /** The code of other systems is compiled already, so they need only a moment. */
+    private void warmUp(Candidate candidate, Load load, double javaSeconds)
+            throws BenchException, InterruptedException {
+        boolean isJava = candidate instanceof Ringleader;
+        BenchOptions options =
+                load.options(candidate, isJava ? javaSeconds : javaSeconds / 8).build();
+        double bytes = 0;
+        BenchResult result;
+        do {
+            result = run(candidate, load.name(), options);
+            bytes += result.perSecond() * options.seconds() * options.valueMaxBytes();
+        } while (isJava
+                && options.valueMaxBytes() > Load.VALUE_BYTES
+                && bytes < WARM_BYTES
+                && result.errors() == 0
+                && bytes > 0);
     }
 
     private void measureDisk(Candidate candidate, int round, Path directory) throws IOException, InterruptedException {
