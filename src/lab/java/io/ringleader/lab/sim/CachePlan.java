@@ -38,6 +38,7 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
         List<String> prefixes = new ArrayList<>(List.of(Caches.PREFIX));
         prefixes.addAll(isTight ? OF_CROWDS : Settings.some(random, OF_CROWDS, pick(random, 0, 2, 3)));
         options.cachePrefixes = prefixes;
+        options.itemHeapBytes = 0; // the check of refusals knows only the limit for items
         options.memoryBytes = isTight ? TIGHT_BYTES : options.memoryBytes;
         // If the ring shrank to the node with the wrong file, all files would agree.
         boolean hasWrongFile = keepsRing && options.nodes > 1 && random.nextBoolean();

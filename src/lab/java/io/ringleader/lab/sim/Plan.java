@@ -33,6 +33,8 @@ final class Plan {
     private static final int COMMAND_BYTES = 1 << 10;
 
     private static final long MIB = 1 << 20;
+    /** About the heap that a store takes in addition to its items. */
+    private static final long EMPTY_STORE_BYTES = 16 << 10;
 
     /** When a run lets minutes pass without any change, and watches the heaps. */
     enum Lasting {
@@ -138,7 +140,8 @@ final class Plan {
         cluster.itemMaxBytes = itemBytes;
         cluster.memoryBytes =
                 mayFill ? Math.max(2L * cluster.partitions * itemBytes, pick(random, 64, 256) << 10) : 1_024 * MIB;
-        cluster.itemHeapBytes = mayFill ? pick(random, 0, 1, 2) * cluster.memoryBytes : 0;
+        cluster.itemHeapBytes =
+                mayFill ? pick(random, 0, 1, 1) * (cluster.memoryBytes + cluster.partitions * EMPTY_STORE_BYTES) : 0;
         cluster.batchMaxBytes = Math.max(itemBytes + COMMAND_BYTES, pick(random, 0, 32 << 10));
         cluster.entriesMinBytes = pick(random, 0, 64 << 10, 1 << 20);
         cluster.frameMaxBytes = Math.max(2L * itemBytes, pick(random, 80 << 10, 128 << 10));

@@ -186,7 +186,10 @@ public final class Answers {
                 return true; // open transactions that wait for each other's memory must give up
             } else if (error.startsWith("not read: a transaction has changed a key")) {
                 long keys = command.chars().filter(each -> each == ' ').count();
-                return keys * load.valueMaxBytes > limits.connectionOutputMaxBytes() / 4;
+                long wholeBytes = Math.min(
+                        limits.connectionOutputMaxBytes() / 4,
+                        limits.budgets().answers().reserveBytes() / 2);
+                return keys * load.valueMaxBytes > wholeBytes;
             }
             boolean isKnown = UNAVAILABLE.matcher(error).matches()
                     || error.equals("busy, too many transactions are open")

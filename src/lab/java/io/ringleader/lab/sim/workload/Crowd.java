@@ -170,7 +170,8 @@ public final class Crowd extends PausingClients<SimCluster> {
         careless.sendOnly(text);
         cluster.world().after(random.nextInt(pick(random, 3, 50)), () -> {
             careless.close();
-            rest(client);
+            // The node may still execute the commands. Without this pause, a few clients could overload it.
+            cluster.world().after(random.nextLong(cluster.options().commandTimeoutMillis), () -> rest(client));
         });
     }
 
