@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Finds the prefixes that the configuration files of all nodes have in common. Only items with these prefixes are
@@ -89,6 +90,7 @@ final class CacheAgreement {
             return own;
         }
         CachePrefixes common = own;
+        boolean differs = false;
         StringBuilder reasons = new StringBuilder();
         for (int node : members) {
             Prefixes file = others.get(node);
@@ -97,6 +99,7 @@ final class CacheAgreement {
                 reasons.append(" Node " + node + " has not sent its prefixes yet.");
             } else if (node != self && !file.prefixes().equals(own)) {
                 common = common.commonWith(file.prefixes());
+                differs = true;
                 reasons.append(" Node " + node + " has " + file.prefixes() + ".");
             }
         }
@@ -104,18 +107,18 @@ final class CacheAgreement {
             common = CachePrefixes.NONE;
             reasons.append(" Not all nodes are known to run release 0.4.0 or later.");
         }
-        logIfNew(common, reasons.toString());
+        logIfNew(differs ? Level.WARN : Level.INFO, common, reasons.toString());
         return common;
     }
 
-    private void logIfNew(CachePrefixes common, String reasons) {
+    private void logIfNew(Level level, CachePrefixes common, String reasons) {
         String text = common.isEmpty()
                 ? "No items are evicted"
                 : "Items with the prefixes " + common + " are evicted when memory is needed";
         text += reasons.isEmpty() ? "." : ". This node has cache.prefixes = " + own + "." + reasons;
         if (!text.equals(logged)) {
             logged = text;
-            log.info("{}", text);
+            log.atLevel(level).log("{}", text);
         }
     }
 }
