@@ -181,7 +181,7 @@ public final class Jepsen {
                 They had %,d operations and %d faults, with %d workloads and %d nemeses.
                 The commit was %s, and the machine had %s:
 
-                    %s ARGS='--seed %d --write'
+                    %s ARGS='--seed %d%s --write'
                 """,
                 results.size(),
                 count(Validity.VALID),
@@ -197,7 +197,10 @@ public final class Jepsen {
                 Version.commit(),
                 ManualPage.machine(),
                 command,
-                settings.seed());
+                settings.seed(),
+                settings.reads().size() == 1
+                        ? " --reads " + settings.reads().get(0).word()
+                        : "");
     }
 
     private static String option(String name, String value, String usual) {
