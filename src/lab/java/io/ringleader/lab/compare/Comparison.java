@@ -75,12 +75,13 @@ final class Comparison implements Callable<Integer> {
                     !headline || (old == null && only.isEmpty() && regex.isEmpty()),
                     "The headline has fixed rows and systems. Use \"make bench\" with ROWS, OLD or --only.");
             rows = headline ? Summary.ROWS : Rows.matching(regex);
-            systems = headline ? Summary.systems() : systems(rows);
+            systems = headline ? Summary.systems() : ReadModes.ROWS.containsAll(rows) ? List.of() : systems(rows);
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
-        return compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+        new ReadModes(rows, rounds, seconds, work).run();
+        return systems.isEmpty() || compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
     private int measureMemoryAndFailOver() throws InterruptedException {

@@ -8,9 +8,9 @@ import java.util.List;
 
 /** One memcached with two threads. */
 final class Memcached extends Candidate {
-    private static final int PORT = 21_221;
     private final int memoryMiB;
     private boolean evicts = true;
+    private int port = 21_221;
 
     Memcached(int memoryMiB) {
         super("memcached", Protocol.MEMCACHED);
@@ -21,6 +21,12 @@ final class Memcached extends Candidate {
     static Memcached thatEvictsNothing(int memoryMiB) {
         Memcached made = new Memcached(memoryMiB);
         made.evicts = false;
+        return made;
+    }
+
+    static Memcached atPort(int port) {
+        Memcached made = new Memcached(1024);
+        made.port = port;
         return made;
     }
 
@@ -36,7 +42,7 @@ final class Memcached extends Candidate {
 
     @Override
     void start(Path directory) throws IOException {
-        servers.add(local(PORT));
+        servers.add(local(port));
         List<String> command = new ArrayList<>(List.of(
                 "memcached",
                 "-u",
@@ -44,7 +50,7 @@ final class Memcached extends Candidate {
                 "-l",
                 "127.0.0.1",
                 "-p",
-                Integer.toString(PORT),
+                Integer.toString(port),
                 "-t",
                 "2",
                 "-m",

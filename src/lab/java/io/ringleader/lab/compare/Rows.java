@@ -65,7 +65,8 @@ final class Rows {
     static final List<Row> ALL = Stream.of(
                     Stream.of(SYNC, SYNC_OF_THREE),
                     LOADS.stream().flatMap(load -> load.rows().stream()),
-                    ScaleOut.ROWS.stream())
+                    ScaleOut.ROWS.stream(),
+                    ReadModes.ROWS.stream())
             .flatMap(rows -> rows)
             .toList();
 

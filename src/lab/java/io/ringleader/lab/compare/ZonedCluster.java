@@ -1,0 +1,122 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+
+/** Three nodes at three addresses, so that their leaders are spread. The links between the nodes may be delayed. */
+final class ZonedCluster extends Candidate {
+    static final int NODES = 3;
+    static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final int FIRST_PORT = 21_500;
+    private static final int PORTS_PER_MODE = 10;
+
+    private final ReadPolicy.Mode reads;
+    private final long delayNanos;
+    private DelayedLinks links;
+
+    /** @param delayNanos how long each message between two nodes is delayed */
+    ZonedCluster(ReadPolicy.Mode reads, long delayNanos) {
+        super(reads.word(), Protocol.MEMCACHED);
+        this.reads = reads;
+        this.delayNanos = delayNanos;
+    }
+
+    @Override
+    String promise() {
+        return "on 2 of 3 disks";
+    }
+
+    @Override
+    String version() {
+        return firstLine(output(Ringleader.PROGRAM, "version"));
+    }
+
+    /** Starts the processes. They serve after {@link #awaitLeaders}. */
+    @Override
+    void start(Path directory) throws IOException {
+        links = new DelayedLinks(delayNanos);
+        int client = FIRST_PORT + PORTS_PER_MODE * reads.ordinal();
+        int peer = client + 1;
+        int listen = delayNanos == 0 ? peer : client + 2;
+        StringBuilder text = new StringBuilder("[cluster]\nname = \"zones\"\nreads = \"" + reads.word() + "\"\n");
+        text.append("peer_secret = \"known only to the benchmark\"\n");
+        for (int id = 1; id <= NODES; id++) {
+            String host = "127.0.0." + id;
+            text.append("""
+                    [[node]]
+                    id = %1$d
+                    client = "%2$s:%3$d"
+                    peer = "%2$s:%4$d"
+                    peer_listen = "%2$s:%5$d"
+                    data = "node%1$d"
+                    """.formatted(id, host, client, peer, listen));
+            servers.add(new InetSocketAddress(host, client));
+            if (listen != peer) {
+                links.add(new InetSocketAddress(host, peer), new InetSocketAddress(host, listen));
+            }
+        }
+        Path file = Files.writeString(directory.resolve("cluster.toml"), text);
+        for (int id = 1; id <= NODES; id++) {
+            Path log = directory.resolve("node" + id + ".log");
+            launch(log, Ringleader.PROGRAM, "serve", "--config", file.toString(), "--node", Integer.toString(id));
+        }
+    }
+
+    /** Waits until each node leads its share of the partitions. */
+    void awaitLeaders() throws IOException {
+        await("the leaders are spread", () -> {
+            int all = 0;
+            int most = 0;
+            for (InetSocketAddress server : servers) {
+                int led = Collections.frequency(stats(server, "raft").values(), "leader");
+                all += led;
+                most = Math.max(most, led);
+            }
+            return all == ClusterConfig.DEFAULT_PARTITIONS && most <= all / NODES + 1;
+        });
+    }
+
+    /** Kills the node with the highest id. Only with delayed links. */
+    void killNode() throws IOException, InterruptedException {
+        links.refuseLast();
+        killLast();
+    }
+
+    /** Returns the sum of a value of {@code stats} for all nodes. */
+    long sum(String name) throws IOException {
+        long sum = 0;
+        for (InetSocketAddress server : servers) {
+            sum += Long.parseLong(stats(server, "").get(name));
+        }
+        return sum;
+    }
+
+    static Map<String, String> stats(InetSocketAddress server, String argument) throws IOException {
+        try (SocketClient client = new SocketClient(server, PATIENCE)) {
+            return client.stats(argument);
+        }
+    }
+
+    @Override
+    void stop() throws InterruptedException {
+        super.stop();
+        try {
+            if (links != null) {
+                links.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
