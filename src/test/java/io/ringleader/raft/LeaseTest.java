@@ -56,6 +56,34 @@ class LeaseTest {
     }
 
     @Test
+    void aLeaderCommitsOnlyWhatAnAwaitedVoterHas() {
+        OneNode node = leader();
+        assertThat(node.raft().awaitVoter(3, Long.MAX_VALUE / 2)).isTrue();
+        node.propose("x");
+        node.propose("y");
+        node.matched(2, 4);
+        assertThat(node.raft().commitIndex()).isEqualTo(2);
+        node.matched(3, 3);
+        assertThat(node.raft().commitIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void aLeaderCommitsWithoutAnAwaitedVoterWhenTheTimeIsUp() {
+        OneNode node = leader();
+        node.raft().awaitVoter(3, Long.MIN_VALUE);
+        node.propose("x");
+        node.matched(2, 3);
+        assertThat(node.raft().commitIndex()).isEqualTo(2);
+        heartbeat(node);
+        assertThat(node.raft().commitIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void aServerThatDoesNotVoteIsNotAwaited() {
+        assertThat(leader().raft().awaitVoter(4, Long.MAX_VALUE / 2)).isFalse();
+    }
+
+    @Test
     void aLeaderWithALeaseServesAReadAtOnce() {
         OneNode node = leaderWithLease();
         node.read(7);

@@ -88,7 +88,8 @@ public final class ReplicaReads {
 
     /**
      * Searches the keys in the entries that may be committed, and that the store has not received. The store has the
-     * present values of all other keys. Returns the highest time stamp of these entries; empty if they cannot be searched.
+     * present values of all other keys. Returns the highest time stamp of these entries; empty if they cannot be
+     * searched.
      */
     private static OptionalLong searchUnapplied(PartitionGroup group, ReadKeys keys) {
         Raft raft = group.raft;
@@ -117,8 +118,7 @@ public final class ReplicaReads {
 
     private void askRaft(BatchRequest request) {
         PartitionGroup group = host.group(request.partition());
-        // Without read leases, a follower serves only the clients of its own node. The leader is faster for other
-        // nodes.
+        // Without read leases, a follower serves only the clients of its own node.
         if (group == null || !(group.raft.isLeader() || request.from() == self || usesLeases)) {
             refuse(request, group == null ? Servers.NO_NODE : group.leader());
         } else if (group.raft.isLeader() && !group.knowsTime()) {

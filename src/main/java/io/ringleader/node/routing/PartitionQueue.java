@@ -215,9 +215,9 @@ final class PartitionQueue {
     }
 
     /**
-     * If the batch must wait for deferred reads, makes it the next batch of this queue and returns true. A client's reads
-     * must keep their order, so the batch waits if one of its clients has a deferred read. A batch for another node
-     * always waits, because other nodes keep only the newest reads of this node.
+     * If the batch must wait for deferred reads, makes it the next batch of this queue and returns true. The reads of a
+     * client must keep their order, so the batch waits if one of its clients has a deferred read. A batch for another
+     * node always waits, because other nodes keep only the newest reads of this node.
      */
     boolean holdsBack(Batch batch, boolean isForThisNode) {
         boolean waits = deferred != null
