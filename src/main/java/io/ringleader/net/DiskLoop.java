@@ -140,6 +140,11 @@ public final class DiskLoop implements Loop, AutoCloseable {
 
     // ---- on the thread of the host
 
+    /** Whether {@link #visit} would run a turn now. */
+    boolean isDue() {
+        return holder.get() == Holder.NOBODY && tasks.isPending();
+    }
+
     /**
      * Runs a turn of this loop. Does nothing if this loop has no tasks, or if the second thread runs this loop. The
      * host calls this method after each of its own turns.

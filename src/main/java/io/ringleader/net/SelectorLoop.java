@@ -41,6 +41,8 @@ public final class SelectorLoop implements Loop, AutoCloseable {
      */
     private static final int BURSTS_PER_TURN_MAX = 8;
 
+    private static final int GATHER_TURNS_MAX = 4;
+    private static final long GATHER_NANOS_MAX = 2_000_000L;
     private static final long CLOSE_GRACE_NANOS = 250_000_000L;
 
     /** Attached to each selection key. */
@@ -92,6 +94,10 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private boolean workLeft;
 
     private long turns;
+    /** How many sockets were ready in this turn. */
+    private int readySockets;
+
+    final Crowd crowd = new Crowd();
 
     /** @param name the name of the loop and of its thread, for messages */
     public SelectorLoop(String name, LoopFailureHandler failureHandler) throws IOException {
@@ -216,6 +222,9 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         try {
             while (!stopping) {
                 workLeft = turn();
+                if (guest != null && crowd.isThere()) {
+                    gather();
+                }
                 if (guest != null && !guest.visit()) {
                     return false;
                 }
@@ -232,6 +241,23 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         return true;
     }
 
+    /**
+     * Runs a few more turns before the guest syncs, as long as input keeps arriving, so that more writes share the sync.
+     * A loop has a guest only if processors are scarce. So the thread first yields to the processes that send the input,
+     * which costs nothing if no process waits for the processor.
+     */
+    private void gather() throws IOException {
+        long endNanos = System.nanoTime() + GATHER_NANOS_MAX;
+        for (int turn = 0; turn < GATHER_TURNS_MAX && readySockets > 0 && guest.isDue(); turn++) {
+            Thread.yield();
+            workLeft = true;
+            workLeft = turn();
+            if (System.nanoTime() - endNanos >= 0) {
+                return;
+            }
+        }
+    }
+
     /** Runs one turn on the calling thread, without waiting. So a test decides in which order several loops run. */
     void step() throws IOException {
         thread = Thread.currentThread();
@@ -246,6 +272,8 @@ public final class SelectorLoop implements Loop, AutoCloseable {
      */
     private boolean turn() throws IOException {
         turns++;
+        readySockets = 0;
+        crowd.onTurn();
         long waitNanos = workLeft ? 0 : tasks.beginWait();
         if (waitNanos == 0) {
             selector.selectNow(onReady);
@@ -276,6 +304,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
 
     private void onReady(SelectionKey key) {
         tasks.endWait(); // the loop is awake, so a task that a handler submits need not wake it
+        readySockets++;
         ((Pollable) key.attachment()).onReady(key);
     }
 

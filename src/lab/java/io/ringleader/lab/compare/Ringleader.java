@@ -171,6 +171,11 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     void launchNode(Path directory, int id) throws IOException {
         List<String> command = new ArrayList<>(
                 javaOptions.isEmpty() ? List.of() : List.of("env", "RINGLEADER_JAVA_OPTS=" + javaOptions));
+        if (hasAllThreads()) {
+            // A node at its limit has large bursts. Here it has fewer processors than threads, so each thread that is
+            // woken would interrupt the thread that makes its work. This policy of Linux lets that thread finish first.
+            command.addAll(List.of("chrt", "--batch", "0"));
+        }
         command.addAll(List.of(
                 program,
                 "serve",
