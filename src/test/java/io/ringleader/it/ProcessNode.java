@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
@@ -98,14 +99,18 @@ final class ProcessNode {
      * Collects the garbage of a node {@link #withRealCollector}. Returns the most heap that a full collection has left.
      */
     long liveBytes() throws IOException {
-        processes.run(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid()), "GC.run"));
-        return Pattern.compile("Pause Full .*->(\\d+)M")
-                .matcher(Files.readString(collectorLog()))
-                .results()
-                .mapToLong(found -> Long.parseLong(found.group(1)) << 20)
-                .max()
-                .orElseThrow();
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        OptionalLong live = OptionalLong.empty();
+        // On a busy machine, jcmd may give up before the node has answered it.
+        for (int tries = 0; tries < 5 && live.isEmpty(); tries++) {
+            processes.run(List.of(jcmd, Long.toString(pid()), "GC.run"));
+            live = Pattern.compile("Pause Full .*->(\\d+)M")
+                    .matcher(Files.readString(collectorLog()))
+                    .results()
+                    .mapToLong(found -> Long.parseLong(found.group(1)) << 20)
+                    .max();
+        }
+        return live.orElseThrow();
     }
 
     private Path collectorLog() {
