@@ -45,7 +45,9 @@ public final class ReplicaReads {
 
     void onRequest(BatchRequest request) {
         PartitionGroup group = host.group(request.partition());
-        if (group == null || !usesLeases || !serveByLease(group, request)) {
+        if (group != null && !group.raft.isLeader() && host.health.own().syncs() == Health.Syncs.HANGING) {
+            refuse(request, group.leader()); // otherwise the router would wait for this replica again and again
+        } else if (group == null || !usesLeases || !serveByLease(group, request)) {
             askRaft(request);
         }
     }
