@@ -45,6 +45,9 @@ final class Leadership {
     private long awaitedIndex;
 
     private long awaitedSinceNanos;
+    /** How often this replica has stepped down since it last committed an entry as a leader, at most 2. */
+    private int stepDowns;
+
     private long roleSinceNanos;
 
     Leadership(PartitionGroup group, HealthReports health, RaftTimes times) {
@@ -137,14 +140,16 @@ final class Leadership {
     private void stepDownIfStuck(long nowNanos) {
         boolean hangs = health.own().syncs() == Health.Syncs.HANGING;
         if (!hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex) {
+            stepDowns = awaitedIndex > 0 ? 0 : stepDowns;
             awaitedIndex = raft.lastIndex();
             awaitedSinceNanos = nowNanos;
         } else if (!areOthersMajority(false, nowNanos)) {
             awaitedSinceNanos = nowNanos;
-        } else if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos))) {
+        } else if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), stepDowns)) {
             Marks.reached("a leader that cannot commit steps down");
             raft.resign("could not store and commit entry " + awaitedIndex + " in time", nowNanos);
-            noCampaignBeforeNanos = nowNanos + times.stuckNanos(true);
+            noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, 0);
+            stepDowns = Math.min(2, stepDowns + 1);
         }
     }
 
