@@ -163,6 +163,9 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
             } else if (isFirst && !isUnknown(answer)) {
                 group.end(false);
                 rest(client);
+            } else if (isFlushed) {
+                groups[client] = newGroup(); // a flush removes the name, so a repetition could take effect twice
+                rest(client);
             } else if (isStopped()) {
                 rest(client);
             } else {
