@@ -7,6 +7,7 @@ import io.ringleader.config.Budgets;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.ReadPolicy;
 import io.ringleader.http.HttpPort;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -126,7 +127,9 @@ public final class NodeProcess implements AutoCloseable {
         Loop storeLoop = loopThreads < 3 ? raftLoop : threadLoop("store");
         Loop snapshotLoop = threadLoop("snapshot");
         Loop readLoop = threadLoop("read");
-        Loop logLoop = loopThreads == 1 ? diskLoop("log", raftLoop) : threadLoop("log");
+        // With read leases, a get needs neither a message nor a disk, so it should not wait for the sync of a write.
+        boolean sharesThread = loopThreads == 1 && config.reads().mode() != ReadPolicy.Mode.LOCAL;
+        Loop logLoop = sharesThread ? diskLoop("log", raftLoop) : threadLoop("log");
         peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
         NetLimits forClients = clientLimits(config, descriptors.connectionsBeyondClients());
         clientNetwork = new TcpNetwork(clientLoop, forClients, FULL, socketLoops(config));
