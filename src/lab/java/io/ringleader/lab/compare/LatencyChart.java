@@ -26,13 +26,19 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "bench-chart", mixinStandardHelpOptions = true)
 final class LatencyChart implements Callable<Integer> {
-    private static final int[] RATES = {1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000};
-    private static final int CONNECTIONS = 50;
-    private static final int PIPELINE = 16;
-    /** A system keeps up if it answers this share of the offered requests. */
-    private static final double KEEPS_UP = 0.95;
+    private static final int[] RATES = {1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 50_000, 70_000, 100_000};
+    /**
+     * The clients send no pipelines. At a fixed rate, a client of Valkey sends {@code WAIT} after each write, which blocks
+     * its connection. So pipelines would help only the other systems.
+     */
+    private static final int CONNECTIONS = 200;
+    /** A system keeps up if it answers this share of the rate. Requests are due at random, so their number varies. */
+    private static final double KEEPS_UP = 0.9;
     /** How many times as long as one point Ringleader warms up, because Java must compile its code. */
     private static final int WARM_POINTS = 10;
+
+    private static final int STORING_CONNECTIONS = 16;
+    private static final int STORING_PIPELINE = 64;
 
     @Option(names = "--seconds", defaultValue = "2", description = "Of each point (${DEFAULT-VALUE}).")
     private double seconds;
@@ -63,7 +69,7 @@ final class LatencyChart implements Callable<Integer> {
                 all.add(measure(system));
             }
         }
-        String method = "make bench-chart: " + CONNECTIONS + " connections at a fixed rate, values of "
+        String method = "make bench-chart: " + CONNECTIONS + " connections without pipelines, values of "
                 + Load.VALUE_BYTES + " bytes. All on one machine: " + ManualPage.machine() + ".";
         Files.writeString(out, LatencySvg.render(all, method));
         System.out.println("Written: " + out);
@@ -73,7 +79,11 @@ final class LatencyChart implements Callable<Integer> {
     private Curves measure(Candidate system) throws IOException, InterruptedException, BenchException {
         try {
             system.start(Candidate.emptied(work.resolve("chart")).toAbsolutePath());
-            run(system.storing(Load.KEYS, Load.VALUE_BYTES, true));
+            run(load(system, 1)
+                    .connections(STORING_CONNECTIONS, STORING_PIPELINE)
+                    .preload(true)
+                    .seconds(0, 0.1)
+                    .build());
             if (system instanceof Ringleader) {
                 run(load(system, 0.5).seconds(0, WARM_POINTS * seconds).build());
             }
@@ -111,10 +121,10 @@ final class LatencyChart implements Callable<Integer> {
     }
 
     private static BenchOptions.Builder load(Candidate system, double getRatio) {
-        // a client that only reads need not wait for a replica
+        // gets, and the preload before them, need not wait for a replica
         Protocol protocol = getRatio == 1 && system.protocol == Protocol.REDIS_WAIT ? Protocol.REDIS : system.protocol;
         return new BenchOptions.Builder(protocol, system.servers)
-                .connections(CONNECTIONS, PIPELINE)
+                .connections(CONNECTIONS, 1)
                 .keys(Load.KEYS)
                 .valueBytes(Load.VALUE_BYTES, Load.VALUE_BYTES)
                 .getRatio(getRatio);

@@ -27,7 +27,7 @@ final class LatencySvg {
     private static final String INK = "#747c86";
     private static final List<String> COLOURS = List.of("#2384d6", "#d9622b", "#1a9a74", "#b565b0");
 
-    private static final List<String> RATES = List.of("1,000", "10,000", "100,000", "1 million");
+    private static final List<String> RATES = List.of("1,000", "10,000", "100,000");
     private static final double LOWEST_RATE = 1e3;
     private static final List<String> LATENCIES = List.of("10 µs", "100 µs", "1 ms", "10 ms", "100 ms", "1 s");
     private static final double LOWEST_MILLIS = 0.01;

@@ -15,8 +15,8 @@ class LatencySvgTest {
     @Test
     void aPointLiesWhereTheLinesOfItsRateAndItsLatencyCross() {
         assertThat(chartOf(new Point(10_000, 1, 10)))
-                .contains("<circle cx='182.0' cy='238.0'")
-                .containsPattern("d='M182.0 70V350'.*\n.*>10,000<")
+                .contains("<circle cx='242.0' cy='238.0'")
+                .containsPattern("d='M242.0 70V350'.*\n.*>10,000<")
                 .containsPattern("d='M62 238.0h360'.*\n.*>1 ms<");
     }
 
