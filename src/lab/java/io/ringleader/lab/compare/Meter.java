@@ -13,7 +13,11 @@ import java.util.Map;
 final class Meter implements LoadGenerator.Observer {
     private static final List<String> COUNTERS = List.of("cmd_set", "peer_writes", "log_syncs");
 
+    private static final int WRITTEN_SECTORS_AT = 6;
+    private static final int SECTOR_BYTES = 512;
+
     private final Candidate candidate;
+    private final Path data;
     private final ServerCpu cpu;
     private final ThreadTimes allThreads;
     private final ThreadTimes firstProcess;
@@ -25,7 +29,8 @@ final class Meter implements LoadGenerator.Observer {
     private BenchResult result;
 
     /** Create the meter right before the load. Busy nodes answer "stats" late, so their counters include the lead-in. */
-    Meter(Candidate candidate) throws IOException {
+    Meter(Candidate candidate, Path data) throws IOException {
+        this.data = data;
         this.candidate = candidate;
         cpu = new ServerCpu(candidate.pids());
         allThreads = new ThreadTimes(candidate.pids());
@@ -101,18 +106,19 @@ final class Meter implements LoadGenerator.Observer {
                 : diskBytes / candidate.pids().size() / (commands() * valueBytes);
     }
 
-    /** Includes the children that have ended, such as the process that rewrites the log of Redis. */
+    /**
+     * Returns all bytes that were written to the device of the data, by any process. The kernel's count for a process
+     * would be too high, because it includes the whole of each large page in which some bytes have changed.
+     */
     private double writtenBytes() {
-        double sum = 0;
         try {
-            for (long pid : candidate.pids()) {
-                for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/io"))) {
-                    sum += line.startsWith("write_bytes: ") ? Long.parseLong(line.split(" ")[1]) : 0;
-                }
-            }
-        } catch (IOException notCounted) {
+            long device = (Long) Files.getAttribute(data, "unix:dev");
+            long major = device >> 8 & 0xfff;
+            long minor = (device & 0xff) | (device >> 12 & 0xfff00);
+            String counters = Files.readString(Path.of("/sys/dev/block/" + major + ":" + minor + "/stat"));
+            return Double.parseDouble(counters.strip().split(" +", -1)[WRITTEN_SECTORS_AT]) * SECTOR_BYTES;
+        } catch (IOException noBlockDevice) {
             return Double.NaN;
         }
-        return sum;
     }
 }

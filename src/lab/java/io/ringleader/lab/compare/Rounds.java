@@ -31,7 +31,7 @@ final class Rounds {
     static final double WARM_MORE_SECONDS = 8;
 
     /** With large values, the warm-up writes this much. Then the log has its usual length, and reuses its files. */
-    private static final double WARM_BYTES = 4e8;
+    private static final double WARM_BYTES = 6e8;
 
     final Figures figures = new Figures();
     /** The command of each load, by its name. */
@@ -183,7 +183,7 @@ final class Rounds {
                                 seconds,
                                 peaks.get(candidate.shape() + load.peak().name()) / 2))
                 .build();
-        Meter meter = new Meter(candidate);
+        Meter meter = new Meter(candidate, work);
         meter.finish(run(candidate, load.name(), options, meter));
         // two builds of Ringleader get the same rate
         peaks.putIfAbsent(candidate.shape() + load.name(), meter.result().perSecond());
