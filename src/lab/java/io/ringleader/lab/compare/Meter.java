@@ -113,8 +113,8 @@ final class Meter implements LoadGenerator.Observer {
     private double writtenBytes() {
         try {
             long device = (Long) Files.getAttribute(data, "unix:dev");
-            long major = device >> 8 & 0xfff;
-            long minor = (device & 0xff) | (device >> 12 & 0xfff00);
+            long major = (device >> 8) & 0xfff;
+            long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
             String counters = Files.readString(Path.of("/sys/dev/block/" + major + ":" + minor + "/stat"));
             return Double.parseDouble(counters.strip().split(" +", -1)[WRITTEN_SECTORS_AT]) * SECTOR_BYTES;
         } catch (IOException noBlockDevice) {
