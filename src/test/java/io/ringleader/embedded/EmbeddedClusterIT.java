@@ -14,17 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jctools.queues.MpscArrayQueue;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.Logger;
 import org.tomlj.Toml;
 
-@Tag("long")
 @Timeout(180)
 @ExtendWith(QuietLog.class)
-class EmbeddedClusterTest {
+class EmbeddedClusterIT {
     private static SocketClient connect(EmbeddedCluster cluster, int node) throws IOException {
         return new SocketClient(cluster.addresses().get(node - 1).getPort());
     }
