@@ -150,10 +150,15 @@ public final class Lobby implements Runnable, Closeable {
         }
     }
 
+    /** Frees the port at once. The thread of {@link #run} then closes the connections. */
     @Override
     public void close() {
         isClosed = true;
-        selector.wakeup();
+        try (listener) {
+            selector.close();
+        } catch (IOException e) {
+            log.warn("The port that leads to {} cannot be closed: {}", server, Reason.of(e));
+        }
     }
 
     /** The connection of one client. */

@@ -16,10 +16,7 @@ final class NoPeers implements Network {
     @Override
     public void stopListening() {}
 
-    /**
-     * A client can apply a ring with further nodes while this node is alone. Then this node connects to none of them,
-     * so its replicas stay where they are until it starts with a configuration file.
-     */
+    /** The ring cannot get further nodes, because a node refuses a ring with new nodes that it does not reach. */
     @Override
     public void connect(InetSocketAddress address, ConnectionHandler handler) {}
 }
