@@ -195,7 +195,7 @@ final class Rounds {
         }
         for (Quantity quantity : load.quantities()) {
             double figure = quantity.of(meter);
-            if (rows.contains(load.row(quantity)) && !Double.isNaN(figure)) {
+            if (rows.contains(load.row(quantity)) && Double.isFinite(figure)) {
                 figures.add(load.row(quantity), candidate.name, round, figure);
             }
         }
