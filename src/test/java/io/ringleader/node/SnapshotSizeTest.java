@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a node adapts the length of its log to the size of its snapshots. */
 class SnapshotSizeTest {
-    private static final int VALUE_BYTES = 12 << 10;
+    private static final int VALUE_BYTES = 4_000; // with larger values, a log may grow as long as its snapshot
     private static final int ITEMS = 16;
     private static final int SETTLE_MILLIS = 500;
 

@@ -85,7 +85,7 @@ class CodecPropertyTest {
     @Example
     void illegalHeadersAreRefusedWithTheirField() {
         byte[] batch = Command.batch(1, 1, 1, List.of(Command.get("k")));
-        refuses(batch, 0, 2, "The batch header has an illegal version: 2.");
+        refuses(batch, 0, 3, "The batch header has an illegal version: 3.");
         refuses(batch, 21, 2, "The batch header has an illegal number of the rules: 2.");
         refuses(batch, 45, 2, "The batch announces 2 commands, but contains 1.");
         refuses(batch, 23, 2, "The batch header has an illegal session node: 131073.");
