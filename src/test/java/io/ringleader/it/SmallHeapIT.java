@@ -52,7 +52,7 @@ class SmallHeapIT {
         }
         node.stop();
         node.withHeapMiB(48).start();
-        assertThat(node.awaitExit()).isEqualTo(4);
+        assertThat(node.awaitExit()).isEqualTo(1);
         Matcher advice = Pattern.compile("does not fit into its heap of 48 MiB.*-Xmx(\\d+)m")
                 .matcher(node.log());
         assertThat(advice.find()).isTrue();

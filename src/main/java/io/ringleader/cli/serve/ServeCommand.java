@@ -49,9 +49,6 @@ public final class ServeCommand extends Subcommand {
     /** After a signal, the exit code is this plus the number of the signal, as in shells. */
     private static final int EXIT_BY_SIGNAL = 128;
 
-    /** The data does not fit into the heap. Another start with the same heap would fail, too. */
-    private static final int EXIT_HEAP_TOO_SMALL = 4;
-
     private static final Set<String> WITH_A_FILE = Set.of("--config", "--node", "--exit-with-parent");
 
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
@@ -140,8 +137,7 @@ public final class ServeCommand extends Subcommand {
             node.complete(opened);
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
-            err().println("ringleader: Node " + self.id() + " cannot start. " + Reason.of(e));
-            return e.getCause() instanceof ItemHeap.TooSmall ? EXIT_HEAP_TOO_SMALL : ExitCode.SOFTWARE;
+            throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e));
         }
         if (exitWithParent) {
             Thread watcher = new Thread(ServeCommand::exitAtEndOfInput, "parent-watch");
@@ -174,7 +170,7 @@ public final class ServeCommand extends Subcommand {
         if (cause instanceof ItemHeap.TooSmall tooSmall) {
             log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
             LogOutput.finish();
-            Runtime.getRuntime().halt(EXIT_HEAP_TOO_SMALL);
+            Runtime.getRuntime().halt(1);
         }
         log().error(
                         "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
