@@ -485,7 +485,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             attempt.loseInterest(nowNanos, settings.patienceNanos);
         }
         for (Transaction transaction : List.copyOf(transactions)) {
-            if (transaction.plan.isRun() && nowNanos - transaction.beganNanos >= 2 * settings.patienceNanos) {
+            boolean isRunning = transaction.plan.isRun() && transaction.attempt != null;
+            if (isRunning && nowNanos - transaction.beganNanos >= 2 * settings.patienceNanos) {
                 concludeRun(transaction, true);
             }
             if (transaction.client != null && transaction.isLate(nowNanos)) {
