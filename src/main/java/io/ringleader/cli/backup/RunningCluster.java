@@ -98,7 +98,7 @@ public final class RunningCluster {
     }
 
     /**
-     * What is made.
+     * The kind of output: a backup, or a list of keys.
      *
      * @param name for messages
      * @param request the last word of the command that asks for a partition
