@@ -38,7 +38,7 @@ public final class Routes {
     private final Set<Integer> connected = new TreeSet<>();
 
     private final Map<Integer, Detour> detours = new HashMap<>();
-    /** By partition: which of all nodes was last asked for the leader, see {@link #another}. */
+    /** By partition: how many nodes without a place in its ring were asked for the leader, see {@link #another}. */
     private final Map<Integer, Integer> searches = new HashMap<>();
     /** By node: how many relays have failed to reach the node, see {@link #relayFor}. */
     private final Map<Integer, Integer> failedRelays = new HashMap<>();
@@ -81,29 +81,41 @@ public final class Routes {
     /**
      * Returns the node to which the batch is sent next. Prefers nodes that this node can reach. Usually this method
      * chooses among the nodes to which the ring assigns the partition. But after a change of the ring, the replicas may
-     * still be on other nodes, even on nodes that the ring does not name any more. So every fifth attempt goes to any node
-     * of the ring or any connected node, which may know the leader.
+     * still be on other nodes, even on nodes that the ring does not name any more. So every fifth attempt goes to one of
+     * the remaining nodes, in turn.
      */
     int another(int partition, Batch batch) {
-        boolean elsewhere = batch.attempts % ELSEWHERE_EACH == ELSEWHERE_EACH - 1;
-        List<Integer> replicas = elsewhere ? allNodes() : ring.replicas(partition);
-        // The search outlasts a batch. Otherwise, with a short timeout, each batch would ask only the same first nodes.
-        int turn = elsewhere
-                ? searches.merge(partition, 1, (count, one) -> (count + one) % replicas.size())
-                : batch.attempts;
+        int outsider = batch.attempts % ELSEWHERE_EACH == ELSEWHERE_EACH - 1 ? outsider(partition) : Servers.NO_NODE;
+        if (outsider != Servers.NO_NODE) {
+            return outsider;
+        }
+        List<Integer> replicas = ring.replicas(partition);
         for (int i = 0; i < replicas.size(); i++) {
-            int next = replicas.get((turn + i) % replicas.size());
+            int next = replicas.get((batch.attempts + i) % replicas.size());
             if (isReached(batch, next) || (batch.attempts >= SEARCH_AFTER && !reaches(next))) {
                 return next;
             }
         }
-        return replicas.get(turn % replicas.size());
+        return replicas.get(batch.attempts % replicas.size());
     }
 
-    private List<Integer> allNodes() {
+    /**
+     * Called when a batch is sent again. The search goes on only after its present node was asked, and it outlasts the
+     * batch. So it leaves out no node, however short the command timeout is.
+     */
+    void onRetry(int partition, int target) {
+        if (target == outsider(partition)) {
+            searches.merge(partition, 1, Integer::sum);
+        }
+    }
+
+    /** Returns the next node to ask that the ring does not assign to the partition; {@code Servers.NO_NODE} if none. */
+    private int outsider(int partition) {
         Set<Integer> all = new TreeSet<>(ring.nodes());
         all.addAll(connected);
-        return List.copyOf(all);
+        ring.replicas(partition).forEach(all::remove);
+        int turn = searches.getOrDefault(partition, 0);
+        return all.isEmpty() ? Servers.NO_NODE : List.copyOf(all).get(Math.floorMod(turn, all.size()));
     }
 
     /**

@@ -7,7 +7,11 @@ import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.Servers;
+import io.ringleader.ring.Ring;
 import io.ringleader.store.Result;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests the router of node 1 of 3 when it cannot reach some nodes. */
@@ -203,5 +207,31 @@ class RouterRoutesTest extends RouterHarness {
         }
         assertThat(asked.node()).isEqualTo(4);
         side.answer(asked, Result.STORED);
+    }
+
+    /** Nodes 4 and 6 are in the ring, but do not answer directly. A search may need several commands. */
+    @Test
+    void theSearchForALeaderLeavesOutNoNode() {
+        side.router.adopt(Ring.build(List.of(1, 2, 3, 4, 5, 6, 7, 8, 9), 2, 3, 32, 1.25));
+        List.of(5, 7, 8, 9).forEach(node -> side.router.onReach(node, true));
+        Set<Integer> asked = new TreeSet<>();
+        for (int command = 0; command < 2; command++) {
+            set(key);
+            answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS + 100, each -> {
+                asked.add(each.node());
+                side.respond(BatchResult.notLeader(each.request().id(), Servers.NO_NODE));
+            });
+        }
+        assertThat(asked).hasSize(9);
+    }
+
+    @Test
+    void anEmptyNearReplicaDoesNotMakeTheRouterForgetTheLeader() {
+        side.router.onLeads(0, 3);
+        client.says("get " + key + "\r\n");
+        Asked near = side.next();
+        assertThat(near.node()).isEqualTo(1);
+        side.respond(BatchResult.notLeader(near.request().id(), Servers.NO_NODE));
+        assertThat(side.next().node()).isEqualTo(3);
     }
 }
