@@ -290,7 +290,8 @@ public record RingRecord(
     /**
      * Returns whether this ring of a configuration file describes other machines than the ring in the data directory of
      * node {@code self}: it names none of the other nodes at their stored addresses. Then all nodes have moved, or the
-     * directory is a copy. An older file that still has the right address of {@code self} is only out of date.
+     * directory is a copy. An older file that still has the right address of {@code self} is only out of date. If the
+     * stored ring has no other node, the file must name {@code self} at its stored address, or have a newer ring.
      */
     public boolean isElsewhereThan(RingRecord stored, int self) {
         List<Integer> same = stored.nodes.stream()
@@ -300,6 +301,9 @@ public record RingRecord(
                 .map(Member::id)
                 .toList();
         boolean hasOthers = stored.nodes.stream().anyMatch(member -> member.id() != self);
-        return hasOthers && (same.isEmpty() || (same.equals(List.of(self)) && version >= stored.version));
+        if (!hasOthers) {
+            return same.isEmpty() && version <= stored.version; // nodes that leave the ring may still have replicas
+        }
+        return same.isEmpty() || (same.equals(List.of(self)) && version >= stored.version);
     }
 }

@@ -75,4 +75,14 @@ class CopiedMachineTest {
         cluster.start(1);
         assertThat(cluster.client(1).ask("get order")).contains("paid");
     }
+
+    /** The other nodes are leaving the ring, but still have replicas. */
+    @Test
+    void aCopyOfTheOnlyNodeOfARingConnectsToNoOtherNode() {
+        cluster.apply(1, 3);
+        cluster.kill(3);
+        SecondProcess copy = SecondProcess.forTests(cluster, 3, cluster.disk(3).copy(1));
+        cluster.runMillis(3_000);
+        assertThat(copy.client().ask("flush_all")).startsWith("SERVER_ERROR");
+    }
 }
