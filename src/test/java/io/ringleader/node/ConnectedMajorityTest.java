@@ -2,6 +2,7 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -293,6 +294,51 @@ class ConnectedMajorityTest {
         assertServed(writers, ELECTION_MILLIS / 2);
     }
 
+    /** A transfer would fail: the leader takes writes again before the vote of its successor is on disk. */
+    @Test
+    void aNodeWithLeadsFalseStaysLeaderWhileAllDisksAreSlow() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.reluctant = List.of(1);
+        });
+        cluster.node(cluster.leaderOf(0)).transferLeadership(0, 1);
+        cluster.runUntil(() -> cluster.leaderOf(0) == 1, ELECTION_MILLIS, "node 1 leads");
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 700));
+        long term = cluster.rafts(1).get(0).term();
+        writers(cluster, cluster.nodes(), 20);
+        cluster.runMillis(60_000);
+        assertThat(cluster.rafts(1).get(0).term()).isEqualTo(term);
+    }
+
+    /** Otherwise entries that the leader repeats in the rhythm of the syncs would never arrive. */
+    @Test
+    void aFollowerTakesEntriesLateInASlowSync() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 2);
+        int follower = cluster.nodes().stream()
+                .filter(node -> cluster.ledBy(node).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        int leader = cluster.leaderOf(1);
+        cluster.syncDelay(follower, 8 * ELECTION_MILLIS);
+        cluster.set(leader, cluster.keyOf(0, 0), "begins the sync");
+        cluster.runMillis(5 * ELECTION_MILLIS);
+        cluster.set(leader, cluster.keyOf(1, 0), "late");
+        assertThat(cluster.rafts(follower).get(1).lastIndex())
+                .isEqualTo(cluster.rafts(leader).get(1).lastIndex());
+    }
+
+    @Test
+    void clientsOfAFollowerWhoseStoreLoopHangsReadAtTheLeader() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int follower = cluster.followerOf(0);
+        cluster.stallLoop(follower, "store", FOR_EVER_MILLIS);
+        cluster.set(cluster.leaderOf(0), "key", "v");
+        cluster.runMillis(12 * ELECTION_MILLIS);
+        long askedMillis = cluster.nowMillis();
+        assertThat(cluster.client(follower).value("key")).isEqualTo("v");
+        assertThat(cluster.nowMillis() - askedMillis).isLessThan(ELECTION_MILLIS);
+    }
+
     /** Nodes 2 and 4 cannot reach nodes 1 and 3. Node 5 reaches all nodes, but has no replica of some partitions. */
     @Test
     void aNodeWithoutAReplicaRelaysCommandsToTheLeader() {
@@ -375,5 +421,31 @@ class ConnectedMajorityTest {
                     .as("twice the voters in the zone of node %d, of %s in partition %d", voter, voters, partition)
                     .isLessThanOrEqualTo(voters.size());
         }
+    }
+
+    /** The node that leaves keeps the data of some partitions, and learns nothing of the rings that add node 3. */
+    @Test
+    void aNewNodeFindsALeaderThatHasLeftTheRingBeforeIt() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.nodes = 2;
+            options.replicas = 1;
+            options.spares = 1;
+        });
+        int keeper = cluster.leaderOf(0);
+        int leaver = 3 - keeper;
+        String key = cluster.keyOf(cluster.ledBy(leaver).get(0), 0);
+        cluster.set(keeper, key, "v");
+        cut(cluster, 1, 2);
+        RingRecord ring = cluster.ring();
+        RingRecord alone = ring.withVersion(2).withNodes(1, List.of(cluster.member(keeper)));
+        assertThat(cluster.order(keeper, alone)).isEqualTo("STORED");
+        RingRecord next = ring.withVersion(3).withNodes(1, List.of(cluster.member(keeper), cluster.member(3)));
+        cluster.use(3, cluster.file(next));
+        cluster.start(3);
+        cluster.runMillis(1_000);
+        assertThat(cluster.order(keeper, next)).isEqualTo("STORED");
+        cluster.apply(1, 3);
+        cluster.runMillis(10_000);
+        assertThat(cluster.client(3).value(key)).isEqualTo("v");
     }
 }

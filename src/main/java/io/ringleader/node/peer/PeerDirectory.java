@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerDirectory {
     private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
     private static final long LOOK_NANOS = 1_000_000_000L;
+    private static final long LEADER_PATIENCE_NANOS = 5 * LOOK_NANOS;
     private static final String FILE = "nodes";
     private static final String NOT_AT_HOME = "the ring has not confirmed the configuration file\n";
     private static final Pattern LINE =
@@ -76,6 +77,8 @@ public final class PeerDirectory {
     private RaftHost replicas;
 
     private volatile Set<Integer> needed = Set.of();
+    /** The needed nodes, and sometimes more, see {@link #isLeaderMissing}. */
+    private Set<Integer> dialed = Set.of();
     /** The needed nodes that are not connected with a version that knows copysets. */
     private volatile List<Integer> lackCopysets = List.of();
 
@@ -128,7 +131,7 @@ public final class PeerDirectory {
                                         .toDial()
                                         .equals(node().peer().toDial()));
         boolean isElsewhere = isElsewhere();
-        if (isElsewhere) {
+        if (isElsewhere && LINE.matcher(file).results().count() > 1) {
             log.warn("The configuration file names none of the addresses of the other nodes that the data"
                     + " directory has. This node connects only to the addresses in the file. If all nodes"
                     + " have moved, use \"ringleader apply\".");
@@ -331,11 +334,31 @@ public final class PeerDirectory {
         }
         now.remove(self);
         now.retainAll(book.entries().keySet());
-        if (!now.equals(needed)) {
-            needed = now;
+        needed = new TreeSet<>(now);
+        if (isLeaderMissing()) {
+            now.addAll(book.entries().keySet());
+            now.remove(self);
+        }
+        if (!now.equals(dialed)) {
+            dialed = now;
             peers.setMembers(now);
         }
         lookAtVersions();
+    }
+
+    /**
+     * Returns whether a new replica waits for a leader that may not know this node. Suppose node 1 has left the ring
+     * before node 4 has joined, and could not pass on its data: then node 4 must try every address that it knows.
+     */
+    private boolean isLeaderMissing() {
+        long nowNanos = env.clock().monotonicNanos();
+        for (PartitionGroup group : replicas.groups()) {
+            if (group.raft.configuration().voters().isEmpty()
+                    && group.raft.isElectionOverdue(LEADER_PATIENCE_NANOS, nowNanos)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Writes the file, if its text has changed. */

@@ -194,7 +194,9 @@ final class Leadership {
         int preferred = group.assigned.get(0);
         long quietNanos = nowNanos - Math.max(roleSinceNanos, health.lastNewsNanos(preferred));
         boolean isDue = preferred != own.node() && quietNanos >= pauseNanos;
+        boolean serves = own.fitness().isBetterThan(Fitness.NO_DISK) && !group.isBehind();
         boolean stays = raft.isTransferring()
+                || (serves && !group.knowsTime()) // it could append no proof yet
                 || backoff.sinceAttemptNanos(nowNanos) < pauseNanos
                 || (own.fitness() == Fitness.SOUND && !isDue)
                 || (own.fitness() == Fitness.SLOW_DISK && !areOthersMajority(true, nowNanos))
@@ -214,7 +216,7 @@ final class Leadership {
             proofIndex = 0;
             return raft.transferLeadership(group.voterOn(successor), nowNanos);
         }
-        if (own.fitness().isBetterThan(Fitness.BEHIND) && backoff.sinceAttemptNanos(nowNanos) >= times.proofNanos()) {
+        if (serves && backoff.sinceAttemptNanos(nowNanos) >= times.proofNanos(own.fitness() == Fitness.BEHIND)) {
             proofIndex = 0;
         }
         return false;

@@ -29,12 +29,12 @@ final class Unsynced {
     }
 
     /** Returns whether the entries of this message have room. If not, the caller drops the message. */
-    boolean admits(AppendEntries message) {
+    boolean admits(int partition, AppendEntries message) {
         if (message.entries().isEmpty()) {
             return true;
         }
         Received received = spare.isEmpty() ? new Received() : spare.pop();
-        boolean hasRoom = received.claim.growNow(StoreFeed.sizeBytes(message.entries()), Budget.ANY);
+        boolean hasRoom = received.claim.growNow(StoreFeed.sizeBytes(message.entries()), partition);
         (hasRoom ? ofThisBurst : spare).add(received);
         if (budget.usedBytes() > budget.size().commonBytes() / 4) {
             gate.hurry();
