@@ -9,6 +9,7 @@ import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.CheckedText;
 import io.ringleader.storage.DataDirectory;
+import io.ringleader.storage.Disk;
 import io.ringleader.storage.EntryReader;
 import io.ringleader.storage.FirstFormats;
 import io.ringleader.storage.LogPositions;
@@ -52,7 +53,10 @@ public final class StoppedNode implements Closeable {
         void accept(byte[] records) throws IOException;
     }
 
-    private final DataDirectory directory;
+    private final Path path;
+    private final String cluster;
+    private final int node;
+    private final Closeable lock;
     /**
      * Whether the data directory was written by the old version of Ringleader at commit 6e06ac9, see
      * {@link FirstFormats}. In such a directory, all times are Unix times, and each partition has the cas ids 1, 2, 3
@@ -69,19 +73,30 @@ public final class StoppedNode implements Closeable {
     private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
 
     /** @throws IOException if the node runs, or its data cannot be read or trusted; the message says why */
-    public StoppedNode(Path path) throws IOException {
-        directory = DataDirectory.hold(path);
+    public static StoppedNode open(Path path) throws IOException {
+        DataDirectory directory = DataDirectory.hold(path);
         try {
-            isFirst = FirstFormats.areIn(directory.disk());
-            seen = isFirst ? FirstFormats.look(directory.disk()) : NodeRecovery.look(directory.disk());
-            marks = LogMark.allIn(
-                    directory.disk().exists("nodes")
-                            ? CheckedText.read(directory.disk(), "nodes").orElse("")
-                            : "");
+            return new StoppedNode(
+                    directory.path(), directory.disk(), directory.cluster(), directory.node(), directory);
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;
         }
+    }
+
+    /**
+     * @param path the place of the disk, for messages
+     * @param lock is closed with this object
+     */
+    public StoppedNode(Path path, Disk disk, String cluster, int node, Closeable lock) throws IOException {
+        this.path = path;
+        this.cluster = cluster;
+        this.node = node;
+        this.lock = lock;
+        isFirst = FirstFormats.areIn(disk);
+        seen = isFirst ? FirstFormats.look(disk) : NodeRecovery.look(disk);
+        marks = LogMark.allIn(
+                disk.exists("nodes") ? CheckedText.read(disk, "nodes").orElse("") : "");
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
     }
 
@@ -110,7 +125,7 @@ public final class StoppedNode implements Closeable {
     }
 
     public String cluster() {
-        return directory.cluster();
+        return cluster;
     }
 
     /** Number of partitions of the cluster. The node may have only some of them. */
@@ -206,7 +221,7 @@ public final class StoppedNode implements Closeable {
      * returned.
      */
     private long serverOf(int partition) {
-        return isFirst ? directory.node() : seen.groups().get(partition).server();
+        return isFirst ? node : seen.groups().get(partition).server();
     }
 
     private Configuration voters(int partition) {
@@ -236,7 +251,7 @@ public final class StoppedNode implements Closeable {
      */
     public List<Long> flushes(int partition) throws IOException {
         if (isFirst) {
-            throw new IOException("commit 6e06ac9 wrote " + directory.path() + ", so only its last state can be read");
+            throw new IOException("commit 6e06ac9 wrote " + path + ", so only its last state can be read");
         }
         List<Long> flushes = new ArrayList<>();
         load(partition, Long.MAX_VALUE, flushes::add);
@@ -291,7 +306,7 @@ public final class StoppedNode implements Closeable {
         Optional<EntryReader> reader =
                 seen.log().locate(partition, entries.get(0).index(), last);
         Optional<List<Entry>> read = reader.isPresent() ? reader.get().read(entries, buffer) : Optional.empty();
-        return read.orElseThrow(() -> new IOException("the log in " + directory.path() + " has changed meanwhile"));
+        return read.orElseThrow(() -> new IOException("the log in " + path + " has changed meanwhile"));
     }
 
     private static void apply(List<Entry> entries, PartitionStore store, LongConsumer flushes) {
@@ -341,6 +356,6 @@ public final class StoppedNode implements Closeable {
 
     @Override
     public void close() throws IOException {
-        directory.close();
+        lock.close();
     }
 }

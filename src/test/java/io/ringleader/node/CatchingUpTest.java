@@ -35,7 +35,7 @@ class CatchingUpTest {
     private void restart(int node) {
         cluster.kill(node);
         cluster.start(node);
-        cluster.stallReads(node, READS_MILLIS);
+        cluster.stallLoop(node, "read", READS_MILLIS);
     }
 
     @Test
@@ -72,7 +72,7 @@ class CatchingUpTest {
     void afterAPowerCutALeaderIsElectedWithoutDelay() {
         cluster.nodes().forEach(cluster::crash);
         cluster.start();
-        cluster.nodes().forEach(node -> cluster.stallReads(node, READS_MILLIS));
+        cluster.nodes().forEach(node -> cluster.stallLoop(node, "read", READS_MILLIS));
         cluster.runUntil(cluster::everyPartitionIsLed, SHORT_MILLIS, "there is a leader");
         int leader = cluster.leaderOf(0);
         assertThat(cluster.raft(leader).isCaughtUp()).isFalse();

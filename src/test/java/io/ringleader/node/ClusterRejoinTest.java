@@ -173,7 +173,7 @@ class ClusterRejoinTest {
         long before = cluster.raft(preferred).snapshot().index();
         cluster.runUntil(
                 () -> cluster.raft(preferred).snapshot().index() > before, 5_000, "the node has received a snapshot");
-        cluster.stallSnapshots(preferred, 20_000);
+        cluster.stallLoop(preferred, "snapshot", 20_000);
         long untilMillis = cluster.nowMillis() + 20_000;
         while (cluster.nowMillis() < untilMillis) {
             long millis = cluster.millisOf(() -> cluster.set(after(preferred), "k", "v"));

@@ -47,7 +47,7 @@ class RestartsTest {
             assertThat(slowestWriteMillis(3, 300)).isLessThan(SHORT_MILLIS);
             assertThat(cluster.isUp(node)).isFalse();
             cluster.start(node);
-            cluster.stallReads(node, 20_000);
+            cluster.stallLoop(node, "read", 20_000);
             assertThat(slowestWriteMillis(3, 300)).isLessThan(SHORT_MILLIS);
         }
     }

@@ -5,7 +5,9 @@ import static io.ringleader.lab.sim.Settings.pick;
 import io.ringleader.mark.Marks;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Answers the {@link Marks} of the product in one run: draws its sizes, and counts the rare places that it reaches. */
 final class DrawnSizes implements Marks.Simulator {
@@ -15,6 +17,8 @@ final class DrawnSizes implements Marks.Simulator {
     private final double share;
 
     private final Map<String, Integer> sizes = new TreeMap<>();
+
+    private final Set<String> smaller = new TreeSet<>();
 
     DrawnSizes(long seed, double share, Coverage coverage) {
         this.seed = seed;
@@ -33,12 +37,23 @@ final class DrawnSizes implements Marks.Simulator {
             // Each size has its own random numbers, so a new size in the product does not change the other sizes.
             Random random = Settings.randomOf(seed + ((long) name.hashCode() << Integer.SIZE));
             int small = Math.max(least, Settings.nearBoundary(random, Math.min(usual, least * pick(random, 2, 8, 64))));
-            return random.nextDouble() < share ? small : usual;
+            if (random.nextDouble() >= share) {
+                return usual;
+            }
+            smaller.add(name);
+            return small;
         });
+    }
+
+    boolean isSmall(String name) {
+        return smaller.contains(name);
     }
 
     @Override
     public String toString() {
-        return sizes.toString();
+        return smaller.stream()
+                .map(name -> name + "=" + sizes.get(name))
+                .toList()
+                .toString();
     }
 }

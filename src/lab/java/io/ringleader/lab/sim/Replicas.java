@@ -7,8 +7,7 @@ import java.util.TreeMap;
 /** Compares the contents of all replicas by the digests that the nodes report. */
 final class Replicas {
     private static final long PAUSE_MILLIS = 100;
-    /** The snapshot loop may still be in a task with several syncs that began while the disk was slow. */
-    private static final long DIGESTS_MILLIS = 40_000;
+    private static final long DIGESTS_MILLIS = 10_000;
 
     private final SimCluster cluster;
 
@@ -27,6 +26,19 @@ final class Replicas {
         if (!difference.isEmpty()) {
             throw cluster.failure("The replicas stay different: " + difference, null);
         }
+    }
+
+    /** Describes the replicas of all nodes that are up, one in each line. */
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder();
+        for (int node : cluster.nodes().stream().filter(cluster::isUp).toList()) {
+            cluster.rafts(node)
+                    .forEach((partition, raft) -> text.append("\n  partition " + partition + " at node " + node + ": "
+                            + raft.id() + " is " + raft.role() + " in term " + raft.term() + ", commit "
+                            + raft.commitIndex() + " of " + raft.lastIndex() + ", " + raft.configuration()));
+        }
+        return text.toString();
     }
 
     private String difference() {

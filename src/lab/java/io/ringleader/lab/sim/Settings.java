@@ -68,6 +68,7 @@ public final class Settings {
                 random.nextBoolean(),
                 pick(random, 0L, 0L, IDLE_MILLIS),
                 random.nextBoolean(),
+                random.nextBoolean(),
                 random.nextBoolean());
     }
 

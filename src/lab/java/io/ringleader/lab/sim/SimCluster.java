@@ -169,7 +169,8 @@ public class SimCluster implements Target {
     private StepObserver observersOf(Machine machine, int partition) {
         List<StepObserver> all = new ArrayList<>();
         all.add(machine.observer(
-                partition, () -> stallSnapshots(machine.id, world.random().nextLong(options.loadMaxMillis))));
+                partition,
+                () -> stallLoop(machine.id, "snapshot", world.random().nextLong(options.loadMaxMillis))));
         all.add(tracing.of(machine, partition));
         all.add(leaseHolders.of(machine, partition));
         observers.forEach(observer -> all.add(observer.of(machine.id, partition)));
@@ -347,12 +348,6 @@ public class SimCluster implements Target {
         process.stall("snapshot", millis * NANOS_PER_MILLI);
     }
 
-    /** Stalls only the snapshot loop of the node, as if it read or loaded a large file. */
-    public void stallSnapshots(int id, long millis) {
-        note("node " + id + " is busy with a snapshot for " + millis + " ms");
-        machines.get(id).process.stall("snapshot", millis * NANOS_PER_MILLI);
-    }
-
     /** Stalls only the loop with this name, such as "client" or "store". A time of 0 ends the stall. */
     public void stallLoop(int id, String loop, long millis) {
         note("the " + loop + " loop of node " + id + " stands still for " + millis + " ms");
@@ -361,12 +356,6 @@ public class SimCluster implements Target {
 
     public boolean isStalled(int id, String loop) {
         return isUp(id) && machines.get(id).process.isStalled(loop);
-    }
-
-    /** Stalls only the loop that reads old entries back from the log, as if the node had very many of them to read. */
-    public void stallReads(int id, long millis) {
-        note("node " + id + " needs " + millis + " ms to read old entries");
-        machines.get(id).process.stall("read", millis * NANOS_PER_MILLI);
     }
 
     /**
@@ -507,6 +496,13 @@ public class SimCluster implements Target {
     public void syncDelay(int id, long millis) {
         note("the disk of node " + id + " needs " + millis + " ms for a sync");
         machines.get(id).syncNanos = millis * NANOS_PER_MILLI;
+    }
+
+    /** Ends the work that the disk of the node has begun while it was slow. */
+    public void finishDiskWork(int id) {
+        if (isUp(id)) {
+            machines.get(id).process.finishDiskWork();
+        }
     }
 
     /** Returns how long the disk of the node needs to sync a file. */
@@ -721,6 +717,7 @@ public class SimCluster implements Target {
 
     @Override
     public String toString() {
-        return "Seed " + seed + ", at " + world.wallMillis() + " ms. What happened:\n  " + String.join("\n  ", log);
+        return "Seed " + seed + ", at " + world.wallMillis() + " ms. What happened:\n  " + String.join("\n  ", log)
+                + new Replicas(this);
     }
 }

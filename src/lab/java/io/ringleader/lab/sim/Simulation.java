@@ -60,6 +60,7 @@ public final class Simulation {
     private final Plan plan;
     private final Coverage coverage = new Coverage();
     private final SpecChecks spec = new SpecChecks();
+    private final DrawnSizes sizes;
     private final SimCluster cluster;
     private final Scene scene;
     private final Random random;
@@ -74,13 +75,14 @@ public final class Simulation {
 
     private Simulation(long seed, Ears ears, TraceRecorder recorder) {
         plan = new Plan(seed);
+        sizes = new DrawnSizes(seed, plan.smallShare, coverage);
         // With the limits of a real heap, logs are long, and the specification would compare them at each step.
         cluster = plan.heapBytes > 0
                 ? new SimCluster(seed, plan.cluster, recorder, new SafetyChecks(coverage))
                 : new SimCluster(seed, plan.cluster, recorder, new SafetyChecks(coverage), spec);
         scene = new Scene(cluster);
         random = cluster.world().random();
-        answers = new Answers(scene, plan.load, plan.faults::commandSent);
+        answers = new Answers(scene, plan.load, sizes::isSmall, plan.faults::commandSent);
         heaps = new HeapWatch(cluster);
         history = new MixedWorkload(cluster, plan.mix, coverage, ears);
         cluster.clientHost().judgeWith(answers::at);
@@ -123,7 +125,6 @@ public final class Simulation {
 
     private Outcome outcome(long seed) {
         Optional<SimulationFailure> failure = Optional.empty();
-        DrawnSizes sizes = new DrawnSizes(seed, plan.smallShare, coverage);
         try {
             Marks.simulate(sizes, () -> {
                 begin();
@@ -294,6 +295,7 @@ public final class Simulation {
         if (plan.syncMillis > 0) {
             Stream.concat(cluster.nodes().stream(), cluster.spares().stream())
                     .forEach(node -> cluster.syncDelay(node, millis));
+            cluster.nodes().forEach(cluster::finishDiskWork);
         }
     }
 

@@ -4,12 +4,20 @@ import java.util.Random;
 
 /** A cluster as its clients see it. Clients that know only this interface work on simulated and on real nodes. */
 public interface Target {
+    /** After all nodes have started, they may need this long to apply their logs. */
+    long APPLYING_MILLIS = 10_000;
+
     World world();
 
     int anyNode(Random random);
 
     /** Opens a connection to the node. */
     TextClient client(int node);
+
+    /** Opens a connection for the final reads at the node, see {@link TextClient#repeatingReads}. */
+    default TextClient reader(int node) {
+        return client(node).repeatingReads(APPLYING_MILLIS);
+    }
 
     /** Returns the error that a client throws if it has received a wrong reply. The cause may be null. */
     SimulationFailure failure(String what, Throwable cause);

@@ -16,6 +16,8 @@ public final class TextClient implements ConnectionHandler {
     /** The answer that is reported if the connection ends before the real answer arrives. */
     public static final String LOST = "(connection lost)";
 
+    private static final long REPEAT_MILLIS = 200;
+
     /** Observes a connection. */
     public interface Listener {
         Listener NONE = (answer, waitedMillis) -> {};
@@ -57,6 +59,9 @@ public final class TextClient implements ConnectionHandler {
     /** Whether {@link #close} was called, perhaps before the connection was open. */
     private boolean isUnwanted;
 
+    /** Until this time, {@link #ask} repeats a read that has failed. */
+    private long repeatsUntilMillis;
+
     private Listener listener = Listener.NONE;
     private long waitsSinceMillis;
 
@@ -80,6 +85,12 @@ public final class TextClient implements ConnectionHandler {
 
     public void inform(Listener newListener) {
         listener = newListener;
+    }
+
+    /** Lets {@link #ask} repeat failed reads for this time. Suppose all nodes have just started, and apply their logs. */
+    TextClient repeatingReads(long millis) {
+        repeatsUntilMillis = world.wallMillis() + millis;
+        return this;
     }
 
     // ---- asking
@@ -157,6 +168,10 @@ public final class TextClient implements ConnectionHandler {
         if (!world.runUntil(() -> answer[0] != null, patienceMillis)) {
             throw new AssertionError("No answer within " + patienceMillis + " ms to: "
                     + command.substring(0, Math.min(100, command.length())) + "\n" + traceOnFailure.get());
+        }
+        if (world.wallMillis() < repeatsUntilMillis && answer[0].contains("SERVER_ERROR not read")) {
+            world.runUntil(() -> false, REPEAT_MILLIS);
+            return ask(command);
         }
         return answer[0];
     }

@@ -7,8 +7,11 @@ import io.ringleader.net.Network;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
@@ -33,6 +36,9 @@ public final class VirtualProcess {
 
     /** The time at which the stall of a loop ends. The key is the name of the loop. */
     private final Map<String, Long> stalls = new TreeMap<>();
+
+    /** What happens when the disk has done its present work. */
+    private final Set<DiskWait> diskWaits = new LinkedHashSet<>();
 
     private LoopFailureHandler failureHandler = VirtualProcess::rethrow;
     private boolean alive = true;
@@ -129,6 +135,43 @@ public final class VirtualProcess {
         diskNanos = sumNanos;
     }
 
+    /** Ends all work of the disk that is under way now, because the disk has become fast again. */
+    public void finishDiskWork() {
+        diskWaits.stream()
+                .sorted(Comparator.comparingLong(wait -> wait.untilNanos))
+                .forEach(wait -> world.at(0, this, wait));
+    }
+
+    private void afterDisk(long nanos, Runnable task) {
+        DiskWait wait = new DiskWait(world.elapsedNanos() + nanos, task);
+        diskWaits.add(wait);
+        world.at(nanos, this, wait);
+    }
+
+    /** Runs its task only once, even if {@link #finishDiskWork} has planned it a second time. */
+    private final class DiskWait implements Runnable, Keeper {
+        final long untilNanos;
+        private Runnable task;
+
+        DiskWait(long untilNanos, Runnable task) {
+            this.untilNanos = untilNanos;
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            if (diskWaits.remove(this)) {
+                task.run();
+                task = null;
+            }
+        }
+
+        @Override
+        public Iterable<?> kept() {
+            return task instanceof Keeper keeper ? keeper.kept() : List.of();
+        }
+    }
+
     /** Returns how long the running burst has waited for the disk so far. */
     private long waitedNanos() {
         return running == null ? 0 : diskNanos.getAsLong() - diskNanosBefore;
@@ -222,7 +265,7 @@ public final class VirtualProcess {
         @Override
         public void execute(Runnable task) {
             if (running != this && waitedNanos() > 0) {
-                world.at(waitedNanos(), VirtualProcess.this, new Timer(this, task));
+                afterDisk(waitedNanos(), new Timer(this, task));
                 return;
             }
             tasks.add(task);
@@ -276,7 +319,7 @@ public final class VirtualProcess {
             long waitedNanos = waitedNanos();
             running = null;
             if (waitedNanos > 0) {
-                world.at(waitedNanos, VirtualProcess.this, this::endBurst);
+                afterDisk(waitedNanos, this::endBurst);
             } else {
                 endBurst();
             }

@@ -145,12 +145,12 @@ public final class Log {
      * Returns the log after a snapshot was installed. If this log contains the last entry of the snapshot, the entries
      * after it stay. Otherwise no entry stays (Figure 13, steps 6 and 7).
      *
-     * @param voting the configuration in the snapshot, which is needed if no entry stays
+     * @param voting the configuration in the snapshot, which is needed if no entry stays, or if a learner has
+     *     received no configuration up to there
      */
     Log under(SnapshotPoint snapshot, Configuration voting) {
-        return matches(snapshot.index(), snapshot.term())
-                ? after(snapshot.index())
-                : new Log(snapshot, voting, new Entry[0]);
+        Log rest = matches(snapshot.index(), snapshot.term()) ? after(snapshot.index()) : EMPTY;
+        return rest.atBase.equals(Configuration.NONE) ? new Log(snapshot, voting, rest.entries) : rest;
     }
 
     /** Returns whether the other log has the same base and the same entries. */

@@ -21,7 +21,12 @@ import java.util.stream.IntStream;
  * Makes a backup from the data directories of stopped nodes, for example when too few nodes are left to start the
  * cluster.
  */
-final class StoppedCluster {
+public final class StoppedCluster {
+    /** Opens a data directory. */
+    public interface Opener {
+        StoppedNode open(Path directory) throws IOException;
+    }
+
     /**
      * The state of a partition that goes into the backup.
      *
@@ -36,6 +41,7 @@ final class StoppedCluster {
 
     private final List<Path> directories;
     private final int beforeFlush;
+    private final Opener opener;
     /** See {@link #missing}. */
     private final List<Integer> missing = new ArrayList<>();
 
@@ -44,7 +50,12 @@ final class StoppedCluster {
     }
 
     /** @param beforeFlush 0 for the last state, 1 for the state before the last {@code flush_all}, and so on */
-    public StoppedCluster(List<Path> directories, int beforeFlush) {
+    StoppedCluster(List<Path> directories, int beforeFlush) {
+        this(directories, beforeFlush, StoppedNode::open);
+    }
+
+    public StoppedCluster(List<Path> directories, int beforeFlush, Opener opener) {
+        this.opener = opener;
         this.directories = directories;
         this.beforeFlush = beforeFlush;
     }
@@ -58,11 +69,11 @@ final class StoppedCluster {
      * Copies each partition from the node with the most up-to-date log. Partitions with unfinished transactions come
      * last, because the other partitions show whether these transactions were committed. Returns the number of items.
      */
-    long backUp(OutputStream out, PrintWriter terminal) throws IOException {
+    public long backUp(OutputStream out, PrintWriter terminal) throws IOException {
         List<StoppedNode> nodes = new ArrayList<>();
         try {
             for (Path directory : directories) {
-                StoppedNode node = new StoppedNode(directory);
+                StoppedNode node = opener.open(directory);
                 nodes.add(node);
                 node.damage().forEach(damage -> terminal.println(damage + " The backup does not use this copy."));
                 node.lostEnd().ifPresent(damage -> terminal.println(damage + " The backup uses the rest of the log."));

@@ -6,6 +6,7 @@ import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
+import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Replies;
@@ -137,7 +138,7 @@ public final class ClientTransactions {
 
     /** Begins a transaction of several commands. Returns null if too many such transactions are open. */
     Conversation converse(Steps steps) {
-        if (openCount == OPEN_MAX) {
+        if (openCount == Marks.size("transactions that are open", 8, OPEN_MAX)) {
             return null;
         }
         openCount++;

@@ -5,6 +5,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
+import io.ringleader.mark.Marks;
 import io.ringleader.node.Environment;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
@@ -224,7 +225,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             return;
         }
         Transaction transaction = new Transaction(plan, client, sinceNanos);
-        if (transactions.size() >= UNFINISHED_MAX) {
+        if (isFull()) {
             fail(transaction, busy(plan), false);
             return;
         }
@@ -257,10 +258,14 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      * Returns whether a run of pipelined commands can begin now: there is room for it, and all its partitions answer.
      */
     public boolean admitsRun(TransactionPlan plan) {
-        return transactions.size() < UNFINISHED_MAX
+        return !isFull()
                 && haveRoom(plan, 2)
                 && TransactionAttempt.entryBytes(plan.bytes(), plan.partitions()) <= settings.entryMaxBytes
                 && Arrays.stream(plan.partitions()).noneMatch(router::isSilent);
+    }
+
+    private boolean isFull() {
+        return transactions.size() >= Marks.size("transactions that are unfinished", 16, UNFINISHED_MAX);
     }
 
     /**

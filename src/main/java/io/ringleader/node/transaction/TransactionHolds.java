@@ -1,6 +1,7 @@
 package io.ringleader.node.transaction;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.CommandWriter;
@@ -93,7 +94,7 @@ public final class TransactionHolds {
             return true;
         }
         long nowNanos = clock.monotonicNanos();
-        if (ofClients.size() == CLIENT_HOLDS_MAX) {
+        if (ofClients.size() == Marks.size("holds of clients", 4, CLIENT_HOLDS_MAX)) {
             Map.Entry<Integer, Long> first = Collections.min(ofClients.entrySet(), Map.Entry.comparingByValue());
             if (first.getValue() > nowNanos) {
                 return false;

@@ -7,6 +7,7 @@ import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.store.CommandBatch;
+import io.ringleader.store.CommandWriter;
 import io.ringleader.store.Op;
 import io.ringleader.store.Vote;
 import java.nio.ByteBuffer;
@@ -176,5 +177,26 @@ class TransactionAttemptTest {
         client.says(Bank.transaction("delete " + key) + "\r\n");
         answer(Op.PREPARE, Vote.YES);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void aRunThatWaitsForMemoryIsRefusedInTheEnd() {
+        ClientSide.exhaust(side.coordinator.budget);
+        TransactionPlan plan = new TransactionPlan();
+        plan.addToRun(0, out -> CommandWriter.flushAll(out, 0), 0);
+        List<String> failures = new ArrayList<>();
+        side.coordinator.begin(plan, new Coordinator.Client() {
+            @Override
+            public void onVerdict(byte verdict, byte[] refusedKey) {
+                failures.add("a verdict");
+            }
+
+            @Override
+            public void onFailure(String reason, boolean uncertain) {
+                failures.add(reason);
+            }
+        });
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
+        assertThat(failures).singleElement().asString().startsWith("not applied: busy");
     }
 }

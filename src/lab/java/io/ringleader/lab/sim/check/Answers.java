@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -47,6 +48,7 @@ public final class Answers {
     private final Scene scene;
     private final SimCluster cluster;
     private final Load load;
+    private final Predicate<String> isSmall;
     private final IntConsumer onCommand;
     private final Refusals refusals;
     private long acknowledged;
@@ -55,8 +57,12 @@ public final class Answers {
 
     private long promisedMillis;
 
-    /** @param onCommand learns the node to which a client has just sent a command */
-    public Answers(Scene scene, Load load, IntConsumer onCommand) {
+    /**
+     * @param isSmall whether the run has drawn a small value for the size with this name
+     * @param onCommand learns the node to which a client has just sent a command
+     */
+    public Answers(Scene scene, Load load, Predicate<String> isSmall, IntConsumer onCommand) {
+        this.isSmall = isSmall;
         this.scene = scene;
         this.cluster = scene.cluster();
         this.load = load;
@@ -184,6 +190,12 @@ public final class Answers {
                 return command.length() > limits.itemMaxBytes() || hasBegunTransaction || !command.startsWith("set ");
             } else if (error.contains("other clients take all memory") && hasBegunTransaction && load.mayFill) {
                 return true; // open transactions that wait for each other's memory must give up
+            } else if ((error.endsWith("too many transactions are open") && isSmall.test("transactions that are open"))
+                    || (error.contains("too many transactions are under way")
+                            && isSmall.test("transactions that are unfinished"))) {
+                return true;
+            } else if (error.endsWith("other transactions hold its keys") && scene.mayBeHeld.getAsBoolean()) {
+                return true;
             } else if (error.startsWith("not read: a transaction has changed a key")) {
                 long keys = command.chars().filter(each -> each == ' ').count();
                 long wholeBytes = Math.min(

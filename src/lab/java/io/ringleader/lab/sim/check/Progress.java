@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -46,6 +46,8 @@ public final class Progress {
     private static final int LATE_TERMS_MAX = 3;
     /** A replica finds out that there is no memory only when it executes a committed write. */
     private static final Set<String> AGREED = Set.of("STORED", "SERVER_ERROR out of memory storing object");
+
+    private static final Pattern OVERLOADED = Pattern.compile("is behind with what was asked|are still waiting");
 
     private final Scene scene;
     private final SimCluster cluster;
@@ -111,7 +113,7 @@ public final class Progress {
         long endMillis = cluster.nowMillis() + millis;
         while (cluster.nowMillis() < endMillis) {
             if (!round() || isOverloaded) {
-                healCore(); // perhaps a node has ended because of a fault that was waiting for it
+                healCore(); // perhaps a fault that was waiting for a node outside the core has only now taken effect
                 return;
             } else if (!wrong.isEmpty()) {
                 throw failure("Service does not last. " + wrong);
@@ -161,10 +163,22 @@ public final class Progress {
         }
         cluster.runMillis(PAUSE_MILLIS);
         cluster.runUntil(() -> underWay == 0, Hit.FOREVER, "all probes have ended");
+        isOverloaded |= !keepsUp && !wrong.isEmpty() && isVoterFilled(); // the log may grow faster than it is copied
         terms = IntStream.range(0, cluster.config().partitions())
                 .mapToObj(this::termOf)
                 .toList();
         return up.equals(up());
+    }
+
+    /** Returns whether a voter of the core still lacks committed entries. */
+    private boolean isVoterFilled() {
+        return IntStream.range(0, cluster.config().partitions()).anyMatch(partition -> {
+            List<Raft> rafts = voters(partition)
+                    .map(node -> cluster.rafts(node).get(partition))
+                    .toList();
+            return rafts.stream()
+                    .anyMatch(one -> rafts.stream().anyMatch(other -> one.lastIndex() < other.commitIndex()));
+        });
     }
 
     private List<Integer> up() {
@@ -219,7 +233,7 @@ public final class Progress {
             underWay++;
             client.sendWithin(4 * cluster.options().commandTimeoutMillis, command, answer -> {
                 underWay--;
-                isOverloaded |= !keepsUp && answer.contains("is behind with what was asked before");
+                isOverloaded |= !keepsUp && OVERLOADED.matcher(answer).find();
                 long waitedMillis = cluster.nowMillis() - askedMillis;
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";
@@ -234,21 +248,6 @@ public final class Progress {
     }
 
     private SimulationFailure failure(String what) {
-        StringBuilder replicas = new StringBuilder();
-        for (int node : up()) {
-            cluster.rafts(node)
-                    .forEach((partition, raft) -> replicas.append(String.format(
-                            Locale.ROOT,
-                            "%n  partition %d at node %d: %s in term %d, commit %d of %d, %s",
-                            partition,
-                            node,
-                            raft.role(),
-                            raft.term(),
-                            raft.commitIndex(),
-                            raft.lastIndex(),
-                            raft.configuration())));
-        }
-        return cluster.failure(
-                what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm() + replicas, null);
+        return cluster.failure(what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm(), null);
     }
 }

@@ -28,6 +28,7 @@ final class Promises {
     private final long server;
     private final Ledger ledger;
     private final Coverage coverage;
+    private final LibraryLog library;
     private HardState hardState = HardState.INITIAL;
     private LogTerms log = new LogTerms();
     /** Writes that the log has received but has not yet reported as durable. */
@@ -41,6 +42,7 @@ final class Promises {
         this.server = server;
         this.ledger = ledger;
         this.coverage = coverage;
+        library = new LibraryLog(server);
         reached.put(0L, 0L);
     }
 
@@ -81,6 +83,7 @@ final class Promises {
     }
 
     private void apply(Durable durable) {
+        library.add(durable);
         if (durable instanceof HardState state) {
             hardState = state;
         } else if (durable instanceof Entry entry) {
@@ -114,6 +117,7 @@ final class Promises {
             coverage.saw(Sight.UNSYNCED_LOST.toString());
         }
         handed.clear();
+        ledger.require(library.recovers(raft), RECOVERY, () -> "LogRecords does not find " + describe(raft));
         ledger.install(log, raft.snapshot());
         reached.merge(hardState.term(), log.last(), Math::max);
         if (hardState.votedFor() != HardState.NOBODY) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +26,8 @@ public final class Scene {
     private final List<Trouble> troubles = new ArrayList<>();
     private final List<Trouble> active = new ArrayList<>();
     private boolean isFrozen;
+    /** Whether the hold of a backup may still keep transactions from beginning. */
+    public BooleanSupplier mayBeHeld = () -> false;
 
     public Scene(SimCluster cluster) {
         this.cluster = cluster;
@@ -103,6 +106,12 @@ public final class Scene {
     /** Returns the troubles that are a reason for errors, and that still last. */
     public List<Trouble> harm() {
         return harmSince(Long.MAX_VALUE);
+    }
+
+    /** Returns whether the links between the nodes have no trouble in either direction. */
+    public boolean areLinked(int one, int other) {
+        return active.stream()
+                .noneMatch(each -> each.nodes.equals(List.of(one, other)) || each.nodes.equals(List.of(other, one)));
     }
 
     // ---- operators

@@ -40,7 +40,11 @@ final class StorageFaults {
         cluster.syncDelay(hit.node(), cluster.syncMillis(hit.node()) + more);
         // Each occurrence has a state of its own, because it must take back what it has added.
         String state = "slow syncs " + hit.random().nextLong();
-        hit.lasts(state, () -> cluster.syncDelay(hit.node(), cluster.syncMillis(hit.node()) - more));
+        hit.lasts(state, () -> {
+            cluster.syncDelay(hit.node(), cluster.syncMillis(hit.node()) - more);
+            // A task with many syncs would otherwise outlast its fault by minutes.
+            cluster.world().after(more, () -> cluster.finishDiskWork(hit.node()));
+        });
     }
 
     private static void delay(Hit hit) {

@@ -184,7 +184,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     }
 
     @Override
-    public Consumer<Map<String, Content>> beforeBackup() {
+    public Consumer<Map<String, Content>> beforeBackup(boolean isCommitted) {
         int least = paid;
         boolean mustBeThere = opened;
         return items -> {
@@ -215,7 +215,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
 
     @Override
     public void verify(int node) {
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         List<Account> accounts = read(client.ask("gets" + keys()));
         client.close();
         if (opened || !accounts.isEmpty()) {

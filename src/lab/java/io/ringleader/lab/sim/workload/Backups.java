@@ -3,7 +3,9 @@ package io.ringleader.lab.sim.workload;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.backup.BackupReader;
+import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.backup.RunningCluster;
+import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.SimCluster;
@@ -13,8 +15,10 @@ import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
 import io.ringleader.lab.sim.workload.PartitionAges.Age;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
@@ -29,7 +33,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * An operator who runs the real {@code backup} command again and again, and sometimes kills it. A finished backup must
+ * An operator who runs the real {@code backup} command again and again, on the cluster and on copies of its disks,
+ * and sometimes kills it. A finished backup must
  * contain all changes of a transaction or none. At the end, the real {@code restore} may store it in a new cluster.
  *
  * <p>Another client only <i>holds</i> transactions back, as a backup does at its beginning, and sometimes disappears
@@ -38,8 +43,12 @@ import java.util.stream.IntStream;
 final class Backups extends PausingClients<SimCluster> {
     /** Checks whether a backup has the right items. */
     interface Witness {
-        /** Called when a backup begins. Returns a check that receives the items of the finished backup. */
-        Consumer<Map<String, Content>> beforeBackup();
+        /**
+         * Called when a backup begins. Returns a check that receives the items of the finished backup.
+         *
+         * @param isCommitted false for a backup of disks, which may have entries that clients do not see yet
+         */
+        Consumer<Map<String, Content>> beforeBackup(boolean isCommitted);
     }
 
     private static final int HOLD_ONE_IN = 20;
@@ -67,6 +76,7 @@ final class Backups extends PausingClients<SimCluster> {
         this.coverage = coverage;
         this.ages = ages;
         this.witnesses = witnesses;
+        scene.mayBeHeld = () -> !forgotten.stream().allMatch(this::isOver);
     }
 
     // ---- backups
@@ -77,18 +87,12 @@ final class Backups extends PausingClients<SimCluster> {
         while (cluster.nowMillis() < endMillis) {
             cluster.runMillis(random.nextLong(millis / 3));
             long beganMillis = cluster.nowMillis();
-            List<Consumer<Map<String, Content>>> judges =
-                    witnesses.stream().map(Witness::beforeBackup).toList();
+            backUpDisks();
+            List<Consumer<Map<String, Content>>> judges = judges(true);
             scene.disturb("backup");
             try {
                 backup = backUp(new Terminal(cluster, pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000)));
-                Map<String, Content> contents = new TreeMap<>();
-                BackupReader.read(
-                        new ByteArrayInputStream(backup),
-                        item -> contents.put(
-                                Restore.text(item.key()),
-                                new Content(Restore.text(item.value()), Integer.toUnsignedString(item.flags()))));
-                judges.forEach(judge -> judge.accept(contents));
+                judge(backup, judges);
                 coverage.saw(Workload.BACKUP);
             } catch (Terminal.Killed e) {
                 cluster.note("a backup is killed");
@@ -100,6 +104,48 @@ final class Backups extends PausingClients<SimCluster> {
             }
             forgotten.add(hold(BACKUP_HOLD_MILLIS)); // each attempt that has failed may have left its hold
             scene.disturb("backup");
+        }
+    }
+
+    private List<Consumer<Map<String, Content>>> judges(boolean isCommitted) {
+        return witnesses.stream().map(each -> each.beforeBackup(isCommitted)).toList();
+    }
+
+    private static void judge(byte[] backup, List<Consumer<Map<String, Content>>> judges) throws IOException {
+        Map<String, Content> contents = new TreeMap<>();
+        BackupReader.read(
+                new ByteArrayInputStream(backup),
+                item -> contents.put(
+                        Restore.text(item.key()),
+                        new Content(Restore.text(item.value()), Integer.toUnsignedString(item.flags()))));
+        judges.forEach(judge -> judge.accept(contents));
+    }
+
+    /** Runs {@code backup --data} on copies of all disks, as if all nodes had been killed at this moment. */
+    private void backUpDisks() {
+        List<Integer> nodes = cluster.nodes().stream()
+                .filter(node -> !cluster.rafts(node).isEmpty())
+                .toList();
+        if (nodes.isEmpty() || !cluster.nodes().stream().allMatch(scene.atlas()::isWhole)) {
+            return;
+        }
+        List<Path> names =
+                nodes.stream().map(node -> Path.of(SimCluster.host(node))).toList();
+        StoppedCluster.Opener copy = name -> {
+            int node = nodes.get(names.indexOf(name));
+            return new StoppedNode(
+                    name, cluster.disk(node).copy(0), cluster.config().name(), node, () -> {});
+        };
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        StringWriter warnings = new StringWriter();
+        try {
+            new StoppedCluster(names, 0, copy).backUp(file, new PrintWriter(warnings));
+            if (!warnings.toString().matches("(?s).*(all items are|writes may be) missing.*")) {
+                judge(file.toByteArray(), judges(false));
+                coverage.saw(Workload.BACKUP_OF_DISKS);
+            }
+        } catch (IOException e) {
+            throw cluster.failure("The disks give no backup: " + e, null);
         }
     }
 

@@ -160,7 +160,7 @@ public final class Caches extends PausingClients<SimCluster> {
 
     @Override
     public void verify(int node) {
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         durable.forEach(key -> check(key, versions.get(key), client.value(key)));
         Settings.some(random, pages, 10).forEach(key -> check(key, versions.get(key), client.value(key)));
         client.close();

@@ -184,7 +184,8 @@ public final class Crowd extends PausingClients<SimCluster> {
             return;
         }
         int holder = 1 + random.nextInt(1_000);
-        String backup = "backup " + random.nextInt(cluster.config().partitions()) + " " + holder + " cas";
+        String backup = "backup " + random.nextInt(cluster.config().partitions()) + " " + holder
+                + pick(random, " cas", " keys");
         String command = pick(
                 random,
                 Act.GET_SEVERAL.command.apply(this),

@@ -14,9 +14,6 @@ import java.util.stream.Collectors;
 final class FinalReads implements Conversation.Listener {
     private static final int KEYS_AT_ONCE = 20;
     private static final int ANSWER_BYTES_MAX = 128 << 10;
-    /** All nodes have just started, and may need this long to apply their logs. */
-    private static final long APPLYING_MILLIS = 10_000;
-
     private static final long PAUSE_MILLIS = 200;
 
     private final SimCluster cluster;
@@ -47,8 +44,9 @@ final class FinalReads implements Conversation.Listener {
             String names = some.stream().map(Key::toString).collect(Collectors.joining(" "));
             ClientRequest request = new ClientRequest(
                     Kind.GETS.toString(), some, Command.get(), "gets " + names + "\r\n", Form.VALUES, null, false);
-            long endMillis =
-                    cluster.nowMillis() + APPLYING_MILLIS + cluster.options().slowWorkMillis();
+            long endMillis = cluster.nowMillis()
+                    + SimCluster.APPLYING_MILLIS
+                    + cluster.options().slowWorkMillis();
             do {
                 mayFail = cluster.nowMillis() < endMillis;
                 int[] operations = journal.asks(firstClient + node, request);

@@ -96,12 +96,13 @@ final class KeyGroup {
      *
      * @param least the result of {@link #least} when the read began
      * @param read the keys that were read
+     * @param isCommitted whether later reads must see at least as much
      * @return the error; empty if there is none
      */
-    String judge(int least, Collection<String> read, Map<String, Content> found) {
+    String judge(int least, Collection<String> read, Map<String, Content> found, boolean isCommitted) {
         int first = firstMatch(least, read, found);
         if (first >= 0) {
-            seen = Math.max(seen, first);
+            seen = isCommitted ? Math.max(seen, first) : seen;
             return "";
         }
         boolean eachAlone = read.stream().allMatch(key -> firstMatch(least, List.of(key), only(key, found)) >= 0);

@@ -5,6 +5,7 @@ import io.ringleader.lab.sim.workload.Key.Use;
 import io.ringleader.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 
@@ -15,12 +16,17 @@ final class Keys {
     private static final List<Use> USES =
             List.of(Use.MIXED, Use.TIMED, Use.MIXED, Use.WORDS, Use.TIMED, Use.TALLY, Use.MIXED, Use.TIMED);
 
+    /** The hashes of each two of these keys are equal in all bits that a hash table and a snapshot use. */
+    private static final String TWINS = "twin2wsd twin5cu3 twin5xrq twin6gx3 twin64mo twin9bta twin4nsa twinaa7f";
+
+    private final Iterator<String> twins;
     private final Random random;
     private final Key[] inUse;
     private final List<Key> all = new ArrayList<>();
 
     Keys(Random random, Ring ring, int partitions, int count) {
         this.random = random;
+        twins = List.of(TWINS.split(" ")).listIterator(random.nextInt(3) == 0 ? 0 : 8);
         inUse = new Key[Math.max(partitions, count)];
         int firstUse = random.nextInt(USES.size());
         for (int i = 0; i < inUse.length; i++) {
@@ -47,6 +53,9 @@ final class Keys {
      * length.
      */
     private String draw() {
+        if (twins.hasNext()) {
+            return twins.next();
+        }
         StringBuilder name = new StringBuilder("k" + all.size());
         boolean plain = random.nextBoolean();
         int length = random.nextInt(12) == 0 ? NAME_MAX_BYTES : name.length() + 1 + random.nextInt(12);

@@ -44,15 +44,17 @@ final class Lifetimes extends PausingClients<SimCluster> {
         List<String> commands(String key, int seconds) {
             String timed = "set " + key + " 0 " + seconds + " 1\r\nx";
             String beside = "set " + key + "b 0 0 1\r\nx";
+            // The life begins when the partition applies the commit, and a get waits for that.
+            String read = "get " + key;
             return switch (this) {
                 case SET -> List.of(timed);
                 case ADD -> List.of("add " + key + " 0 " + seconds + " 1\r\nx");
                 case TOUCH -> List.of(TextClient.set(key, 0, "x"), "touch " + key + " " + seconds);
                 case META -> List.of("ms " + key + " 1 T" + seconds + "\r\nx");
-                case TRANSACTION -> List.of(transaction(timed + "\r\n" + beside + "\r\n"));
+                case TRANSACTION -> List.of(transaction(timed + "\r\n" + beside + "\r\n"), read);
                 case CONVERSATION -> List.of("begin", timed, beside, "commit");
                 case KEPT -> List.of(timed, "begin", "append " + key + " 0 0 1\r\ny", beside, "commit");
-                case NAME -> List.of(transaction("once " + key + " " + seconds + "\r\n" + beside + "\r\n"));
+                case NAME -> List.of(transaction("once " + key + " " + seconds + "\r\n" + beside + "\r\n"), read);
             };
         }
 
@@ -104,7 +106,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
                 if (answers.size() < commands.size()) {
                     return;
                 }
-                if (DONE.containsAll(answers)) {
+                if (answers.stream().allMatch(each -> DONE.contains(each) || each.endsWith("END"))) {
                     ages.restart(life.age);
                     lives.add(life);
                 } else {
@@ -146,7 +148,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
 
     @Override
     public void verify(int node) {
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         for (Life life : List.copyOf(lives)) {
             judge(life, 0, client.ask("get " + life.key));
         }

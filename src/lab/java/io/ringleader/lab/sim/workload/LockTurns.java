@@ -150,7 +150,7 @@ final class LockTurns implements Clients {
 
     @Override
     public void verify(int node) {
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         for (Pair pair : pairs) {
             if (client.value(pair.lock) == null) {
                 String value = client.value(pair.data);

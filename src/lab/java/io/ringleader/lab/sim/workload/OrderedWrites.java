@@ -190,7 +190,7 @@ final class OrderedWrites implements Clients {
 
     @Override
     public void verify(int node) {
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         int least = 0;
         for (int place = KEYS - 1; place >= 0 && row.isReady(); place--) {
             least = requireAtLeast(least, row, place, client.value(row.key(place)));

@@ -87,7 +87,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
         owners.forEach(owner -> values.look(node, owner.keys()));
         owners.forEach(LibraryClient::audit);
         cluster.runUntil(this::isAnswered, 10 * patienceMillis(), "all clients have read their own keys");
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         for (Overwritten each :
                 overwritten.stream().filter(this::hadOnlyLongPause).toList()) {
             coverage.saw(Workload.OVERWRITTEN);

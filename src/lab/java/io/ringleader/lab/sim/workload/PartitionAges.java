@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.Map;
  * expire. A test cannot know this time exactly, so the result is the least and the most time that can have passed. With
  * these limits, a check knows when an item must still exist, and when it must be gone.
  *
- * <p>The time of a partition certainly passes while a majority of the replicas is up and awake. It then passes as fast
+ * <p>The time of a partition certainly passes while a majority of the replicas is awake and connected. It then passes as fast
  * as the monotonic clocks of these replicas. A replica that has just started or woken up knows only the last time stamp
  * in its log, which may be a minute old. If this replica becomes the leader, the time of the partition goes back to
  * this time stamp.
@@ -55,6 +56,7 @@ final class PartitionAges {
         }
     }
 
+    private final Scene scene;
     private final SimCluster cluster;
     private final List<Age> ages = new ArrayList<>();
     /** The replicas that were awake at the last update, by partition and node. */
@@ -64,8 +66,9 @@ final class PartitionAges {
     private int jumps;
     private double fastest = 1;
 
-    PartitionAges(SimCluster cluster) {
-        this.cluster = cluster;
+    PartitionAges(Scene scene) {
+        this.scene = scene;
+        this.cluster = scene.cluster();
         lookedMillis = nowMillis();
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             awake.put(partition, Map.of());
@@ -152,7 +155,13 @@ final class PartitionAges {
                 .mapToInt(replica -> replica.configuration().servers().size())
                 .max()
                 .orElse(0);
-        double slowest = 2 * stayed.size() <= voters
+        boolean hasMajority = stayed.keySet().stream()
+                .anyMatch(one -> 2
+                                * stayed.keySet().stream()
+                                        .filter(other -> scene.areLinked(one, other))
+                                        .count()
+                        > voters);
+        double slowest = !hasMajority
                 ? 0
                 : stayed.keySet().stream()
                         .mapToDouble(node -> cluster.clock(node).rate())

@@ -251,7 +251,7 @@ final class SharedLists extends PausingClients<SimCluster> {
      */
     @Override
     public void verify(int node) {
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         for (int list = 0; list < LISTS + REGISTERS; list++) {
             Wish last = new Wish(now());
             String answer = client.ask("gets " + key(list));

@@ -253,18 +253,19 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
             String[] words = lines[i].split(" ");
             found.put(words[1], new Content(lines[i + 1], words[2]));
         }
-        require(group, least, keys, found, "A get of " + keys);
+        require(group, least, keys, found, "A get of " + keys, true);
     }
 
-    private void require(KeyGroup group, int least, List<String> keys, Map<String, Content> found, String who) {
-        String wrong = group.judge(least, keys, found);
+    private void require(
+            KeyGroup group, int least, List<String> keys, Map<String, Content> found, String who, boolean isCommitted) {
+        String wrong = group.judge(least, keys, found, isCommitted);
         if (!wrong.isEmpty()) {
             throw cluster.failure(who + " shows " + wrong, null);
         }
     }
 
     @Override
-    public Consumer<Map<String, Content>> beforeBackup() {
+    public Consumer<Map<String, Content>> beforeBackup(boolean isCommitted) {
         Map<KeyGroup, Integer> least = new HashMap<>();
         for (KeyGroup group : groups) {
             least.put(group, group.least());
@@ -272,7 +273,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
         return items -> least.forEach((group, count) -> {
             Map<String, Content> found = new TreeMap<>(items);
             found.keySet().retainAll(group.keys());
-            require(group, count, group.keys(), found, "A backup");
+            require(group, count, group.keys(), found, "A backup", isCommitted);
         });
     }
 
@@ -281,7 +282,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
         if (isUnclear) {
             return;
         }
-        TextClient client = cluster.client(node);
+        TextClient client = cluster.reader(node);
         for (KeyGroup group : groups) {
             require(group, group.least(), group.keys(), client.ask("get " + String.join(" ", group.keys())));
         }

@@ -37,6 +37,7 @@ public enum Workload {
     static final String SEEN_BESIDE = "transactions: several keys were read at one moment while one changed them";
     static final String ENDED = "times to live: an item ended when it should";
     static final String BACKUP = "backup: one was made while the cluster served";
+    static final String BACKUP_OF_DISKS = "backup: one was made from the disks";
     static final String RESTORE = "backup: one was restored in a new cluster";
     static final String LISTED = "lists of keys: one was complete";
     static final String OVERWRITTEN = "own keys: a client gave up a paused node, and overwrote its keys elsewhere";
@@ -58,6 +59,7 @@ public enum Workload {
                 SEEN_BESIDE,
                 ENDED,
                 BACKUP,
+                BACKUP_OF_DISKS,
                 RESTORE,
                 Caches.EVICTED,
                 LISTED));
@@ -90,7 +92,7 @@ public enum Workload {
         SimCluster cluster = scene.cluster();
         Random random = new Random(scene.random().nextLong());
         Mix mix = history.mix();
-        PartitionAges ages = kinds.contains(LIFETIMES) || kinds.contains(BACKUPS) ? new PartitionAges(cluster) : null;
+        PartitionAges ages = kinds.contains(LIFETIMES) || kinds.contains(BACKUPS) ? new PartitionAges(scene) : null;
         List<Clients> all = new ArrayList<>();
         for (Workload kind : kinds) {
             all.add(
