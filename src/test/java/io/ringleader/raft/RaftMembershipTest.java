@@ -269,6 +269,22 @@ class RaftMembershipTest {
         assertThat(node.sent()).contains("1>3 TimeoutNow t1").doesNotContain("1>2 TimeoutNow t1");
     }
 
+    /** Node 2 reaches only the leader, so its election deposes the leader and fails. */
+    @Test
+    void aLeaderThatLeavesTriesAnotherTargetInItsNextTerm() {
+        RaftCluster cluster = clusterWithNewNode();
+        cluster.network.cut(2, 3);
+        cluster.network.cut(2, 4);
+        cluster.changeVoters(1, List.of(2, 3, 4));
+        cluster.settle();
+        assertThat(cluster.leaders()).isEmpty();
+
+        cluster.timeout(1);
+        cluster.settle();
+
+        assertThat(cluster.leaders()).singleElement().matches(leader -> leader.id > 2);
+    }
+
     @Test
     void aRemovedReplicaDeletesItself() {
         RaftCluster cluster = clusterWithNewNode();
