@@ -52,6 +52,9 @@ final class VirtualConnection implements Connection, Keeper {
     private int neededBytes;
 
     private boolean reading = true;
+    /** How many unread bytes the kernel takes for this end. If this end stops reading, the buffer may be full already. */
+    private int windowBytes = WINDOW_BYTES;
+
     private boolean presentAgainDue;
     private boolean readDue;
     private boolean endArrived;
@@ -133,7 +136,7 @@ final class VirtualConnection implements Connection, Keeper {
             return;
         }
         boolean hadOutput = outputBytes > 0;
-        while (outputBytes > 0 && inTransitBytes < WINDOW_BYTES) {
+        while (outputBytes > 0 && inTransitBytes < other.windowBytes) {
             lostPacket |= world.loses(process, other.process, outputBytes);
             byte[] piece = nextPiece();
             inTransitBytes += piece.length;
@@ -284,6 +287,7 @@ final class VirtualConnection implements Connection, Keeper {
             return;
         }
         reading = on;
+        windowBytes = on || world.random().nextBoolean() ? WINDOW_BYTES : 1;
         if (on && !presentAgainDue) {
             presentAgainDue = true;
             loop.execute(this::presentAgain);

@@ -100,6 +100,7 @@ public final class Progress {
                 // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many.
                 isUnloaded = true;
                 unload.run();
+                cluster.world().runUntil(() -> !isVoterFilled(), boundMillis); // the probes are load, too
                 changedMillis = cluster.nowMillis();
             }
             wellMillis = wrong.isEmpty() ? wellMillis : cluster.nowMillis();

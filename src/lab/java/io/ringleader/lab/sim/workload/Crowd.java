@@ -70,7 +70,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     valueBytes,
                     pick(random, 4, 4, 70, 1_100),
                     fillPercent,
-                    random.nextInt(3) == 0,
+                    random.nextInt(fillPercent > 0 ? 2 : 3) == 0,
                     trafficBytes,
                     acts(random));
         }
