@@ -10,6 +10,7 @@ import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,7 @@ public final class Progress {
     private final Runnable unload;
     private int underWay;
     private boolean isUnloaded;
-    /** Whether a node that may be too slow for its clients was behind with their commands in the latest round. */
+    /** Whether a node was behind with the commands of its clients in the latest round. */
     private boolean isOverloaded;
 
     /** What went wrong in the latest round of commands; empty if all went well. */
@@ -86,6 +87,7 @@ public final class Progress {
         cluster.note("only " + core + " are healed, and these troubles stay: " + scene.harm());
         long boundMillis = BOUND_MILLIS + cluster.options().slowWorkMillis() + BOUND_SYNCS * syncMillis;
         long changedMillis = cluster.nowMillis();
+        Map<Raft, Long> lagged = lagging();
         for (long wellMillis = changedMillis; cluster.nowMillis() - wellMillis < SETTLED_MILLIS; ) {
             long askedMillis = cluster.nowMillis();
             List<Long> before = terms;
@@ -94,13 +96,16 @@ public final class Progress {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }
             if (!wrong.isEmpty() && askedMillis > changedMillis + boundMillis) {
-                if (!isOverloaded || isUnloaded) {
+                Map<Raft, Long> lagging = lagging();
+                boolean isFilled = !lagging.isEmpty() && Collections.disjoint(lagging.entrySet(), lagged.entrySet());
+                if (keepsUp || !(isOverloaded || isFilled) || isUnloaded) {
                     throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
                 }
-                // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many.
+                // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many. Or a voter
+                // makes progress, but the log grows faster.
                 isUnloaded = true;
                 unload.run();
-                cluster.world().runUntil(() -> !isVoterFilled(), boundMillis); // the probes are load, too
+                cluster.world().runUntil(() -> lagging().isEmpty(), boundMillis); // the probes are load, too
                 changedMillis = cluster.nowMillis();
             }
             wellMillis = wrong.isEmpty() ? wellMillis : cluster.nowMillis();
@@ -113,8 +118,8 @@ public final class Progress {
         List<Long> before = terms;
         long endMillis = cluster.nowMillis() + millis;
         while (cluster.nowMillis() < endMillis) {
-            if (!round() || isOverloaded) {
-                healCore(); // perhaps a fault that was waiting for a node outside the core has only now taken effect
+            if (!round() || (!keepsUp && !wrong.isEmpty())) {
+                healCore(); // a waiting fault has ended a node, or a slow cluster has missed a timeout
                 return;
             } else if (!wrong.isEmpty()) {
                 throw failure("Service does not last. " + wrong);
@@ -164,22 +169,23 @@ public final class Progress {
         }
         cluster.runMillis(PAUSE_MILLIS);
         cluster.runUntil(() -> underWay == 0, Hit.FOREVER, "all probes have ended");
-        isOverloaded |= !keepsUp && !wrong.isEmpty() && isVoterFilled(); // the log may grow faster than it is copied
         terms = IntStream.range(0, cluster.config().partitions())
                 .mapToObj(this::termOf)
                 .toList();
         return up.equals(up());
     }
 
-    /** Returns whether a voter of the core still lacks committed entries. */
-    private boolean isVoterFilled() {
-        return IntStream.range(0, cluster.config().partitions()).anyMatch(partition -> {
-            List<Raft> rafts = voters(partition)
-                    .map(node -> cluster.rafts(node).get(partition))
-                    .toList();
-            return rafts.stream()
-                    .anyMatch(one -> rafts.stream().anyMatch(other -> one.lastIndex() < other.commitIndex()));
-        });
+    /** Returns the voters of the core that lack committed entries, with the last indexes of their logs. */
+    private Map<Raft, Long> lagging() {
+        Map<Raft, Long> lagging = new HashMap<>();
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            List<Raft> rafts = voters(partition).map(Map.Entry::getValue).toList();
+            long commitIndex = rafts.stream().mapToLong(Raft::commitIndex).max().orElse(0);
+            rafts.stream()
+                    .filter(each -> each.lastIndex() < commitIndex)
+                    .forEach(each -> lagging.put(each, each.lastIndex()));
+        }
+        return lagging;
     }
 
     private List<Integer> up() {
@@ -188,16 +194,17 @@ public final class Progress {
 
     private long termOf(int partition) {
         return voters(partition)
-                .mapToLong(node -> cluster.rafts(node).get(partition).term())
+                .mapToLong(voter -> voter.getValue().term())
                 .max()
                 .orElse(0);
     }
 
-    private Stream<Integer> voters(int partition) {
-        return core.stream().filter(node -> {
-            Raft replica = cluster.rafts(node).get(partition);
-            return replica != null && replica.isVoter();
-        });
+    /** Returns the voters of the core, by node. */
+    private Stream<Map.Entry<Integer, Raft>> voters(int partition) {
+        return core.stream()
+                .filter(node -> cluster.rafts(node).containsKey(partition))
+                .map(node -> Map.entry(node, cluster.rafts(node).get(partition)))
+                .filter(voter -> voter.getValue().isVoter());
     }
 
     /** A node outside the ring may not know the address of a replaced machine, so it need not serve. */
@@ -206,7 +213,7 @@ public final class Progress {
                 && (core.contains(node)
                         || voters(partition)
                                 .anyMatch(voter -> cluster.nodes().stream()
-                                        .anyMatch(via -> areLinked(node, via) && areLinked(via, voter))));
+                                        .anyMatch(via -> areLinked(node, via) && areLinked(via, voter.getKey()))));
     }
 
     private boolean isMember(int node) {
@@ -234,7 +241,7 @@ public final class Progress {
             underWay++;
             client.sendWithin(4 * cluster.options().commandTimeoutMillis, command, answer -> {
                 underWay--;
-                isOverloaded |= !keepsUp && OVERLOADED.matcher(answer).find();
+                isOverloaded |= OVERLOADED.matcher(answer).find();
                 long waitedMillis = cluster.nowMillis() - askedMillis;
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";

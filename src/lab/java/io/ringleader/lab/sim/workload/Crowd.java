@@ -27,6 +27,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private static final int CHURNED_KEYS = 64;
     private static final int CHURNED_ROUNDS = 5;
     private static final int KEYS_AT_ONCE = 16;
+    private static final int FAILURES_MAX = 10;
     private static final int ITEM_BYTES = 100;
     private static final int FILLING_KEYS_MAX = 4_000;
     private static final long EXPIRED_MILLIS = 15_000;
@@ -343,14 +344,17 @@ public final class Crowd extends PausingClients<SimCluster> {
     /** Returns how often each answer came. */
     private Map<String, Integer> sendForAll(int node, String command) {
         Map<String, Integer> answers = new TreeMap<>();
-        TextClient client = cluster.client(node);
-        for (int first = 0; first < keys.size(); first += KEYS_AT_ONCE) {
-            keys.subList(first, Math.min(keys.size(), first + KEYS_AT_ONCE))
-                    .forEach(key ->
-                            client.send(command.formatted(key), answer -> answers.merge(answer, 1, Integer::sum)));
+        for (int first = 0, failures = 0; first < keys.size() && failures < FAILURES_MAX; ) {
+            TextClient client = cluster.client(node);
+            int end = Math.min(keys.size(), first + KEYS_AT_ONCE);
+            for (String key : keys.subList(first, end)) {
+                client.send(command.formatted(key), answer -> answers.merge(answer, 1, Integer::sum));
+            }
             cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the items of a crowd are removed");
+            failures += client.isClosed() ? 1 : 0; // the nodes may still be applying their logs
+            first = client.isClosed() ? first : end;
+            client.close();
         }
-        client.close();
         return answers;
     }
 
