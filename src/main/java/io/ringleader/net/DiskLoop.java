@@ -37,16 +37,6 @@ public final class DiskLoop implements Loop, AutoCloseable {
      */
     private static final long IDLE_NANOS = 1_000_000_000L;
 
-    /**
-     * If the turns of this loop take longer than this on average, the loop moves to the second thread, so that the host
-     * does not wait for the disk.
-     */
-    private static final long SLOW_NANOS = 2_000_000L;
-    /**
-     * If this loop runs on the second thread, and its turns take less than this on average, it moves back to the thread
-     * of the host.
-     */
-    private static final long FAST_NANOS = 1_000_000L;
     /** The average time of a turn is computed over about this many turns. */
     private static final int AVERAGED_TURNS = 32;
 
@@ -67,6 +57,7 @@ public final class DiskLoop implements Loop, AutoCloseable {
     private final String name;
     private final LoopFailureHandler failureHandler;
     private final SelectorLoop host;
+    private final long slowNanos;
     private final TaskQueue tasks = new TaskQueue(this::wakeUp);
     private final AtomicReference<Holder> holder = new AtomicReference<>(Holder.NOBODY);
     /** The thread that does not run the host. */
@@ -82,8 +73,13 @@ public final class DiskLoop implements Loop, AutoCloseable {
     private boolean slow;
     private volatile boolean stopping;
 
-    /** @param name the name of the loop and of its thread, for messages */
-    public DiskLoop(String name, SelectorLoop host, LoopFailureHandler failureHandler) {
+    /**
+     * @param name the name of the loop and of its thread, for messages
+     * @param slowNanos if the turns of this loop take longer on average, the loop moves to the second thread, so that
+     *     the host does not wait for the disk. It moves back when they take half of this time
+     */
+    public DiskLoop(String name, SelectorLoop host, long slowNanos, LoopFailureHandler failureHandler) {
+        this.slowNanos = slowNanos;
         this.name = Objects.requireNonNull(name, "name");
         this.host = Objects.requireNonNull(host, "host");
         this.failureHandler = Objects.requireNonNull(failureHandler, "failureHandler");
@@ -251,7 +247,7 @@ public final class DiskLoop implements Loop, AutoCloseable {
             tasks.runBurst();
             tasks.runHooks();
             averageNanos += (System.nanoTime() - startNanos - averageNanos) / AVERAGED_TURNS;
-            slow = averageNanos > (slow ? FAST_NANOS : SLOW_NANOS);
+            slow = averageNanos > (slow ? slowNanos / 2 : slowNanos);
             return true;
         } catch (Throwable cause) { // after any failure, the state of this loop cannot be trusted
             ThreadLoop.report(name, cause, failureHandler);

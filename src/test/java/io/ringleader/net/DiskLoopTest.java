@@ -26,7 +26,7 @@ class DiskLoopTest extends SelectorLoopHarness {
     @BeforeEach
     void start() throws IOException {
         host = loop(LIMITS);
-        disk = new DiskLoop("test-disk", host, (name, cause) -> failure.complete(cause)).start();
+        disk = new DiskLoop("test-disk", host, 2_000_000, (name, cause) -> failure.complete(cause)).start();
         network.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), TestHandler::new);
         host.start();
     }

@@ -75,7 +75,7 @@ class StalledDiskTest {
     @Test
     void nothingIsAcknowledgedWhileAnFsyncHangs() throws Exception {
         SelectorLoop node = new SelectorLoop("test-node", (name, cause) -> failure.complete(cause));
-        DiskLoop loop = new DiskLoop("test-log", node, (name, cause) -> failure.complete(cause));
+        DiskLoop loop = new DiskLoop("test-log", node, 2_000_000, (name, cause) -> failure.complete(cause));
         Disk disk = stalling(Disk.class, new MemoryDisk(1));
         WriteAheadLog.Options options = new WriteAheadLog.Options(64 << 10, 1 << 10);
         WriteAheadLog wal = openLog(disk, options, 1).log();

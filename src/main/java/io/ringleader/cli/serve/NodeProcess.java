@@ -45,6 +45,9 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one node in this process, with real threads, sockets and files. */
 public final class NodeProcess implements AutoCloseable {
+    /** See {@link DiskLoop}. */
+    private static final long SLOW_SYNC_NANOS = 2_000_000;
+
     private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
     /**
      * The reply to a client if the client port accepts no more connections. This is rare, because the port accepts a
@@ -127,9 +130,7 @@ public final class NodeProcess implements AutoCloseable {
         Loop storeLoop = loopThreads < 3 ? raftLoop : threadLoop("store");
         Loop snapshotLoop = threadLoop("snapshot");
         Loop readLoop = threadLoop("read");
-        // With read leases, a get needs neither a message nor a disk, so it should not wait for the sync of a write.
-        boolean sharesThread = loopThreads == 1 && config.reads().mode() != ReadPolicy.Mode.LOCAL;
-        Loop logLoop = sharesThread ? diskLoop("log", raftLoop) : threadLoop("log");
+        Loop logLoop = loopThreads == 1 ? diskLoop(raftLoop, config) : threadLoop("log");
         peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
         NetLimits forClients = clientLimits(config, descriptors.connectionsBeyondClients());
         clientNetwork = new TcpNetwork(clientLoop, forClients, FULL, socketLoops(config));
@@ -235,8 +236,10 @@ public final class NodeProcess implements AutoCloseable {
         return loop;
     }
 
-    private DiskLoop diskLoop(String name, SelectorLoop host) {
-        diskLoop = new DiskLoop(name, host, onFailure);
+    /** With read leases, a get needs neither a message nor a disk, so it should wait only for very short syncs. */
+    private DiskLoop diskLoop(SelectorLoop host, ClusterConfig config) {
+        long slowNanos = config.reads().mode() == ReadPolicy.Mode.LOCAL ? SLOW_SYNC_NANOS / 2 : SLOW_SYNC_NANOS;
+        diskLoop = new DiskLoop("log", host, slowNanos, onFailure);
         return diskLoop;
     }
 
