@@ -448,4 +448,20 @@ class ConnectedMajorityTest {
         cluster.runMillis(10_000);
         assertThat(cluster.client(3).value(key)).isEqualTo("v");
     }
+
+    /** The leader asks its snapshot loop for the same chunk again and again. */
+    @Test
+    void aLeaderWhoseSnapshotLoopHangsWhileItSendsASnapshotNeedsNoMoreMemory() {
+        OneThreadCluster cluster = OneThreadCluster.onePartition(1);
+        int leader = cluster.leaderOf(0);
+        int follower = cluster.followerOf(0);
+        cluster.kill(follower);
+        OneThreadCluster.setKeys(cluster.client(leader), 500, i -> "v".repeat(1_000));
+        cluster.stallLoop(leader, "snapshot", FOR_EVER_MILLIS);
+        cluster.start(follower);
+        cluster.runMillis(20_000);
+        long bytes = cluster.heap(leader).bytes();
+        cluster.runMillis(60_000);
+        assertThat(cluster.heap(leader).bytes()).isLessThan(bytes + 4_000);
+    }
 }
