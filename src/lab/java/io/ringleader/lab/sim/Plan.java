@@ -127,6 +127,7 @@ final class Plan {
             heapBytes = (mayFill ? pick(random, 64, 64, 128) : 2_048) * MIB;
             if (mayFill) { // all simulated heaps must fit into the real one
                 cluster.nodes = Math.min(cluster.nodes, heapBytes > 64 * MIB ? 1 : 3);
+                cluster.hasSmallHeap = true;
                 cluster.spares = 0;
                 cluster.layout = Layout.SPREAD;
                 cluster.partitions = pick(random, 1, 4, 8, 16);

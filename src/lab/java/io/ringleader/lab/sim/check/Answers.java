@@ -211,7 +211,7 @@ public final class Answers {
             return isKnown && !mustServe(node, askedMillis);
         }
 
-        /** A command may take two command timeouts. So may each key of a gat. A silent command before it adds one. */
+        /** A command may take two command timeouts. So may each key of a gat, or of a get in a transaction. A silent command before it adds one. */
         private boolean isLate(Asked asked, long askedMillis, long waitedMillis) {
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
@@ -219,8 +219,9 @@ public final class Answers {
                     && scene.harmSince(askedMillis - UNREST_MILLIS).isEmpty()) {
                 return true;
             }
-            int commands =
-                    asked.command.startsWith("gat") ? asked.command.trim().split(" ").length - 2 : 1;
+            boolean isByKey =
+                    asked.command.startsWith("gat") || (hasBegunTransaction && asked.command.startsWith("get"));
+            int commands = isByKey ? asked.command.trim().split(" ").length - 1 : 1;
             return waitedMillis
                             > (2L * Math.max(1, commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)

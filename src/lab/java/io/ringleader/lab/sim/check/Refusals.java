@@ -54,6 +54,7 @@ final class Refusals {
         long roomBytes = limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_SHARE : 1);
         return !hasCaches()
                 || hasAwaitedNewNode
+                || (cluster.options().hasSmallHeap && mostDurableBytes.length == 1) // a snapshot may keep all items
                 || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes;
     }
 }

@@ -5,6 +5,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,7 +52,7 @@ public final class Operators {
      * Starts the new nodes, and then asks one node after the other to put the ring into force, until a node accepts it.
      */
     void order(RingRecord next) {
-        if (!scene.atlas().expect(next)) {
+        if (overfills(next) || !scene.atlas().expect(next)) {
             return;
         }
         cluster.note("ring " + next.version() + " is ordered: " + next.replicas() + " replicas, "
@@ -59,6 +60,14 @@ public final class Operators {
         ordered.add(next);
         use(next);
         ask(next, TIMES_ASKED);
+    }
+
+    /** Returns whether a node with a small, full heap would get more replicas. {@code apply} refuses such a ring. */
+    private boolean overfills(RingRecord next) {
+        Ring first = cluster.config().ring();
+        int most = first.nodes().stream().mapToInt(first::replicaCount).max().orElseThrow();
+        return cluster.options().hasSmallHeap
+                && next.nodeIds().stream().anyMatch(node -> next.ring().replicaCount(node) > most);
     }
 
     private void ask(RingRecord next, int times) {
