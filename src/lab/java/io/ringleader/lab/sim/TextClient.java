@@ -87,7 +87,7 @@ public final class TextClient implements ConnectionHandler {
         listener = newListener;
     }
 
-    /** Lets {@link #ask} repeat failed reads for this time. Suppose all nodes have just started, and apply their logs. */
+    /** Lets {@link #ask} repeat failed reads for this time, because nodes may still apply their logs. */
     TextClient repeatingReads(long millis) {
         repeatsUntilMillis = world.wallMillis() + millis;
         return this;

@@ -52,7 +52,7 @@ final class VirtualConnection implements Connection, Keeper {
     private int neededBytes;
 
     private boolean reading = true;
-    /** How many unread bytes the kernel takes for this end. If this end stops reading, the buffer may be full already. */
+    /** How many unread bytes the kernel takes for this end. If this end stops reading, its buffer may be full. */
     private int windowBytes = WINDOW_BYTES;
 
     private boolean presentAgainDue;

@@ -38,7 +38,7 @@ public final class Routes {
     private final Set<Integer> connected = new TreeSet<>();
 
     private final Map<Integer, Detour> detours = new HashMap<>();
-    /** By partition: how many nodes without a place in its ring were asked for the leader, see {@link #another}. */
+    /** By partition: how many nodes outside its replicas were asked for the leader, see {@link #another}. */
     private final Map<Integer, Integer> searches = new HashMap<>();
     /** By node: how many relays have failed to reach the node, see {@link #relayFor}. */
     private final Map<Integer, Integer> failedRelays = new HashMap<>();
@@ -100,8 +100,8 @@ public final class Routes {
     }
 
     /**
-     * Called when a batch is sent again. The search goes on only after its present node was asked, and it outlasts the
-     * batch. So it leaves out no node, however short the command timeout is.
+     * Called when a batch is sent again. The search moves to the next node only after this node was asked, and it
+     * outlasts the batch. So it leaves out no node, however short the command timeout is.
      */
     void onRetry(int partition, int target) {
         if (target == outsider(partition)) {

@@ -211,7 +211,10 @@ public final class Answers {
             return isKnown && !mustServe(node, askedMillis);
         }
 
-        /** A command may take two command timeouts. So may each key of a gat, or of a get in a transaction. A silent command before it adds one. */
+        /**
+         * A command may take two command timeouts. So may each key of a gat, or of a get in a transaction. A silent
+         * command before it adds one timeout.
+         */
         private boolean isLate(Asked asked, long askedMillis, long waitedMillis) {
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
@@ -221,7 +224,8 @@ public final class Answers {
             }
             boolean isByKey =
                     asked.command.startsWith("gat") || (hasBegunTransaction && asked.command.startsWith("get"));
-            int commands = isByKey ? asked.command.trim().split(" ").length - 1 : 1;
+            int commands =
+                    isByKey ? asked.command.trim().split(" ").length - (asked.command.startsWith("gat") ? 2 : 1) : 1;
             return waitedMillis
                             > (2L * Math.max(1, commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
