@@ -294,6 +294,22 @@ class ConnectedMajorityTest {
         assertServed(writers, ELECTION_MILLIS / 2);
     }
 
+    /** The leader reaches only one other voter, so each write needs its slow disk. */
+    @Test
+    void aLeaderWithASlowDiskGivesWayToANodeWithLeadsFalse() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.reluctant = List.of(2, 3);
+        });
+        cut(cluster, 1, 3);
+        cluster.syncDelay(1, 3 * ELECTION_MILLIS);
+        List<SteadyWriter> writers = writers(cluster, List.of(2, 3), 20);
+        cluster.runMillis(10 * ELECTION_MILLIS);
+        writers.forEach(SteadyWriter::reset);
+        cluster.runMillis(30_000);
+        assertServed(writers, ELECTION_MILLIS);
+    }
+
     /** A transfer would fail: the leader takes writes again before the vote of its successor is on disk. */
     @Test
     void aNodeWithLeadsFalseStaysLeaderWhileAllDisksAreSlow() {

@@ -27,18 +27,15 @@ final class HealthReports {
     private record Report(Health health, long atNanos) {}
 
     private final int self;
-    /** Whether this node has {@code leads = false}. */
-    private final boolean reluctant;
-
     private final OtherNodes others;
     private final long heartbeatNanos;
     private final Map<Integer, Report> reports = new HashMap<>();
-    private Health own = Health.SOUND;
+    private Health own;
     private long sentNanos;
 
     HealthReports(int self, boolean reluctant, OtherNodes others, long heartbeatNanos) {
         this.self = self;
-        this.reluctant = reluctant;
+        own = new Health(false, false, false, reluctant, Health.Syncs.FAST);
         this.others = others;
         this.heartbeatNanos = heartbeatNanos;
     }
@@ -48,18 +45,18 @@ final class HealthReports {
     }
 
     void stop(long nowNanos) {
-        set(new Health(true, own.diskFull(), own.behind(), own.syncs()), nowNanos);
+        set(new Health(true, own.diskFull(), own.behind(), own.reluctant(), own.syncs()), nowNanos);
     }
 
     /** Sets the health of this node. Called at least once per heartbeat interval. */
     void look(Collection<PartitionGroup> groups, boolean diskFull, Health.Syncs syncs, long nowNanos) {
-        boolean behind = reluctant;
+        boolean behind = false;
         for (PartitionGroup group : groups) {
             // Suppose this node reaches only the leader of five voters: a transfer would depose that leader in vain.
             behind |= group.raft.isVoter()
                     && (group.isBehind() || !group.raft.configuration().isMajority(v -> isConnected(nodeOf(v))));
         }
-        set(new Health(own.stopping(), diskFull, behind, syncs), nowNanos);
+        set(new Health(own.stopping(), diskFull, behind, own.reluctant(), syncs), nowNanos);
     }
 
     private void set(Health now, long nowNanos) {
@@ -98,7 +95,7 @@ final class HealthReports {
 
     /** Returns this node as a voter of the group. Its other partitions may be behind, but that does not matter here. */
     Voter own(PartitionGroup group) {
-        return new Voter(self, own.fitness(group.isBehind() || reluctant), false);
+        return new Voter(self, own.fitness(group.isBehind()), false);
     }
 
     /** Returns the voters in the order of the ring. A voter is proven if it has the entry at this index on disk. */

@@ -216,7 +216,9 @@ final class Leadership {
             proofIndex = 0;
             return raft.transferLeadership(group.voterOn(successor), nowNanos);
         }
-        if (serves && backoff.sinceAttemptNanos(nowNanos) >= times.proofNanos(own.fitness() == Fitness.BEHIND)) {
+        if (serves
+                && backoff.sinceAttemptNanos(nowNanos)
+                        >= times.proofNanos(health.own().reluctant())) {
             proofIndex = 0;
         }
         return false;

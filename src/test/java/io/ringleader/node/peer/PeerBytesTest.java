@@ -82,7 +82,7 @@ class PeerBytesTest {
                 out -> PeerCodec.write(
                         out, new BatchResult(20, BatchResult.Status.OK, 2, 2, DATA).at(50, 51, new long[] {48, 50})));
         messages.put("RelayedRequest", out -> PeerCodec.writeRelayed(out, 4, REQUEST));
-        messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, Health.Syncs.SLOW)));
+        messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, false, Health.Syncs.SLOW)));
         messages.put("Clocks", out -> PeerCodec.writeClocks(out, 31));
         messages.put("Replica", out -> PeerCodec.write(out, 1, new ReplicaStatus(FROM, 5, true, 4, 6)));
         messages.put("NewNode", out -> PeerCodec.write(out, new ClusterBootstrap.NewNode(FROM, TO)));

@@ -241,7 +241,7 @@ class PeerCodecTest {
 
     @Example
     void reportsOfANodeAreReadAsTheyWereWritten() {
-        Health health = new Health(true, true, false, Health.Syncs.HANGING);
+        Health health = new Health(true, true, false, false, Health.Syncs.HANGING);
         AddressBook.Entry newest = new AddressBook.Entry(77, InetSocketAddress.createUnresolved("node5", 7000));
         long wallMillis = 1_700_000_000_000L;
         ByteWriter out = new ByteWriter();

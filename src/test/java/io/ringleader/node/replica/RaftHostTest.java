@@ -195,7 +195,7 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(statusOf(ask(write(1))))
                 .as("the other nodes have room, and one of them will lead")
                 .isEqualTo(BatchResult.Status.NOT_LEADER);
-        loop.execute(() -> host.onHealth(2, new Health(false, true, false, Health.Syncs.FAST)));
+        loop.execute(() -> host.onHealth(2, new Health(false, true, false, false, Health.Syncs.FAST)));
         assertThat(statusOf(ask(write(1)))).isEqualTo(BatchResult.Status.DISK_FULL);
     }
 
