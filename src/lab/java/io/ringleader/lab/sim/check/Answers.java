@@ -174,7 +174,11 @@ public final class Answers {
                     throw failure("An error has no reason", asked, error);
                 }
             }
-            if (waitedMillis >= HEALTHY_WAIT_MAX_MILLIS && isTimed && isLate(asked, askedMillis, waitedMillis)) {
+            // Transactions that wait for each other's memory give up only after a fifth of the timeout.
+            long memoryMillis = cluster.options().hasSmallHeap ? cluster.options().commandTimeoutMillis / 5 : 0;
+            if (waitedMillis >= HEALTHY_WAIT_MAX_MILLIS + memoryMillis
+                    && isTimed
+                    && isLate(asked, askedMillis, waitedMillis)) {
                 throw failure(
                         "An answer is late", asked, answer.substring(lastLine) + " after " + waitedMillis + " ms");
             }

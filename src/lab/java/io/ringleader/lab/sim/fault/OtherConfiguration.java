@@ -38,6 +38,7 @@ final class OtherConfiguration {
         if (kind == Kind.PARTITIONS) {
             cluster.requireRefusal(node);
             cluster.configure(node, right);
+            hit.staysDown();
         } else {
             cluster.start(node);
             hit.lasts("another configuration", () -> correct(scene, node));
