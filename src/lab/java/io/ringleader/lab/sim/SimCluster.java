@@ -200,7 +200,7 @@ public class SimCluster implements Target {
     public SimulationFailure failure(String what, Throwable cause) {
         String why = cause == null ? "" : ": " + cause.getMessage();
         tracing.failed(what + why);
-        return new SimulationFailure(what + why + ". " + this, cause);
+        return new SimulationFailure(what + why + ". " + this + new Replicas(this), cause);
     }
 
     /**
@@ -717,7 +717,6 @@ public class SimCluster implements Target {
 
     @Override
     public String toString() {
-        return "Seed " + seed + ", at " + world.wallMillis() + " ms. What happened:\n  " + String.join("\n  ", log)
-                + new Replicas(this);
+        return "Seed " + seed + ", at " + world.wallMillis() + " ms. What happened:\n  " + String.join("\n  ", log);
     }
 }

@@ -52,7 +52,7 @@ enum World {
                     .with(MEETINGS, 1)
                     .with(CRASHES, 1)
                     .with(TICKS, 1),
-            12_304,
+            12_336,
             Set.of(Reached.HANDED_OVER, Reached.VOTERS_CHANGED, Reached.RESTARTED, Reached.SERVER_DELETED)),
     /** A new server replaces one of three voters. At any moment, one of the four servers may be lost for good. */
     CHANGE_OF_THREE(

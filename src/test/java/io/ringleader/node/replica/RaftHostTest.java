@@ -365,7 +365,7 @@ class RaftHostTest extends RaftHostHarness {
         for (int i = 0; i < 100; i++) {
             world.runMillis(50);
             receive("2>1 Heartbeat t5 commit 0 round 0");
-            if (i >= 20) {
+            if (i >= 60) { // after ten election timeouts, the disk counts as hanging
                 receive(probe);
             }
         }
@@ -380,7 +380,7 @@ class RaftHostTest extends RaftHostHarness {
     void aNodeWhoseDiskHangsGathersNoAnswersToASnapshotThatItDoesNotNeed() {
         logLoop.hold();
         receive("2>1 AppendEntries t5 after 0@0 [] commit 0");
-        world.runMillis(2_000);
+        world.runMillis(3_500);
         receive(new Message.InstallSnapshot(2, 1, 5, new SnapshotPoint(0, 0), 0, new byte[100], true));
         release(logLoop);
         assertThat(sent(Message.SnapshotReply.class)).isEmpty();
@@ -391,12 +391,13 @@ class RaftHostTest extends RaftHostHarness {
     void aNodeWhoseDiskHangsGathersNoAnswersToAnOldLeader() {
         logLoop.hold();
         receive("3>1 AppendEntries t6 after 0@0 [] commit 0");
+        world.runMillis(3_500);
         for (int i = 0; i < 100; i++) {
             world.runMillis(50);
             receive("2>1 Heartbeat t5 commit 0 round 0");
         }
         release(logLoop);
-        assertThat(sent(Message.AppendReply.class)).hasSizeLessThan(25);
+        assertThat(sent(Message.AppendReply.class)).hasSize(1);
     }
 
     @Test
