@@ -196,7 +196,7 @@ final class Leadership {
         boolean isDue = preferred != own.node() && quietNanos >= pauseNanos;
         boolean serves = own.fitness().isBetterThan(Fitness.NO_DISK) && !group.isBehind();
         boolean stays = raft.isTransferring()
-                || (serves && !group.knowsTime()) // it could append no proof yet
+                || (serves && !group.knowsTime()) // a new leader cannot append a proof yet
                 || backoff.sinceAttemptNanos(nowNanos) < pauseNanos
                 || (own.fitness() == Fitness.SOUND && !isDue)
                 || (own.fitness() == Fitness.SLOW_DISK && !areOthersMajority(true, nowNanos))

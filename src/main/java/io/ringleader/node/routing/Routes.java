@@ -100,8 +100,8 @@ public final class Routes {
     }
 
     /**
-     * Called when a batch is sent again. The search moves to the next node only after this node was asked, and it
-     * outlasts the batch. So it leaves out no node, however short the command timeout is.
+     * Called when a batch is sent again. The search moves on only after the router has asked its present
+     * candidate, and the next batch continues it. So even with a short command timeout, it leaves out no node.
      */
     void onRetry(int partition, int target) {
         if (target == outsider(partition)) {

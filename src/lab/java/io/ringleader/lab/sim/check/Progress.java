@@ -101,8 +101,8 @@ public final class Progress {
                 if (keepsUp || !(isOverloaded || isFilled) || isUnloaded) {
                     throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
                 }
-                // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many. Or a voter
-                // makes progress, but the log grows faster.
+                // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many. They are
+                // also too many if the log grows faster than a lagging voter receives it.
                 isUnloaded = true;
                 unload.run();
                 cluster.world().runUntil(() -> lagging().isEmpty(), boundMillis); // the probes are load, too
