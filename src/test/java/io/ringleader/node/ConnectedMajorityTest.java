@@ -6,6 +6,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.raft.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -308,6 +309,43 @@ class ConnectedMajorityTest {
         writers.forEach(SteadyWriter::reset);
         cluster.runMillis(30_000);
         assertServed(writers, ELECTION_MILLIS);
+    }
+
+    /** No single sync takes two election timeouts, but each write waits for two syncs of the leader. */
+    @Test
+    void aLeaderGivesWayIfItsWritesQueueForItsDisk() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int leader = cluster.leaderOf(0);
+        int far = cluster.otherThan(leader);
+        cut(cluster, leader, far);
+        cluster.syncDelay(leader, 800);
+        List<SteadyWriter> writers = writers(cluster, List.of(far, cluster.otherThan(leader, far)), 20);
+        cluster.runMillis(10 * ELECTION_MILLIS);
+        writers.forEach(SteadyWriter::reset);
+        cluster.runMillis(30_000);
+        assertServed(writers, ELECTION_MILLIS);
+    }
+
+    /** The leader keeps sending a snapshot that never arrives, so the voter looks as if it were catching up. */
+    @Test
+    void aLeaderWithASlowDiskDoesNotWaitForAnUnreachableVoterToCatchUp() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.snapshotLogBytes = 4_096;
+        });
+        int leader = cluster.leaderOf(0);
+        int far = cluster.otherThan(leader);
+        cluster.kill(far);
+        OneThreadCluster.setKeys(cluster.client(leader), 500, i -> "v".repeat(1_000));
+        cluster.start(far);
+        cluster.runUntil(
+                () -> cluster.raft(leader).followers().stream().anyMatch(each -> each.sync() == Progress.State.SNAPSHOT),
+                5_000,
+                "the leader sends a snapshot");
+        cut(cluster, leader, far);
+        cluster.syncDelay(leader, 3 * ELECTION_MILLIS);
+        new SteadyWriter(cluster, leader, 0, 20);
+        cluster.runUntil(() -> cluster.leaderOf(0) != leader, 10 * ELECTION_MILLIS, "the leader gives way");
     }
 
     /** A transfer would fail: the leader takes writes again before the vote of its successor is on disk. */

@@ -89,7 +89,7 @@ final class HealthReports {
         return last == null || nowNanos - last.atNanos() >= VALID_NANOS ? Health.SOUND : last.health();
     }
 
-    private boolean isConnected(int node) {
+    boolean isConnected(int node) {
         return node == self || others.isConnected(node);
     }
 

@@ -168,6 +168,7 @@ final class Leadership {
 
     private boolean isFilled(long voter) {
         return raft.matchIndex(voter) < awaitedIndex
+                && health.isConnected(Servers.nodeOf(voter))
                 && raft.followers().stream()
                         .anyMatch(follower -> follower.server() == voter && follower.sync() != Progress.State.PROBE);
     }
