@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Progress;
+import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -187,6 +188,44 @@ class ConnectedMajorityTest {
             cluster.runMillis(40_000);
             assertServed(writers, 10 * (300 + 700));
         }
+    }
+
+    /** A vote waits for two syncs, because the disk is busy with other partitions. */
+    @Test
+    void aCandidateWaitsForAVoteThatTakesLongerThanTenTimeouts() {
+        OneThreadCluster cluster = twoVotersWithSyncsOf(2_500, 4);
+        List<SteadyWriter> writers = writers(cluster, cluster.nodes().stream().filter(cluster::isUp).toList(), 20);
+        cluster.runMillis(150_000);
+        assertServed(writers, 35 * 300 + 15 * 2_500);
+    }
+
+    /** Under every leader, some entries need more than 20 timeouts. */
+    @Test
+    void leadersStopSteppingDownWhileAllDisksStaySlow() {
+        OneThreadCluster cluster = twoVotersWithSyncsOf(2_300, 2);
+        int node = cluster.nodes().stream().filter(cluster::isUp).findFirst().orElseThrow();
+        cluster.runMillis(150_000);
+        List<Long> terms = cluster.rafts(node).values().stream().map(Raft::term).toList();
+        cluster.runMillis(150_000);
+        assertThat(cluster.rafts(node).values()).map(Raft::term).isEqualTo(terms);
+    }
+
+    /** Returns a cluster with an election timeout of 300 ms, with busy clients, and with a leader that has just died. */
+    private static OneThreadCluster twoVotersWithSyncsOf(long syncMillis, int partitions) {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = partitions;
+            options.electionTimeoutMillis = 300;
+            options.commandTimeoutMillis = 60_000;
+            options.snapshotLogBytes = 4_096;
+        });
+        int leader = cluster.leaderOf(0);
+        List<Integer> others =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        others.forEach(node -> cluster.syncDelay(node, syncMillis));
+        writers(cluster, others, 20);
+        cluster.runMillis(10_000);
+        cluster.kill(leader);
+        return cluster;
     }
 
     /** An idle node writes nothing, so it cannot notice that its disk hangs. It may lead until the next write. */

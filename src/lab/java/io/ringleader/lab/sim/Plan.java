@@ -167,9 +167,9 @@ final class Plan {
             cluster.loadMaxMillis = pick(random, 0, 0, 300, 5_000);
             cluster.lookUpMillis =
                     pick(random, 0, 0, 0, 0, 500, ALL_LOOK_UPS_MILLIS) / (cluster.nodes + cluster.spares);
-            syncMillis = heapBytes > 0 ? 0 : pick(random, 0, 0, 0, 0, 0, 50, 120, 700, 1_100);
-            if (syncMillis
-                    > 0) { // with one small entry for each sync, even a healthy cluster would fall behind for ever
+            int slowestMillis = pick(random, 1_100, (5 + random.nextInt(5)) * (int) cluster.electionTimeoutMillis);
+            syncMillis = heapBytes > 0 ? 0 : pick(random, 0, 0, 0, 0, 0, 50, 120, 700, slowestMillis);
+            if (syncMillis > 0) { // with one small entry for each sync, even a healthy cluster would fall behind
                 cluster.maxInflightMessages = 1_024;
                 cluster.maxAppendBytes = 64 << 10;
             }

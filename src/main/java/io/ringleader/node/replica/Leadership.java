@@ -45,7 +45,7 @@ final class Leadership {
     private long awaitedIndex;
 
     private long awaitedSinceNanos;
-    /** How often this replica has stepped down since it last committed an entry as a leader, at most 2. */
+    /** How often this replica has stepped down since it last committed an entry with fast voters, at most 2. */
     private int stepDowns;
 
     private long roleSinceNanos;
@@ -106,7 +106,8 @@ final class Leadership {
 
     /**
      * Returns the action to run when the vote is on disk. The other voters then get twice the time that this vote has
-     * taken. Their disks may be even slower, so a candidate that has failed before adds 2, 4, 8 election timeouts.
+     * taken. Their disks may be even slower, so a candidate that has failed before adds up to 16 election timeouts.
+     * The limit is the time of two syncs of the slowest working disk.
      */
     Runnable onVote(Clock clock) {
         long votedNanos = clock.monotonicNanos();
@@ -116,7 +117,7 @@ final class Leadership {
             long nowNanos = clock.monotonicNanos();
             int timeouts = raft.role() == Role.CANDIDATE && candidacies > 1 ? 1 << Math.min(candidacies - 1, 4) : 0;
             long waitNanos = 2 * (nowNanos - votedNanos) + timeouts * times.electionTimeoutMinNanos();
-            noCampaignBeforeNanos = nowNanos + Math.min(waitNanos, times.diskHangsNanos());
+            noCampaignBeforeNanos = nowNanos + Math.min(waitNanos, 2 * times.diskHangsNanos());
         };
     }
 
@@ -140,7 +141,7 @@ final class Leadership {
     private void stepDownIfStuck(long nowNanos) {
         boolean hangs = health.own().syncs() == Health.Syncs.HANGING;
         if (!hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex) {
-            stepDowns = awaitedIndex > 0 ? 0 : stepDowns;
+            stepDowns = stepDowns > 0 && awaitedIndex > 0 && areOthersMajority(true, nowNanos) ? 0 : stepDowns;
             awaitedIndex = raft.lastIndex();
             awaitedSinceNanos = nowNanos;
         } else if (!areOthersMajority(false, nowNanos)) {
