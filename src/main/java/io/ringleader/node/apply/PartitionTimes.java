@@ -3,6 +3,7 @@ package io.ringleader.node.apply;
 import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
+import io.ringleader.store.CommandBatch;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -41,7 +42,9 @@ public final class PartitionTimes {
     private record Look(long monotonicNanos, long passedNanos) {}
 
     /** The time of a partition at one moment, and how long the process had run at that moment. */
-    private record Stamp(long timeMillis, long passedMillis) {
+    public record Stamp(long timeMillis, long passedMillis) {
+        public static final Stamp NONE = new Stamp(0, 0);
+
         long timeMillis(long nowPassedMillis) {
             return timeMillis + nowPassedMillis - passedMillis;
         }
@@ -76,6 +79,11 @@ public final class PartitionTimes {
         return entry.type() == EntryType.COMMANDS && entry.length() > 0;
     }
 
+    /** Returns the stamp of an entry that has just arrived. */
+    public Stamp arrived(Entry entry) {
+        return new Stamp(CommandBatch.timeMillis(entry.bytes(), entry.offset()), passedMillis());
+    }
+
     /** Returns how long this process has run. */
     public long passedMillis() {
         return passedNanos() / Clock.NANOS_PER_MILLI;
@@ -98,15 +106,16 @@ public final class PartitionTimes {
      * hold would end as soon as node 2 leads.
      *
      * @param stampMillis the highest stamp that the partition has applied
-     * @param arrivedMillis the {@link #passedMillis} when the entry or a later one arrived in the log of this node; 0
-     *     if the entry is older than this process. Suppose the leader dies, and its last entry is applied only after an
-     *     election of 2 s. If the time continued from the moment of applying, each such election would lose 2 s
+     * @param arrived the last stamp that has arrived in the log of this node, which may be of a later entry. Suppose the
+     *     leader dies, and its last entry is applied only after an election of 2 s. If the time continued from the
+     *     moment of applying, each such election would lose 2 s
      * @param ownStamp whether this node has stamped the entry as the leader. If so, the time of the partition has moved
      *     on since then, and must not go back to the stamp. Otherwise the stamp is the best time that this node knows
      */
-    void applied(int partition, long stampMillis, long arrivedMillis, boolean ownStamp) {
+    void applied(int partition, long stampMillis, Stamp arrived, boolean ownStamp) {
         if (!ownStamp || stampMillis > stamps.get(partition).timeMillis(passedMillis())) {
-            stamps.set(partition, new Stamp(Math.max(BEGIN_MILLIS, stampMillis), arrivedMillis));
+            long timeMillis = Math.max(BEGIN_MILLIS, Math.max(stampMillis, arrived.timeMillis));
+            stamps.set(partition, new Stamp(timeMillis, arrived.passedMillis));
         }
     }
 

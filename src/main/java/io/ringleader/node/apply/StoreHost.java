@@ -306,15 +306,15 @@ public final class StoreHost {
         itemHeapBytes = bytes;
     }
 
-    /** @param arrivedMillis see {@link PartitionTimes#applied} */
-    public void apply(int partition, List<Committed> committed, long arrivedMillis) {
+    /** @param arrived see {@link PartitionTimes#applied} */
+    public void apply(int partition, List<Committed> committed, PartitionTimes.Stamp arrived) {
         Slot slot = slots.get(partition);
         long itemsBefore = slot.store.itemCount();
         long bytesBefore = slot.store.usedBytes();
         for (Committed each : committed) {
             apply(partition, slot, each);
             if (PartitionTimes.hasStamp(each.entry())) {
-                times.applied(partition, slot.store.stateTimeMillis(), arrivedMillis, each.pending() != null);
+                times.applied(partition, slot.store.stateTimeMillis(), arrived, each.pending() != null);
             }
             compare(partition, slot.store, committed);
         }

@@ -140,13 +140,14 @@ final class Leadership {
      */
     private void stepDownIfStuck(long nowNanos) {
         boolean hangs = health.own().syncs() == Health.Syncs.HANGING;
+        int doublings = health.own().syncs() == Health.Syncs.SLOW ? 2 : stepDowns;
         if (!hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex) {
             stepDowns = stepDowns > 0 && awaitedIndex > 0 && areOthersMajority(true, nowNanos) ? 0 : stepDowns;
             awaitedIndex = raft.lastIndex();
             awaitedSinceNanos = nowNanos;
         } else if (!areOthersMajority(false, nowNanos)) {
             awaitedSinceNanos = nowNanos;
-        } else if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), stepDowns)) {
+        } else if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), doublings)) {
             Marks.reached("a leader that cannot commit steps down");
             raft.resign("could not store and commit entry " + awaitedIndex + " in time", nowNanos);
             noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, 0);

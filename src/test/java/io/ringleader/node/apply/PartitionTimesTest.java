@@ -33,7 +33,7 @@ class PartitionTimesTest {
 
     @Test
     void timeGoesOnFromTheLastStamp() {
-        times.applied(0, STAMP, times.passedMillis(), false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
         pass(90_500);
         assertThat(times.millis(0)).isEqualTo(STAMP + 90_500);
         assertThat(times.millis(1)).isEqualTo(PartitionTimes.BEGIN_MILLIS + 90_500);
@@ -41,30 +41,30 @@ class PartitionTimesTest {
 
     @Test
     void theWallClockDoesNotMatter() {
-        times.applied(0, STAMP, times.passedMillis(), false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
         wallMillis += 7_200_000;
         assertThat(times.millis(0)).isEqualTo(STAMP);
     }
 
     @Test
     void aStampOfAnotherLeaderCountsEvenIfItIsEarlier() {
-        times.applied(0, STAMP, times.passedMillis(), false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
         pass(10_000);
-        times.applied(0, STAMP + 9_000, times.passedMillis(), false);
+        times.applied(0, STAMP + 9_000, new PartitionTimes.Stamp(0, times.passedMillis()), false);
         assertThat(times.millis(0)).isEqualTo(STAMP + 9_000);
     }
 
     @Test
     void aLeaderDoesNotLoseTheTimeItsEntryTook() {
-        times.applied(0, STAMP, times.passedMillis(), false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
         pass(10_000);
-        times.applied(0, STAMP + 9_000, times.passedMillis(), true);
+        times.applied(0, STAMP + 9_000, new PartitionTimes.Stamp(0, times.passedMillis()), true);
         assertThat(times.millis(0)).isEqualTo(STAMP + 10_000);
     }
 
     @Test
     void aJumpOfTheMonotonicClockCountsForThreeSeconds() {
-        times.applied(0, STAMP, times.passedMillis(), false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
         monotonicMillis += 3_600_000;
         assertThat(times.millis(0)).isEqualTo(STAMP + 3_000);
         times.look();
@@ -76,7 +76,14 @@ class PartitionTimesTest {
     void timeGoesOnFromTheArrivalOfAnEntryEvenIfItIsAppliedLater() {
         long arrivedMillis = times.passedMillis();
         pass(2_000);
-        times.applied(0, STAMP, arrivedMillis, false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(0, arrivedMillis), false);
         assertThat(times.millis(0)).isEqualTo(STAMP + 2_000);
+    }
+
+    @Test
+    void timeDoesNotGoBackWhenAnOldEntryIsAppliedAfterNewerEntriesHaveArrived() {
+        pass(20_000);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(STAMP + 20_000, times.passedMillis()), false);
+        assertThat(times.millis(0)).isEqualTo(STAMP + 20_000);
     }
 }

@@ -165,7 +165,7 @@ public final class StoreHostSchedule {
                     new Committed(new Entry(submitted, TERM, EntryType.COMMANDS, told.payload()), told.pending()));
         }
         if (!committed.isEmpty()) {
-            onStoreLoop(() -> host.apply(PARTITION, committed, host.times.passedMillis()));
+            onStoreLoop(() -> host.apply(PARTITION, committed, new PartitionTimes.Stamp(0, host.times.passedMillis())));
         }
     }
 
