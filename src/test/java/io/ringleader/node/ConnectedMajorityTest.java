@@ -194,7 +194,8 @@ class ConnectedMajorityTest {
     @Test
     void aCandidateWaitsForAVoteThatTakesLongerThanTenTimeouts() {
         OneThreadCluster cluster = twoVotersWithSyncsOf(2_500, 4);
-        List<SteadyWriter> writers = writers(cluster, cluster.nodes().stream().filter(cluster::isUp).toList(), 20);
+        List<SteadyWriter> writers =
+                writers(cluster, cluster.nodes().stream().filter(cluster::isUp).toList(), 20);
         cluster.runMillis(150_000);
         assertServed(writers, 35 * 300 + 15 * 2_500);
     }
@@ -378,7 +379,8 @@ class ConnectedMajorityTest {
         OneThreadCluster.setKeys(cluster.client(leader), 500, i -> "v".repeat(1_000));
         cluster.start(far);
         cluster.runUntil(
-                () -> cluster.raft(leader).followers().stream().anyMatch(each -> each.sync() == Progress.State.SNAPSHOT),
+                () -> cluster.raft(leader).followers().stream()
+                        .anyMatch(each -> each.sync() == Progress.State.SNAPSHOT),
                 5_000,
                 "the leader sends a snapshot");
         cut(cluster, leader, far);

@@ -133,7 +133,9 @@ final class PutBack implements Callable<Integer> {
 
     private static ProcessBuilder simulate(String classPath, String option, String value) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return new ProcessBuilder(java, "-Xmx2g", "-cp", classPath, "io.ringleader.cli.Main", "simulate", option, value)
+        String main = "io.ringleader.cli.Main";
+        return new ProcessBuilder(
+                        java, "-Xmx4g", "-XX:+UseParallelGC", "-cp", classPath, main, "simulate", option, value)
                 .redirectErrorStream(true);
     }
 

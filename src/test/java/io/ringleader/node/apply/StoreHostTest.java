@@ -78,7 +78,8 @@ class StoreHostTest {
             byte[] batch = Command.batch(1, 1, firstIndex + i, List.of(Command.set("k" + i, "v".repeat(10_000))));
             byte[] payload = CommandBatch.stamp(batch, 0, batch.length, world.wallMillis(), 1 << 30, 10_000);
             Entry entry = new Entry(firstIndex + i, 1, EntryType.COMMANDS, payload);
-            storeLoop.execute(() -> host.apply(0, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis())));
+            storeLoop.execute(() -> host.apply(
+                    0, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis())));
             world.runMillis(1);
         }
     }
@@ -109,7 +110,8 @@ class StoreHostTest {
 
     private void applyFirst(int partition, byte[] batch) {
         Entry entry = new Entry(1, 1, EntryType.COMMANDS, Command.stamped(batch, world.wallMillis()));
-        host.apply(partition, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis()));
+        host.apply(
+                partition, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis()));
     }
 
     @Test
