@@ -229,6 +229,26 @@ class ConnectedMajorityTest {
         return cluster;
     }
 
+    /** The leader can commit nothing meanwhile, and steps down several times. */
+    @Test
+    void aVoterThatIsNeededForTheMajorityReceivesASnapshotThatTakesMinutes() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.snapshotLogBytes = 4_096;
+            options.snapshotChunkBytes = 512;
+        });
+        int leader = cluster.leaderOf(0);
+        int lagging = cluster.otherThan(leader);
+        cluster.kill(lagging);
+        OneThreadCluster.setKeys(cluster.client(leader), 500, i -> "v".repeat(1_000));
+        cluster.kill(cluster.otherThan(leader, lagging));
+        cluster.diskDelay(lagging, 200_000_000);
+        cluster.start(lagging);
+        new SteadyWriter(cluster, leader, 0, 20);
+        long lastIndex = cluster.raft(leader).lastIndex();
+        cluster.runUntil(() -> cluster.raft(leader).commitIndex() > lastIndex, 300_000, "the leader commits");
+    }
+
     /** An idle node writes nothing, so it cannot notice that its disk hangs. It may lead until the next write. */
     @Test
     void anIdleLeaderWhoseDiskHangsServesTheNextWriteAndIsReplaced() {

@@ -2,7 +2,6 @@ package io.ringleader.lab.sim;
 
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The kinds of disk faults that a simulation injects. A node can notice each of these faults, at once or at its next
@@ -75,13 +74,11 @@ public enum DiskFault {
                 yield true;
             }
             case FAILED_WRITE -> {
-                AtomicBoolean done = new AtomicBoolean();
-                disk.faults().failWrites(access -> isSegment(access.path()) && !done.getAndSet(true));
+                disk.faults().failWrites(DiskFaults.once(access -> isSegment(access.path())));
                 yield true;
             }
             case FAILED_SYNC -> {
-                AtomicBoolean done = new AtomicBoolean();
-                disk.faults().failSyncs(path -> isSegment(path) && !done.getAndSet(true));
+                disk.faults().failSyncs(DiskFaults.once(DiskFault::isSegment));
                 yield true;
             }
         };

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -60,6 +61,12 @@ public final class DiskFaults {
     DiskFaults(Random random) {
         this.random = random;
         clear();
+    }
+
+    /** Returns a condition that holds only the first time that the given condition holds. */
+    public static <T> Predicate<T> once(Predicate<T> condition) {
+        AtomicBoolean hasHeld = new AtomicBoolean();
+        return each -> condition.test(each) && !hasHeld.getAndSet(true);
     }
 
     /** Cancels all planned faults. Bytes that are already damaged stay damaged. */

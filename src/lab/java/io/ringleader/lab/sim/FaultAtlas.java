@@ -7,15 +7,12 @@ import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.DamagedFiles;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -37,17 +34,6 @@ import java.util.stream.IntStream;
  * causes such a loss, see {@code docs/verification.md}.
  */
 public final class FaultAtlas {
-    /** The parts of a replica that can be damaged. */
-    public enum Part {
-        /** Entries, terms and votes, which share one log. */
-        LOG_AND_VOTES,
-        SNAPSHOT,
-        /** The whole replica, which was lost with its disk. */
-        ALL
-    }
-
-    private static final String SNAPSHOTS = "snapshots/";
-
     /**
      * The newest configuration that is known to be committed. {@code index} is the commit index of the replica that had
      * this configuration.
@@ -130,54 +116,12 @@ public final class FaultAtlas {
      * the current voters, and also for the replicas in each ring that operators want to put into force.
      */
     public boolean isEnough(Set<Integer> nodes) {
-        if (!mayBearAllWanted(nodes::contains)) {
-            return false;
-        }
-        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
-            if (!isEnough(partition, nodes::contains)) {
-                return false;
-            }
-        }
-        return true;
+        return mayBearAllWanted(nodes::contains)
+                && IntStream.range(0, cluster.config().partitions())
+                        .allMatch(partition -> isEnough(partition, nodes::contains));
     }
 
     // ---- what is damaged
-
-    /**
-     * Returns the damaged or missing parts of the partition's replicas, by node. Nodes with an undamaged replica are
-     * not in the map.
-     */
-    public SortedMap<Integer, Set<Part>> damaged(int partition) {
-        SortedMap<Integer, Set<Part>> damaged = new TreeMap<>();
-        for (List<Long> half : halves(partition)) {
-            for (long server : half) {
-                Set<Part> parts = parts(partition, server);
-                if (!parts.isEmpty()) {
-                    damaged.put(Servers.nodeOf(server), parts);
-                }
-            }
-        }
-        return damaged;
-    }
-
-    private Set<Part> parts(int partition, long server) {
-        if (!isThere(partition, server)) {
-            return EnumSet.of(Part.ALL);
-        }
-        Set<Part> parts = EnumSet.noneOf(Part.class);
-        MemoryDisk disk = cluster.disk(Servers.nodeOf(server));
-        if (disk.isAboutToLie()) {
-            parts.add(Part.LOG_AND_VOTES);
-        }
-        for (Damage damage : damages(disk)) {
-            if (!damage.path().startsWith(SNAPSHOTS)) {
-                parts.add(Part.LOG_AND_VOTES);
-            } else if (damage.path().startsWith(SNAPSHOTS + partition + "/")) {
-                parts.add(Part.SNAPSHOT);
-            }
-        }
-        return parts;
-    }
 
     private boolean isThere(int partition, long server) {
         int node = Servers.nodeOf(server);
@@ -191,22 +135,17 @@ public final class FaultAtlas {
      */
     private boolean isReadable(int node) {
         MemoryDisk disk = cluster.disk(node);
-        return !disk.isAboutToLie() && damages(disk).isEmpty();
-    }
-
-    /**
-     * Returns the damage of the disk, except in files that the node has set aside. Nobody needs these files any more.
-     */
-    private static List<Damage> damages(MemoryDisk disk) {
-        return disk.damages().stream()
-                .filter(damage -> !DamagedFiles.isSetAside(damage.path()))
-                .toList();
+        return !disk.isAboutToLie()
+                && disk.damages().stream().allMatch(damage -> DamagedFiles.isSetAside(damage.path()));
     }
 
     /** Returns whether the disk of the node still has everything that the node has promised to keep. */
     public boolean isWhole(int node) {
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
-            if (damaged(partition).containsKey(node)) {
+            int of = partition;
+            if (halves(partition).stream()
+                    .flatMap(List::stream)
+                    .anyMatch(server -> Servers.nodeOf(server) == node && !isThere(of, server))) {
                 return false;
             }
         }
@@ -265,18 +204,13 @@ public final class FaultAtlas {
         return true;
     }
 
-    /** Returns whether the fault may hit the node now. */
-    public boolean mayHit(int node, DiskFault fault) {
-        return !fault.costsState() || mayDamage(node);
-    }
-
     /**
      * Lets the fault hit the disk of the node, if that is allowed.
      *
      * @return whether the fault happens now, or will happen at the next read, write or sync that it can hit
      */
     public boolean strike(int node, DiskFault fault, Random random) {
-        boolean hit = mayHit(node, fault) && fault.strike(cluster.disk(node), random);
+        boolean hit = (!fault.costsState() || mayDamage(node)) && fault.strike(cluster.disk(node), random);
         if (hit) {
             cluster.note("the disk of node " + node + " has the fault " + fault);
             cluster.mayFail(node);

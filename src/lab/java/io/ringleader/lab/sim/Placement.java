@@ -11,28 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Checks whether every replica is on a node where the ring in force wants it. */
-final class Placement {
-    private static final long PAUSE_MILLIS = 100;
-
-    private final SimCluster cluster;
-
-    Placement(SimCluster cluster) {
-        this.cluster = cluster;
-    }
-
-    void await(long maxMillis) {
-        long deadlineMillis = cluster.nowMillis() + maxMillis;
-        String difference = difference();
-        while (!difference.isEmpty()) {
-            if (cluster.nowMillis() >= deadlineMillis) {
-                throw cluster.failure("The replicas are not where the ring wants them: " + difference, null);
-            }
-            cluster.runMillis(PAUSE_MILLIS);
-            difference = difference();
-        }
-    }
-
-    private String difference() {
+record Placement(SimCluster cluster) {
+    String difference() {
         RingRecord inForce = cluster.ring();
         Ring ring = inForce.ring();
         for (int node : cluster.nodes()) {

@@ -5,28 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Compares the contents of all replicas by the digests that the nodes report. */
-final class Replicas {
-    private static final long PAUSE_MILLIS = 100;
+record Replicas(SimCluster cluster) {
     private static final long DIGESTS_MILLIS = 10_000;
-
-    private final SimCluster cluster;
-
-    Replicas(SimCluster cluster) {
-        this.cluster = cluster;
-    }
-
-    void awaitEqual(long maxMillis) {
-        long deadlineMillis =
-                cluster.nowMillis() + maxMillis + 2 * cluster.options().slowWorkMillis();
-        String difference;
-        do {
-            cluster.runMillis(PAUSE_MILLIS);
-            difference = difference();
-        } while (!difference.isEmpty() && cluster.nowMillis() < deadlineMillis);
-        if (!difference.isEmpty()) {
-            throw cluster.failure("The replicas stay different: " + difference, null);
-        }
-    }
 
     /** Describes the replicas of all nodes that are up, one in each line. */
     @Override
@@ -41,7 +21,7 @@ final class Replicas {
         return text.toString();
     }
 
-    private String difference() {
+    String difference() {
         SortedMap<String, String> first = new TreeMap<>();
         for (int id : cluster.nodes()) {
             for (Map.Entry<String, String> digest : digests(id).entrySet()) {

@@ -2,13 +2,9 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
-import io.ringleader.net.Connection;
-import io.ringleader.net.ConnectionHandler;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /** A process that an operator has started by mistake: on another machine, with the id of a node. */
 public final class SecondProcess {
@@ -60,28 +56,9 @@ public final class SecondProcess {
 
     /** Sends the text as a client whose answers no check sees. */
     public void send(String text) {
-        VirtualProcess clients = cluster.clients();
-        clients.network(clients.loop("client", 0), Long.MAX_VALUE)
-                .connect(
-                        machine.config.node(machine.id).orElseThrow().client().toSocketAddress(),
-                        new ConnectionHandler() {
-                            @Override
-                            public void onOpen(Connection connection) {
-                                connection.write(text.getBytes(StandardCharsets.US_ASCII), 0, text.length());
-                            }
-
-                            @Override
-                            public int onBytes(ByteBuffer in) {
-                                in.position(in.limit());
-                                return 0;
-                            }
-
-                            @Override
-                            public void onOutputDrained() {}
-
-                            @Override
-                            public void onClosed(String reason) {}
-                        });
+        cluster.clientHost()
+                .client(machine.config.node(machine.id).orElseThrow(), 0, TextClient.Listener.NONE, false)
+                .sendOnly(text);
     }
 
     public void kill() {

@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -41,6 +42,9 @@ public class SimCluster implements Target {
     private static final long EQUAL_REPLICAS_MILLIS = 20_000;
     private static final long CONNECTED_MILLIS = 10_000;
     private static final long PLACEMENT_MILLIS = 60_000;
+    /** No multiple of a heartbeat, so that the looks do not all meet a periodic task. */
+    private static final long LOOK_MILLIS = 73;
+
     private static final int NOTES_MAX = 300;
     /** The host of all clients. */
     public static final String CLIENTS = "clients";
@@ -159,7 +163,7 @@ public class SimCluster implements Target {
         if (reason.isPresent()) {
             note("node " + machine.id + " has set its files aside: " + reason.get());
             if (!machine.isExcused()) {
-                throw failure("Node " + machine.id + " has given up files that were good", null);
+                throw failure("Node " + machine.id + " has given up files that were good");
             }
             observers.forEach(NodeObserver::damageSetAside);
         }
@@ -441,7 +445,7 @@ public class SimCluster implements Target {
         long changes = disk(id).changes();
         mayFail(id);
         if (start(id) || disk(id).changes() != changes) {
-            throw failure("Node " + id + " was to refuse to start", null);
+            throw failure("Node " + id + " was to refuse to start");
         }
         machines.get(id).mayFail = false;
         machines.get(id).refusals = 0;
@@ -664,7 +668,18 @@ public class SimCluster implements Target {
 
     public void runUntil(BooleanSupplier condition, long maxMillis, String what) {
         if (!world.runUntil(condition, maxMillis)) {
-            throw failure("It did not come true within " + maxMillis + " ms that " + what, null);
+            throw failure("It did not come true within " + maxMillis + " ms that " + what);
+        }
+    }
+
+    /** Runs until {@code wrong} returns an empty text. Fails with its last text if the time is over first. */
+    void awaitNone(String check, Supplier<String> wrong, long maxMillis) {
+        long deadlineMillis = nowMillis() + maxMillis;
+        for (String text = wrong.get(); !text.isEmpty(); text = wrong.get()) {
+            if (nowMillis() >= deadlineMillis) {
+                throw failure(check + text);
+            }
+            runMillis(LOOK_MILLIS);
         }
     }
 
@@ -696,7 +711,10 @@ public class SimCluster implements Target {
      * gives it. All nodes must be up.
      */
     public void awaitPlacement() {
-        new Placement(this).await(PLACEMENT_MILLIS + options.slowWorkMillis());
+        awaitNone(
+                "The replicas are not where the ring wants them: ",
+                new Placement(this)::difference,
+                PLACEMENT_MILLIS + options.slowWorkMillis());
     }
 
     /**
@@ -704,7 +722,11 @@ public class SimCluster implements Target {
      * be up.
      */
     public void awaitEqualReplicas() {
-        new Replicas(this).awaitEqual(EQUAL_REPLICAS_MILLIS);
+        runMillis(LOOK_MILLIS);
+        awaitNone(
+                "The replicas stay different: ",
+                new Replicas(this)::difference,
+                EQUAL_REPLICAS_MILLIS + 2 * options.slowWorkMillis());
     }
 
     /**
@@ -712,7 +734,10 @@ public class SimCluster implements Target {
      */
     public void requireNothingLeftBehind() {
         // This may take long: a transaction ends only when all participants are connected and know its outcome.
-        new Unfinished(this).awaitNone(2 * options.commandTimeoutMillis + CONNECTED_MILLIS + options.slowWorkMillis());
+        awaitNone(
+                "",
+                new Unfinished(this)::first,
+                2 * options.commandTimeoutMillis + CONNECTED_MILLIS + options.slowWorkMillis());
     }
 
     @Override

@@ -237,7 +237,7 @@ public final class Simulation {
         for (int node : cluster.nodes()) {
             TextClient client = cluster.client(node);
             if (DIFFERENCE.matcher(client.ask("stats raft")).find()) {
-                throw cluster.failure("Replicas differ: node " + node + " has found it", null);
+                throw cluster.failure("Replicas differ: node " + node + " has found it");
             }
             client.close();
         }
@@ -261,7 +261,7 @@ public final class Simulation {
         }
         for (int tries = 0; cluster.awaitLeaders().leaderOf(partition) != heir; tries++) {
             if (tries == TRANSFERS_MAX) {
-                throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition, null);
+                throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition);
             }
             cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, heir);
             cluster.world().runUntil(() -> cluster.leaderOf(partition) == heir, TRANSFER_MILLIS);

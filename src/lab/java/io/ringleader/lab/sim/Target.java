@@ -19,6 +19,10 @@ public interface Target {
         return client(node).repeatingReads(APPLYING_MILLIS);
     }
 
-    /** Returns the error that a client throws if it has received a wrong reply. The cause may be null. */
+    /** Returns the error that a client throws if it has received a wrong reply. */
+    default SimulationFailure failure(String what) {
+        return failure(what, null);
+    }
+
     SimulationFailure failure(String what, Throwable cause);
 }

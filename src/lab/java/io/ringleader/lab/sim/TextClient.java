@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** A memcached client of a {@link Target}: one connection that speaks the text protocol. */
 public final class TextClient implements ConnectionHandler {
@@ -17,6 +18,10 @@ public final class TextClient implements ConnectionHandler {
     public static final String LOST = "(connection lost)";
 
     private static final long REPEAT_MILLIS = 200;
+    private static final Pattern ITEM = Pattern.compile("VALUE (\\S+) (\\d+) \\d+(?: (\\d+))?\r\n(.*)\r\n");
+
+    /** @param casId null unless the command was {@code gets} */
+    public record Item(String key, String flags, String casId, String value) {}
 
     /** Observes a connection. */
     public interface Listener {
@@ -81,6 +86,24 @@ public final class TextClient implements ConnectionHandler {
     /** Returns a {@code set} command with its value. */
     public static String set(String key, int exptime, String value) {
         return "set " + key + " 0 " + exptime + " " + value.length() + "\r\n" + value;
+    }
+
+    /** Returns the request for a transaction of these commands, which must each end with a line end. */
+    public static String transaction(CharSequence commands) {
+        return "append ringleader:transaction 0 0 " + commands.length() + "\r\n" + commands;
+    }
+
+    /** Returns whether a command with this answer may or may not have taken effect. */
+    public static boolean isUnknown(String answer) {
+        return answer.equals(LOST) || answer.contains("outcome unknown");
+    }
+
+    /** Returns the items in the answer to a get. Their values must contain no line end. */
+    public static List<Item> items(String answer) {
+        return ITEM.matcher(answer)
+                .results()
+                .map(item -> new Item(item.group(1), item.group(2), item.group(3), item.group(4)))
+                .toList();
     }
 
     public void inform(Listener newListener) {
@@ -278,14 +301,8 @@ public final class TextClient implements ConnectionHandler {
                 return 0;
             }
             String line = input.substring(scanned, lineEnd);
-            if (line.startsWith("VALUE ")) {
-                int dataEnd = lineEnd + 2 + Integer.parseInt(line.split(" ")[3]) + 2;
-                if (input.length() < dataEnd) {
-                    return 0;
-                }
-                scanned = dataEnd;
-            } else if (line.startsWith("ITEMS ")) {
-                int dataEnd = lineEnd + 2 + Integer.parseInt(line.split(" ")[1]) + 2;
+            if (line.startsWith("VALUE ") || line.startsWith("ITEMS ")) {
+                int dataEnd = lineEnd + 2 + Integer.parseInt(line.split(" ")[line.startsWith("V") ? 3 : 1]) + 2;
                 if (input.length() < dataEnd) {
                     return 0;
                 }

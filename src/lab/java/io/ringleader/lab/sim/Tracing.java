@@ -8,7 +8,6 @@ import io.ringleader.lab.trace.TraceRecorder;
 import io.ringleader.raft.StepObserver;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -76,13 +75,7 @@ final class Tracing {
 
     /** Cancels the matching events of {@link #later}. */
     private void forgetLater(Predicate<TraceEvent> which) {
-        for (Iterator<List<TraceEvent>> each = later.values().iterator(); each.hasNext(); ) {
-            List<TraceEvent> events = each.next();
-            events.removeIf(which);
-            if (events.isEmpty()) {
-                each.remove();
-            }
-        }
+        later.values().forEach(events -> events.removeIf(which));
     }
 
     // ---- nodes and links
@@ -192,7 +185,7 @@ final class Tracing {
                 hasKey ? words[1] : "",
                 words.length > 2 ? words[0] + " " + shortened(words[2]) : words[0]));
         return answer -> {
-            boolean unknown = answer.equals(TextClient.LOST) || answer.startsWith("SERVER_ERROR outcome unknown");
+            boolean unknown = TextClient.isUnknown(answer);
             record(new TraceEvent.Completed(
                     nowNanos(), client, operation, TraceEvent.NOT_KNOWN, shortened(answer), unknown));
             asker.accept(answer);

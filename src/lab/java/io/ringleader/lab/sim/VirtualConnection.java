@@ -64,19 +64,13 @@ final class VirtualConnection implements Connection, Keeper {
     private boolean endSent;
     private boolean closed;
 
-    VirtualConnection(
-            VirtualWorld world,
-            VirtualProcess process,
-            Loop loop,
-            long outputMaxBytes,
-            String remoteAddress,
-            Supplier<ConnectionHandler> handlers) {
+    VirtualConnection(VirtualWorld world, VirtualWorld.Endpoint end, String remoteAddress) {
         this.world = world;
-        this.process = process;
-        this.loop = loop;
-        this.outputMaxBytes = outputMaxBytes;
         this.remoteAddress = remoteAddress;
-        this.handlers = handlers;
+        process = end.process();
+        loop = end.loop();
+        outputMaxBytes = end.outputMaxBytes();
+        handlers = end.handlers();
     }
 
     void join(VirtualConnection otherEnd) {
@@ -320,19 +314,14 @@ final class VirtualConnection implements Connection, Keeper {
     }
 
     private void sendEnd() {
-        if (!endSent && halfClosed && !closing) {
+        if (!endSent) {
             endSent = true;
             arrive(other::receiveEnd);
+        }
+        if (closing && inputEnded) {
+            close("this side had said all");
         } else if (closing) {
-            if (!endSent) {
-                endSent = true;
-                arrive(other::receiveEnd);
-            }
-            if (inputEnded) {
-                close("this side had said all");
-            } else {
-                loop.schedule(LINGER_NANOS, () -> close("this side had said all"));
-            }
+            loop.schedule(LINGER_NANOS, () -> close("this side had said all"));
         }
     }
 

@@ -1,14 +1,10 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.lab.trace.TraceEvent.LinkState;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
-/**
- * The state of every link of a {@link VirtualWorld}, separately for each direction. Hosts are numbered in the order in
- * which they appear.
- */
+/** The state of every link of a {@link VirtualWorld}, separately for each direction. */
 final class VirtualLinks {
     /** Is notified when one direction of a link is cut, mended after a cut, or clogged. */
     interface Watcher {
@@ -16,74 +12,39 @@ final class VirtualLinks {
         void linkChanged(String from, String to, LinkState state, long untilNanos);
     }
 
-    private final Map<String, Integer> numbers = new TreeMap<>();
-    private boolean[][] cut = new boolean[0][0];
-    private long[][] clogUntilNanos = new long[0][0];
-    private Watcher watcher = (from, to, state, untilNanos) -> {};
-
-    void watch(Watcher newWatcher) {
-        watcher = newWatcher;
+    static final class Link {
+        boolean isCut;
+        long clogUntilNanos;
+        int packetMaxBytes = Integer.MAX_VALUE;
+        /** Whether a firewall resets and refuses all connections, although both processes run. */
+        boolean rejects;
     }
 
-    int number(String host) {
-        Integer known = numbers.get(host);
-        if (known != null) {
-            return known;
-        }
-        int number = numbers.size();
-        numbers.put(host, number);
-        cut = Arrays.copyOf(cut, number + 1);
-        clogUntilNanos = Arrays.copyOf(clogUntilNanos, number + 1);
-        for (int from = 0; from <= number; from++) {
-            cut[from] = from == number ? new boolean[number + 1] : Arrays.copyOf(cut[from], number + 1);
-            clogUntilNanos[from] =
-                    from == number ? new long[number + 1] : Arrays.copyOf(clogUntilNanos[from], number + 1);
-        }
-        return number;
+    private final Map<String, Map<String, Link>> links = new LinkedHashMap<>();
+    Watcher watcher = (from, to, state, untilNanos) -> {};
+
+    Link of(String from, String to) {
+        return links.computeIfAbsent(from, first -> new LinkedHashMap<>()).computeIfAbsent(to, first -> new Link());
     }
 
-    void cut(String from, String to) {
-        int source = number(from);
-        int target = number(to);
-        if (!cut[source][target]) {
-            cut[source][target] = true;
-            watcher.linkChanged(from, to, LinkState.CUT, 0);
-        }
-    }
-
-    void mend(String from, String to) {
-        int source = number(from);
-        int target = number(to);
-        if (cut[source][target]) {
-            cut[source][target] = false;
-            watcher.linkChanged(from, to, LinkState.MENDED, 0);
+    void setCut(String from, String to, boolean isCut) {
+        if (of(from, to).isCut != isCut) {
+            of(from, to).isCut = isCut;
+            watcher.linkChanged(from, to, isCut ? LinkState.CUT : LinkState.MENDED, 0);
         }
     }
 
     void mendAll() {
-        for (String from : numbers.keySet()) {
-            for (String to : numbers.keySet()) {
-                mend(from, to);
-            }
-        }
-        for (long[] each : clogUntilNanos) {
-            Arrays.fill(each, 0);
-        }
-    }
-
-    boolean isCut(int from, int to) {
-        return cut[from][to];
+        links.forEach((from, targets) -> targets.forEach((to, link) -> {
+            setCut(from, to, false);
+            link.clogUntilNanos = 0;
+            link.rejects = false;
+        }));
     }
 
     /** Delays all packets from the first host to the second host until this time. */
     void clog(String from, String to, long untilNanos) {
-        int source = number(from);
-        int target = number(to);
-        clogUntilNanos[source][target] = untilNanos;
+        of(from, to).clogUntilNanos = untilNanos;
         watcher.linkChanged(from, to, LinkState.CLOGGED, untilNanos);
-    }
-
-    long clogUntilNanos(int from, int to) {
-        return clogUntilNanos[from][to];
     }
 }

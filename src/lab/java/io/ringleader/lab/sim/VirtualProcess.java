@@ -28,7 +28,7 @@ public final class VirtualProcess {
 
     private final VirtualWorld world;
     private final String host;
-    private final int hostNumber;
+
     private final LongUnaryOperator timers;
     private long standsStillUntilNanos;
     /** The events of this process that were due during a pause. They run when the pause ends. */
@@ -54,10 +54,10 @@ public final class VirtualProcess {
     /** What {@link #diskNanos} returned when this burst began. */
     private long diskNanosBefore;
 
-    VirtualProcess(VirtualWorld world, String host, int hostNumber, LongUnaryOperator timers) {
+    VirtualProcess(VirtualWorld world, String host, LongUnaryOperator timers) {
         this.world = world;
         this.host = host;
-        this.hostNumber = hostNumber;
+
         this.timers = timers;
     }
 
@@ -67,10 +67,6 @@ public final class VirtualProcess {
 
     public String host() {
         return host;
-    }
-
-    int hostNumber() {
-        return hostNumber;
     }
 
     /**
@@ -212,7 +208,7 @@ public final class VirtualProcess {
         return new Network() {
             @Override
             public void listen(InetSocketAddress address, Supplier<ConnectionHandler> handlers) {
-                world.listen(VirtualProcess.this, loop, address, outputMaxBytes, handlers);
+                world.listen(address, new VirtualWorld.Endpoint(VirtualProcess.this, loop, outputMaxBytes, handlers));
             }
 
             @Override
@@ -223,10 +219,9 @@ public final class VirtualProcess {
             @Override
             public void connect(InetSocketAddress address, ConnectionHandler handler) {
                 lookedUpNanos = Math.max(lookedUpNanos, world.elapsedNanos()) + lookUpNanos;
+                var dialler = new VirtualWorld.Endpoint(VirtualProcess.this, loop, outputMaxBytes, () -> handler);
                 world.at(
-                        lookedUpNanos - world.elapsedNanos(),
-                        VirtualProcess.this,
-                        () -> world.connect(VirtualProcess.this, loop, address, outputMaxBytes, handler));
+                        lookedUpNanos - world.elapsedNanos(), dialler.process(), () -> world.connect(address, dialler));
             }
         };
     }

@@ -6,7 +6,6 @@ import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.Network;
 import java.net.InetSocketAddress;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -45,22 +44,16 @@ public final class VirtualWorld implements Clock, World {
         }
     }
 
-    private record Listener(
-            VirtualProcess process, Loop loop, long outputMaxBytes, Supplier<ConnectionHandler> handlers) {}
+    /** One side of a connection that does not exist yet. */
+    record Endpoint(VirtualProcess process, Loop loop, long outputMaxBytes, Supplier<ConnectionHandler> handlers) {}
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final Map<InetSocketAddress, Listener> listeners = new HashMap<>();
+    private final Map<InetSocketAddress, Endpoint> listeners = new HashMap<>();
     private final Set<VirtualConnection> open = new LinkedHashSet<>();
     private final Set<VirtualConnection> stuck = new LinkedHashSet<>();
     private final VirtualLinks links = new VirtualLinks();
-    /** The size of the largest packet that can arrive, for each pair of hosts that has such a limit. */
-    private final Map<Set<Integer>, Integer> packetMaxBytes = new HashMap<>();
-
-    /** Pairs of hosts between which a firewall resets and refuses all connections, although their processes run. */
-    private final Set<Set<Integer>> rejecting = new HashSet<>();
-
-    /** The numbers of the hosts without power. */
-    private final BitSet unpowered = new BitSet();
+    /** The hosts without power. */
+    private final Set<String> unpowered = new HashSet<>();
 
     private final VirtualProcess everyone;
     private final Random random;
@@ -68,7 +61,6 @@ public final class VirtualWorld implements Clock, World {
     private long latencyMinNanos = MILLI;
     private long latencyMaxNanos = MILLI + 50_000;
     private final long startNanos;
-    private long nowNanos;
     private long elapsedNanos;
     private long nextSequence;
     private long traceHash;
@@ -92,7 +84,7 @@ public final class VirtualWorld implements Clock, World {
     public VirtualWorld(long seed, long startNanos) {
         random = new Random(seed);
         this.startNanos = startNanos;
-        nowNanos = startNanos;
+
         everyone = process("everywhere");
     }
 
@@ -102,7 +94,7 @@ public final class VirtualWorld implements Clock, World {
 
     @Override
     public long monotonicNanos() {
-        return nowNanos;
+        return startNanos + elapsedNanos;
     }
 
     /** Returns the time since the beginning. */
@@ -180,10 +172,7 @@ public final class VirtualWorld implements Clock, World {
      */
     @Override
     public boolean runUntil(BooleanSupplier condition, long maxMillis) {
-        return run(condition, elapsedNanos + maxMillis * MILLI);
-    }
-
-    private boolean run(BooleanSupplier condition, long untilNanos) {
+        long untilNanos = elapsedNanos + maxMillis * MILLI;
         boolean holds = condition.getAsBoolean();
         while (!holds && !events.isEmpty() && events.peek().atNanos() <= untilNanos) {
             Event event = events.poll();
@@ -214,10 +203,7 @@ public final class VirtualWorld implements Clock, World {
     }
 
     private void advanceTo(long nanos) {
-        if (nanos > elapsedNanos) {
-            nowNanos += nanos - elapsedNanos;
-            elapsedNanos = nanos;
-        }
+        elapsedNanos = Math.max(elapsedNanos, nanos);
     }
 
     private void trace(long what) {
@@ -245,7 +231,7 @@ public final class VirtualWorld implements Clock, World {
 
     /** @param timers converts the delay of a timer from the clock of the machine to true time */
     VirtualProcess process(String host, LongUnaryOperator timers) {
-        return new VirtualProcess(this, host, links.number(host), timers);
+        return new VirtualProcess(this, host, timers);
     }
 
     /** Creates a loop. All loops that this method creates are in the same process. */
@@ -280,7 +266,7 @@ public final class VirtualWorld implements Clock, World {
 
     /** Cuts the link from the first host to the second. The other direction still works. */
     public void cutLink(String from, String to) {
-        links.cut(from, to);
+        links.setCut(from, to, true);
     }
 
     /**
@@ -288,17 +274,16 @@ public final class VirtualWorld implements Clock, World {
      * packets of its connection wait.
      */
     public void loseLargePackets(String one, String other, int maxBytes) {
-        packetMaxBytes.put(Set.of(links.number(one), links.number(other)), maxBytes);
+        links.of(one, other).packetMaxBytes = maxBytes;
+        links.of(other, one).packetMaxBytes = maxBytes;
     }
 
     boolean loses(VirtualProcess from, VirtualProcess to, long bytes) {
-        return !packetMaxBytes.isEmpty()
-                && from != to
-                && bytes > packetMaxBytes.getOrDefault(Set.of(from.hostNumber(), to.hostNumber()), Integer.MAX_VALUE);
+        return bytes > links.of(from.host(), to.host()).packetMaxBytes;
     }
 
     public void mendLink(String from, String to) {
-        links.mend(from, to);
+        links.setCut(from, to, false);
         releaseStuck();
     }
 
@@ -310,26 +295,24 @@ public final class VirtualWorld implements Clock, World {
 
     public void mendAllLinks() {
         links.mendAll();
-        rejecting.clear();
+
         releaseStuck();
     }
 
     void watchLinks(VirtualLinks.Watcher watcher) {
-        links.watch(watcher);
+        links.watcher = watcher;
     }
 
     boolean isCut(VirtualProcess from, VirtualProcess to) {
         return everythingCut
-                || links.isCut(from.hostNumber(), to.hostNumber())
-                || unpowered.get(from.hostNumber())
-                || unpowered.get(to.hostNumber());
+                || links.of(from.host(), to.host()).isCut
+                || unpowered.contains(from.host())
+                || unpowered.contains(to.host());
     }
 
     /** A host without power is silent: it neither resets connections nor refuses new ones until it has power again. */
     void setPowered(String host, boolean powered) {
-        int number = links.number(host);
-        if (unpowered.get(number) == powered) {
-            unpowered.set(number, !powered);
+        if (powered ? unpowered.remove(host) : unpowered.add(host)) {
             releaseStuck();
         }
     }
@@ -341,7 +324,7 @@ public final class VirtualWorld implements Clock, World {
 
     /** Returns the shortest time from now until a packet can arrive; 0 or less if the link is not clogged. */
     long clogNanos(VirtualProcess from, VirtualProcess to) {
-        return links.clogUntilNanos(from.hostNumber(), to.hostNumber()) - elapsedNanos;
+        return links.of(from.host(), to.host()).clogUntilNanos - elapsedNanos;
     }
 
     void addStuck(VirtualConnection connection) {
@@ -358,31 +341,23 @@ public final class VirtualWorld implements Clock, World {
         }
     }
 
-    void listen(VirtualProcess process, Loop loop, InetSocketAddress address, long max, Supplier<ConnectionHandler> h) {
-        listeners.put(address, new Listener(process, loop, max, h));
+    void listen(InetSocketAddress address, Endpoint listener) {
+        listeners.put(address, listener);
     }
 
     void stopListening(VirtualProcess process, Loop loop) {
         listeners.values().removeIf(listener -> listener.process() == process && listener.loop() == loop);
     }
 
-    void connect(
-            VirtualProcess process,
-            Loop loop,
-            InetSocketAddress address,
-            long outputMaxBytes,
-            ConnectionHandler handler) {
-        at(latencyNanos(), null, () -> connectNow(process, loop, address, outputMaxBytes, handler, CONNECT_TRIES));
+    void connect(InetSocketAddress address, Endpoint dialler) {
+        at(latencyNanos(), null, () -> connectNow(address, dialler, CONNECT_TRIES));
     }
 
-    private void connectNow(
-            VirtualProcess process,
-            Loop loop,
-            InetSocketAddress address,
-            long outputMaxBytes,
-            ConnectionHandler handler,
-            int triesLeft) {
-        Listener listener = listeners.get(address);
+    private void connectNow(InetSocketAddress address, Endpoint dialler, int triesLeft) {
+        VirtualProcess process = dialler.process();
+        Loop loop = dialler.loop();
+        ConnectionHandler handler = dialler.handlers().get();
+        Endpoint listener = listeners.get(address);
         boolean cutOff = everythingCut
                 || (listener != null && (isCut(process, listener.process()) || isCut(listener.process(), process)));
         if (!process.isAlive()) {
@@ -393,13 +368,12 @@ public final class VirtualWorld implements Clock, World {
             return;
         }
         if (cutOff) {
-            at(
-                    CONNECT_AGAIN_NANOS,
-                    null,
-                    () -> connectNow(process, loop, address, outputMaxBytes, handler, triesLeft - 1));
+            at(CONNECT_AGAIN_NANOS, null, () -> connectNow(address, dialler, triesLeft - 1));
             return;
         }
-        if (listener == null || !listener.process().isAlive() || isRejected(process, listener.process())) {
+        if (listener == null
+                || !listener.process().isAlive()
+                || links.of(process.host(), listener.process().host()).rejects) {
             loop.execute(() -> {
                 handler.onRefused();
                 handler.onClosed("connection refused");
@@ -407,11 +381,8 @@ public final class VirtualWorld implements Clock, World {
             return;
         }
         connectionsMade++;
-        String dialler = "dialler:" + connectionsMade;
-        VirtualConnection dialling =
-                new VirtualConnection(this, process, loop, outputMaxBytes, address.toString(), () -> handler);
-        VirtualConnection accepting = new VirtualConnection(
-                this, listener.process(), listener.loop(), listener.outputMaxBytes(), dialler, listener.handlers());
+        VirtualConnection dialling = new VirtualConnection(this, dialler, address.toString());
+        VirtualConnection accepting = new VirtualConnection(this, listener, "dialler:" + connectionsMade);
         dialling.join(accepting);
         accepting.open();
         dialling.open();
@@ -432,9 +403,7 @@ public final class VirtualWorld implements Clock, World {
 
     /** Resets all connections, at both ends. */
     public void resetConnections() {
-        for (VirtualConnection connection : List.copyOf(open)) {
-            connection.close("reset");
-        }
+        List.copyOf(open).forEach(connection -> connection.close("reset"));
     }
 
     /** Resets one random connection between the two hosts, if there is any. All its bytes in flight are lost. */
@@ -450,25 +419,16 @@ public final class VirtualWorld implements Clock, World {
 
     /** Lets a firewall between the two hosts reset all connections and refuse new ones, or ends this. */
     public void reject(String one, String other, boolean rejects) {
-        Set<Integer> pair = Set.of(links.number(one), links.number(other));
-        if (!rejects) {
-            rejecting.remove(pair);
-        } else if (rejecting.add(pair)) {
+        links.of(one, other).rejects = rejects;
+        links.of(other, one).rejects = rejects;
+        if (rejects) {
             open.stream().filter(each -> each.isBetween(one, other)).toList().forEach(VirtualConnection::lose);
         }
     }
 
-    private boolean isRejected(VirtualProcess from, VirtualProcess to) {
-        return from.hostNumber() != to.hostNumber() && rejecting.contains(Set.of(from.hostNumber(), to.hostNumber()));
-    }
-
     /** Ends all connections of a process that was killed. */
     void killConnections(VirtualProcess process) {
-        for (VirtualConnection connection : List.copyOf(open)) {
-            if (connection.process() == process) {
-                connection.kill();
-            }
-        }
+        open.stream().filter(each -> each.process() == process).toList().forEach(VirtualConnection::kill);
     }
 
     /** Returns the number of connections made since the beginning. */

@@ -3,6 +3,7 @@ package io.ringleader.node.replica;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.Servers;
+import io.ringleader.node.replica.Health.Syncs;
 import io.ringleader.node.replica.LeaderRule.Fitness;
 import io.ringleader.node.replica.LeaderRule.Voter;
 import io.ringleader.raft.Effects;
@@ -45,9 +46,6 @@ final class Leadership {
     private long awaitedIndex;
 
     private long awaitedSinceNanos;
-    /** How often this replica has stepped down since it last committed an entry with fast voters, at most 2. */
-    private int stepDowns;
-
     private long roleSinceNanos;
 
     Leadership(PartitionGroup group, HealthReports health, RaftTimes times) {
@@ -87,7 +85,7 @@ final class Leadership {
 
     /** Called when the election timeout has elapsed. A better voter gets a head start. */
     private boolean mayCampaign(long nowNanos) {
-        boolean hangs = health.own().syncs() == Health.Syncs.HANGING;
+        boolean hangs = health.own().syncs() == Syncs.HANGING;
         if (health.own().stopping() || hangs || isVoting() || nowNanos < noCampaignBeforeNanos) {
             return false;
         }
@@ -139,19 +137,20 @@ final class Leadership {
      * stays, because it can still answer reads.
      */
     private void stepDownIfStuck(long nowNanos) {
-        boolean hangs = health.own().syncs() == Health.Syncs.HANGING;
-        int doublings = health.own().syncs() == Health.Syncs.SLOW ? 2 : stepDowns;
-        if (!hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex) {
-            stepDowns = stepDowns > 0 && awaitedIndex > 0 && areOthersMajority(true, nowNanos) ? 0 : stepDowns;
-            awaitedIndex = raft.lastIndex();
+        boolean hangs = health.own().syncs() == Syncs.HANGING;
+
+        boolean isStored = !hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex;
+        if (isStored || !areOthersMajority(false, nowNanos)) {
+            awaitedIndex = isStored ? raft.lastIndex() : awaitedIndex;
             awaitedSinceNanos = nowNanos;
-        } else if (!areOthersMajority(false, nowNanos)) {
-            awaitedSinceNanos = nowNanos;
-        } else if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), doublings)) {
+            return;
+        }
+        boolean slow = group.voters().stream()
+                .anyMatch(node -> health.of(node, nowNanos).syncs() == Syncs.SLOW);
+        if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), slow && !hangs)) {
             Marks.reached("a leader that cannot commit steps down");
             raft.resign("could not store and commit entry " + awaitedIndex + " in time", nowNanos);
-            noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, 0);
-            stepDowns = Math.min(2, stepDowns + 1);
+            noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, false);
         }
     }
 
@@ -219,9 +218,8 @@ final class Leadership {
             proofIndex = 0;
             return raft.transferLeadership(group.voterOn(successor), nowNanos);
         }
-        if (serves
-                && backoff.sinceAttemptNanos(nowNanos)
-                        >= times.proofNanos(health.own().reluctant())) {
+        long proofNanos = times.proofNanos(health.own().reluctant());
+        if (serves && backoff.sinceAttemptNanos(nowNanos) >= proofNanos) {
             proofIndex = 0;
         }
         return false;

@@ -239,10 +239,8 @@ public final class Answers {
         }
 
         private SimulationFailure failure(String check, Asked asked, String answer) {
-            return cluster.failure(
-                    check + ": node " + node + " answers \"" + brief(answer) + "\" to \"" + brief(asked.command)
-                            + "\". Recent troubles: " + scene.harmSince(sentMillis - UNREST_MILLIS),
-                    null);
+            return cluster.failure(check + ": node " + node + " answers \"" + brief(answer) + "\" to \""
+                    + brief(asked.command) + "\". Recent troubles: " + scene.harmSince(sentMillis - UNREST_MILLIS));
         }
     }
 

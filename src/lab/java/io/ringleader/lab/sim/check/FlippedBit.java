@@ -36,7 +36,7 @@ public final class FlippedBit {
         while (cluster.rafts(node).get(partition) == null
                 || cluster.rafts(node).get(partition).id() == server) {
             if (cluster.nowMillis() > endMillis) {
-                throw cluster.failure("A replica with a flipped bit stays: partition " + partition, null);
+                throw cluster.failure("A replica with a flipped bit stays: partition " + partition);
             }
             cluster.node(cluster.awaitLeaders().leaderOf(partition)).compareReplicas();
             cluster.runMillis(LOOK_MILLIS);

@@ -51,7 +51,7 @@ public final class HeapWatch {
         for (int node : cluster.nodes()) {
             String exceeded = cluster.isUp(node) ? cluster.node(node).ledger().exceeded() : "";
             if (!exceeded.isEmpty()) {
-                throw cluster.failure("A budget is exceeded: node " + node + " has " + exceeded, null);
+                throw cluster.failure("A budget is exceeded: node " + node + " has " + exceeded);
             }
         }
         cluster.world().after(BUDGETS_MILLIS, this::keepBudgets);
@@ -66,10 +66,8 @@ public final class HeapWatch {
                 long excessBytes = Math.max(
                         0, heap.inputBytes() - cluster.config().limits().clientBuffersMaxBytes());
                 if (heap.bytes() - excessBytes > heapBytes / 100 * USABLE_PERCENT) {
-                    throw cluster.failure(
-                            "A node needs more heap than it has: node " + node + " has " + heapBytes
-                                    + " bytes, and needs " + heap.bytes() + " for " + heap.largest(),
-                            null);
+                    throw cluster.failure("A node needs more heap than it has: node " + node + " has " + heapBytes
+                            + " bytes, and needs " + heap.bytes() + " for " + heap.largest());
                 }
             }
         }
@@ -161,7 +159,6 @@ public final class HeapWatch {
         RetainedHeap first = samples.get(0).heaps.get(id);
         RetainedHeap last = samples.get(samples.size() - 1).heaps.get(id);
         return cluster.failure(
-                "A heap keeps growing: node " + id + " needs " + sizes + " bytes, for " + last.growthSince(first),
-                null);
+                "A heap keeps growing: node " + id + " needs " + sizes + " bytes, for " + last.growthSince(first));
     }
 }

@@ -256,6 +256,6 @@ public final class Progress {
     }
 
     private SimulationFailure failure(String what) {
-        return cluster.failure(what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm(), null);
+        return cluster.failure(what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm());
     }
 }

@@ -62,10 +62,8 @@ public final class ZoneWatch {
         List<Integer> nodes = voters.stream().map(Servers::nodeOf).toList();
         for (String zone : dispensable) {
             if (!nodes.isEmpty() && needs(nodes, zone)) {
-                throw cluster.failure(
-                        "A partition depends on one zone: partition " + partition + " has the voters " + nodes
-                                + ", and needs " + zone,
-                        null);
+                throw cluster.failure("A partition depends on one zone: partition " + partition + " has the voters "
+                        + nodes + ", and needs " + zone);
             }
         }
     }

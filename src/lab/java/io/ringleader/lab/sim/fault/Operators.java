@@ -115,7 +115,7 @@ public final class Operators {
             cluster.runUntil(() -> !answer.isEmpty(), CORRECTED_MILLIS, "the order of a ring is answered");
             cluster.note("ring " + next.version() + " with the true addresses: " + answer);
             if (cluster.nowMillis() > deadlineMillis) {
-                throw cluster.failure("The ring cannot be corrected: " + answer, null);
+                throw cluster.failure("The ring cannot be corrected: " + answer);
             }
             cluster.runMillis(ASK_AGAIN_MILLIS);
             next = RingChanges.withTrueAddresses(scene, cluster.ring());

@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.fault;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.lab.sim.DiskFault;
+import io.ringleader.lab.sim.DiskFaults;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.List;
 import java.util.stream.Stream;
@@ -69,22 +70,12 @@ final class StorageFaults {
      */
     private static void failSync(Hit hit) {
         String where = pick(hit.random(), "snapshots", "wal", "wal", "");
-        boolean[] failed = new boolean[1];
-        hit.disk().failSyncs(path -> {
-            boolean fails = !failed[0] && path.startsWith(where);
-            failed[0] |= fails;
-            return fails;
-        });
+        hit.disk().failSyncs(DiskFaults.once(path -> path.startsWith(where)));
         awaitsAccess(hit, "a failed sync of " + where);
     }
 
     private static void failRead(Hit hit) {
-        boolean[] failed = new boolean[1];
-        hit.disk().faults().failReads(access -> {
-            boolean fails = !failed[0];
-            failed[0] = true;
-            return fails;
-        });
+        hit.disk().faults().failReads(DiskFaults.once(access -> true));
         awaitsAccess(hit, hit.fault().name());
     }
 

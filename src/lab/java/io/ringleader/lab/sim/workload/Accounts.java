@@ -4,12 +4,12 @@ import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -56,9 +56,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
 
     @Override
     void begin(int client) {
-        if (clients[client] == null || clients[client].isClosed()) {
-            clients[client] = cluster.client(cluster.anyNode(random));
-        }
+        connected(client);
         if (random.nextInt(4) == 0) {
             payIn(client);
         } else {
@@ -73,7 +71,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         clients[client].send("incr " + key(random.nextInt(ACCOUNTS)) + " " + amount, answer -> {
             if (Character.isDigit(answer.charAt(0))) {
                 paid += amount;
-            } else if (!answer.equals(TextClient.LOST) && !answer.contains("outcome unknown")) {
+            } else if (!TextClient.isUnknown(answer)) {
                 perhapsPaid -= amount;
             }
             rest(client);
@@ -86,7 +84,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         if (!answer.endsWith("END")) {
             rest(client);
         } else if (accounts.size() < ACCOUNTS && mustBeThere) {
-            throw cluster.failure("Accounts are gone: " + answer, null);
+            throw cluster.failure("Accounts are gone: " + answer);
         } else if (accounts.isEmpty()) {
             open(client);
         } else if (accounts.size() < ACCOUNTS) {
@@ -99,23 +97,15 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     }
 
     private static List<Account> read(String answer) {
-        List<Account> accounts = new ArrayList<>();
-        String[] lines = answer.split("\r\n");
-        for (int i = 0; i + 1 < lines.length && lines[i].startsWith("VALUE "); i += 2) {
-            String[] words = lines[i].split(" ");
-            accounts.add(new Account(words[1], words[4], Integer.parseInt(lines[i + 1])));
-        }
-        return accounts;
+        return TextClient.items(answer).stream()
+                .map(item -> new Account(item.key(), item.casId(), Integer.parseInt(item.value())))
+                .toList();
     }
 
     private void open(int client) {
         StringBuilder commands = new StringBuilder();
         for (int account = 0; account < ACCOUNTS; account++) {
-            commands.append("add ")
-                    .append(key(account))
-                    .append(" 0 0 4\r\n")
-                    .append(OPENED_WITH)
-                    .append("\r\n");
+            commands.append("add " + key(account) + " 0 0 4\r\n" + OPENED_WITH + "\r\n");
         }
         send(client, commands, answer -> opened |= answer.equals("STORED"));
     }
@@ -129,11 +119,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
                 .append(accounts.get(target).changed(amount));
         if (letterMaxBytes > 0 && random.nextBoolean()) {
             int bytes = letterMaxBytes - random.nextInt(letterMaxBytes) / 2;
-            commands.append("set letter")
-                    .append(random.nextInt(LETTERS))
-                    .append(" 0 0 ")
-                    .append(bytes);
-            commands.append("\r\n").append("x".repeat(bytes)).append("\r\n");
+            commands.append(TextClient.set("letter" + random.nextInt(LETTERS), 0, "x".repeat(bytes)) + "\r\n");
         }
         send(client, commands, answer -> {
             if (answer.equals("STORED")) {
@@ -146,11 +132,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
 
     private void audit(int client, List<Account> accounts) {
         StringBuilder commands = new StringBuilder();
-        accounts.forEach(account -> commands.append("check ")
-                .append(account.key)
-                .append(' ')
-                .append(account.casId)
-                .append("\r\n"));
+        accounts.forEach(account -> commands.append("check " + account.key + " " + account.casId + "\r\n"));
         int least = paid;
         send(client, commands, answer -> {
             if (answer.equals("STORED")) {
@@ -161,8 +143,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     }
 
     private void send(int client, CharSequence commands, Consumer<String> use) {
-        String request = "append ringleader:transaction 0 0 " + commands.length() + "\r\n" + commands;
-        clients[client].send(request, answer -> {
+        clients[client].send(TextClient.transaction(commands), answer -> {
             use.accept(answer);
             rest(client);
         });
@@ -176,10 +157,8 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     private void requireSum(int sum, int least, String who) {
         int added = sum - ACCOUNTS * OPENED_WITH;
         if (added < least || added > perhapsPaid) {
-            throw cluster.failure(
-                    who + sum + " in all accounts, which were opened with " + ACCOUNTS * OPENED_WITH + "; " + least
-                            + " to " + perhapsPaid + " were paid in",
-                    null);
+            throw cluster.failure(who + sum + " in all accounts, which were opened with " + ACCOUNTS * OPENED_WITH
+                    + "; " + least + " to " + perhapsPaid + " were paid in");
         }
     }
 
@@ -206,11 +185,9 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     }
 
     private static String keys() {
-        StringBuilder keys = new StringBuilder();
-        for (int account = 0; account < ACCOUNTS; account++) {
-            keys.append(' ').append(key(account));
-        }
-        return keys.toString();
+        return IntStream.range(0, ACCOUNTS)
+                .mapToObj(account -> " " + key(account))
+                .collect(Collectors.joining());
     }
 
     @Override

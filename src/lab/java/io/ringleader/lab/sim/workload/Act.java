@@ -39,7 +39,7 @@ enum Act {
                 .limit(crowd.oneIn(4) ? 1_100 : 2)
                 .map(key -> crowd.shareOfSet(key) + "\r\n")
                 .collect(Collectors.joining());
-        return "append ringleader:transaction 0 0 " + sets.length() + "\r\n" + sets;
+        return TextClient.transaction(sets);
     }),
     CONVERSATION(crowd -> crowd.conversation() + Crowd.THEN + (crowd.oneIn(5) ? "rollback" : "commit")),
     STATS(crowd -> "stats "

@@ -99,7 +99,7 @@ final class Backups extends PausingClients<SimCluster> {
             } catch (IOException | InterruptedException | CommandFailedException e) {
 
                 if (scene.harmSince(beganMillis - UNREST_MILLIS).stream().allMatch(each -> each.hit.node() == 0)) {
-                    throw cluster.failure("A backup fails without a reason: " + e, null);
+                    throw cluster.failure("A backup fails without a reason: " + e);
                 }
             }
             forgotten.add(hold(BACKUP_HOLD_MILLIS)); // each attempt that has failed may have left its hold
@@ -145,7 +145,7 @@ final class Backups extends PausingClients<SimCluster> {
                 coverage.saw(Workload.BACKUP_OF_DISKS);
             }
         } catch (IOException e) {
-            throw cluster.failure("The disks give no backup: " + e, null);
+            throw cluster.failure("The disks give no backup: " + e);
         }
     }
 
@@ -205,7 +205,7 @@ final class Backups extends PausingClients<SimCluster> {
         other.send(transaction(), answer -> {
             ages.look();
             if (answer.equals("STORED") && hold.ages.stream().anyMatch(age -> age.most() < hold.millis)) {
-                throw cluster.failure("A hold ends early: it was for " + hold.millis + " ms", null);
+                throw cluster.failure("A hold ends early: it was for " + hold.millis + " ms");
             }
             other.close();
             rest(0);
@@ -223,7 +223,7 @@ final class Backups extends PausingClients<SimCluster> {
             answer = client.ask(transaction());
             client.close();
             if (areOver && !answer.equals("STORED")) {
-                throw cluster.failure("A hold does not end: a transaction is answered " + answer, null);
+                throw cluster.failure("A hold does not end: a transaction is answered " + answer);
             }
         }
         if (backup != null && backup.length < 1 << 20 && random.nextBoolean()) {

@@ -74,13 +74,7 @@ public final class Caches extends PausingClients<SimCluster> {
 
     @Override
     void begin(int number) {
-        if (clients[number] == null || clients[number].isClosed() || random.nextInt(8) == 0) {
-            if (clients[number] != null) {
-                clients[number].close();
-            }
-            clients[number] = cluster.client(cluster.anyNode(random));
-        }
-        TextClient client = clients[number];
+        TextClient client = random.nextInt(8) == 0 ? reconnect(number, cluster.anyNode(random)) : connected(number);
         int[] left = {pick(random, 1, 4, 12)};
         Runnable done = () -> {
             if (--left[0] == 0) {
@@ -147,9 +141,9 @@ public final class Caches extends PausingClients<SimCluster> {
         if (value == null && overfills && key.startsWith(PREFIX)) {
             coverage.saw(EVICTED);
         } else if (value == null) {
-            throw cluster.failure("An item is missing that must not be evicted: " + key, null);
+            throw cluster.failure("An item is missing that must not be evicted: " + key);
         } else if (Integer.parseInt(value.substring(0, value.indexOf(' '))) < version && !mayOutliveRefusal(key)) {
-            throw cluster.failure("A page is out of date: " + key + " is older than version " + version, null);
+            throw cluster.failure("A page is out of date: " + key + " is older than version " + version);
         }
     }
 

@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.ClientRequest.Form;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -44,21 +45,21 @@ final class Client implements Conversation.Listener {
 
     void begin() {
         connect();
-        workload.later(1 + workload.draw().below(CONNECT_MAX_MILLIS), this::act);
+        workload.cluster.world().after(1 + workload.draw.below(CONNECT_MAX_MILLIS), this::act);
     }
 
     private void connect() {
-        SimCluster cluster = workload.cluster();
+        SimCluster cluster = workload.cluster;
         List<Integer> nodes = cluster.nodes();
-        int node = nodes.contains(home) ? home : nodes.get(workload.draw().below(nodes.size()));
+        int node = nodes.contains(home) ? home : nodes.get(workload.draw.below(nodes.size()));
         conversation = new Conversation(dialect, this);
         silent = 0;
         judge = cluster.clientHost().judgeAt(node);
         cluster.connect(node, conversation);
     }
 
-    List<Sent> outstanding() {
-        return new ArrayList<>(conversation.waiting());
+    boolean isAnswered() {
+        return conversation.waiting().isEmpty();
     }
 
     private void act() {
@@ -69,16 +70,15 @@ final class Client implements Conversation.Listener {
         if (conversation.isClosed()) {
             connect();
         } else if (conversation.isOpen() && workload.mayAsk()) {
-            int free = workload.mix().pipelineMax() - conversation.waiting().size();
-            List<ClientRequest> burst =
-                    drawBurst(free <= 0 ? 0 : workload.draw().below(free + 1));
+            int free = workload.mix.pipelineMax() - conversation.waiting().size();
+            List<ClientRequest> burst = drawBurst(free <= 0 ? 0 : workload.draw.below(free + 1));
             ask(burst);
-            if (workload.draw().oneIn(LEAVES_ONE_IN)) {
+            if (workload.draw.oneIn(LEAVES_ONE_IN)) {
                 leave();
             }
             pauseMillis = workload.pauseMillis(burst.size());
         }
-        workload.later(pauseMillis, this::act);
+        workload.cluster.world().after(pauseMillis, this::act);
     }
 
     private List<ClientRequest> drawBurst(int count) {
@@ -103,12 +103,12 @@ final class Client implements Conversation.Listener {
     private void ask(List<ClientRequest> burst) {
         List<Sent> sent = new ArrayList<>();
         for (ClientRequest request : burst) {
-            int[] operations = workload.journal().asks(number, request);
-            sent.add(new Sent(request, operations, workload.cluster().nowMillis(), silent));
+            int[] operations = workload.journal.asks(number, request);
+            sent.add(new Sent(request, operations, workload.cluster.nowMillis(), silent));
             boolean certainlyAnswered = request.form() != Form.NEVER && !request.quiet();
             silent = certainlyAnswered ? 0 : silent + 1;
             if (request.form() == Form.NEVER) {
-                workload.journal().hearsNothing(request);
+                workload.journal.hearsNothing(request);
             }
         }
         if (!sent.isEmpty()) {
@@ -122,19 +122,15 @@ final class Client implements Conversation.Listener {
      * command. This command must have no effect.
      */
     private void leave() {
-        ClientRequest last = workload.draw().oneIn(2) ? workload.next(dialect) : null;
+        ClientRequest last = workload.draw.oneIn(2) ? workload.next(dialect) : null;
         if (last != null && last.form() != Form.NEVER) {
-            int[] operations = workload.journal().asks(number, last);
+            int[] operations = workload.journal.asks(number, last);
             conversation.sendBytes(last.bytes()
-                    .substring(0, 1 + workload.draw().below(last.bytes().length() - 1)));
-            List<Heard> heard = new ArrayList<>();
-            for (int i = 0; i < operations.length; i++) {
-                heard.add(Heard.NOT_APPLIED);
-            }
-            workload.journal().hears(last, operations, heard);
-            workload.sawOf(CUT_SHORT);
+                    .substring(0, 1 + workload.draw.below(last.bytes().length() - 1)));
+            workload.journal.hears(last, operations, Collections.nCopies(operations.length, Heard.NOT_APPLIED));
+            workload.coverage.saw(CUT_SHORT);
         }
-        if (workload.draw().oneIn(2)) {
+        if (workload.draw.oneIn(2)) {
             conversation.leave();
         } else {
             conversation.breakOff();
@@ -148,7 +144,7 @@ final class Client implements Conversation.Listener {
                 .findFirst()
                 .orElse(null);
         if (oldest != null) {
-            long waitedMillis = workload.cluster().nowMillis() - Math.max(oldest.sentMillis(), answeredMillis);
+            long waitedMillis = workload.cluster.nowMillis() - Math.max(oldest.sentMillis(), answeredMillis);
             judge.answered(
                     oldest.request().bytes(),
                     oldest.silent(),
@@ -159,13 +155,13 @@ final class Client implements Conversation.Listener {
 
     @Override
     public void answered(Sent sent, List<Heard> heard) {
-        answeredMillis = workload.cluster().nowMillis();
+        answeredMillis = workload.cluster.nowMillis();
         ClientRequest request = sent.request();
-        workload.journal().hears(request, sent.operations(), heard);
+        workload.journal.hears(request, sent.operations(), heard);
         boolean unknown = heard.stream().anyMatch(each -> each.outcome() == Outcome.UNKNOWN);
-        if (unknown && !request.isFlush() && workload.draw().oneIn(RETRIES_ONE_IN)) {
+        if (unknown && !request.isFlush() && workload.draw.oneIn(RETRIES_ONE_IN)) {
             again.add(request);
-            workload.sawOf(RETRIED);
+            workload.coverage.saw(RETRIED);
         }
     }
 }

@@ -33,5 +33,5 @@ public interface Clients {
     boolean isAnswered();
 
     /** Makes the final checks at this node. All nodes must be up, and no command may be under way. */
-    void verify(int node);
+    default void verify(int node) {}
 }

@@ -334,10 +334,8 @@ public final class Crowd extends PausingClients<SimCluster> {
         sendForAll(node, "delete %s");
         cluster.runMillis(1_000);
         if (before - storedBytes() > cluster.config().limits().memoryBytes() / 10) {
-            throw cluster.failure(
-                    "Expired items keep their memory: deleting them frees " + (before - storedBytes())
-                            + " bytes, after " + touched,
-                    null);
+            throw cluster.failure("Expired items keep their memory: deleting them frees " + (before - storedBytes())
+                    + " bytes, after " + touched);
         }
     }
 

@@ -72,8 +72,7 @@ final class FinalReads implements Conversation.Listener {
         hasFailed = heard.stream().anyMatch(each -> !each.isKnown());
         if (hasFailed && !mayFail) {
             throw cluster.failure(
-                    "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to " + sent,
-                    null);
+                    "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to " + sent);
         }
         journal.hears(sent.request(), sent.operations(), new ArrayList<>(heard));
     }

@@ -66,7 +66,7 @@ final class Judgement {
             }
         }
         if (verdict.result() == Result.INVALID) {
-            throw cluster.failure("The history is not linearizable.\n" + verdict.explain(), null);
+            throw cluster.failure("The history is not linearizable.\n" + verdict.explain());
         }
         if (mix.flushes() == 0) {
             Map<String, String> last = lastValues(history);
@@ -97,7 +97,7 @@ final class Judgement {
         if (key.use == Use.WORDS) {
             requireWords(key, value == null ? "" : value);
         } else if (key.use == Use.TALLY && !key.counted.canBe(value == null ? 0 : Long.parseLong(value))) {
-            throw cluster.failure(key + " was counted up " + key.counted + ", but is " + value, null);
+            throw cluster.failure(key + " was counted up " + key.counted + ", but is " + value);
         }
     }
 
@@ -109,14 +109,12 @@ final class Judgement {
         for (Map.Entry<String, Times> word : key.words.entrySet()) {
             long times = found.getOrDefault(word.getKey(), 0L);
             if (!word.getValue().canBe(times)) {
-                throw cluster.failure(
-                        key + " was given " + word.getKey() + " " + word.getValue() + ", but holds it " + times
-                                + " times",
-                        null);
+                throw cluster.failure(key + " was given " + word.getKey() + " " + word.getValue() + ", but holds it "
+                        + times + " times");
             }
         }
         if (!key.words.keySet().containsAll(found.keySet())) {
-            throw cluster.failure(key + " holds what nobody gave it: " + value, null);
+            throw cluster.failure(key + " holds what nobody gave it: " + value);
         }
     }
 }

@@ -74,7 +74,7 @@ final class KeyLists extends PausingClients<SimCluster> {
                     .toList();
             if (!missing.isEmpty() || Set.copyOf(keys).size() < keys.size()) {
                 throw cluster.failure(
-                        "A list of keys is wrong: node " + node + " lists " + keys + ", and lacks " + missing, null);
+                        "A list of keys is wrong: node " + node + " lists " + keys + ", and lacks " + missing);
             }
             if (isExact) {
                 coverage.saw(Workload.LISTED);
@@ -82,10 +82,5 @@ final class KeyLists extends PausingClients<SimCluster> {
             clients[client].close();
             rest(client);
         });
-    }
-
-    @Override
-    public void verify(int node) {
-        // Every list was checked when it arrived.
     }
 }

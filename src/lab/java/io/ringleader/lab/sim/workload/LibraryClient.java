@@ -156,11 +156,9 @@ final class LibraryClient {
             }
             String right = open.poll().answer().apply(state);
             if (!answer.equals(right)) {
-                throw cluster.failure(
-                        ("A client gets a wrong answer for its own keys: " + call + " is answered " + answer + ", not "
-                                        + right)
-                                .replace("\r\n", " "),
-                        null);
+                throw cluster.failure(("A client gets a wrong answer for its own keys: " + call + " is answered "
+                                + answer + ", not " + right)
+                        .replace("\r\n", " "));
             }
             call.effect().accept(state);
 
@@ -193,7 +191,7 @@ final class LibraryClient {
             String sets = keys.stream()
                     .map(key -> TextClient.set(key, 0, word) + "\r\n")
                     .collect(Collectors.joining());
-            ask("append ringleader:transaction 0 0 " + sets.length() + "\r\n" + sets, stored -> {
+            ask(TextClient.transaction(sets), stored -> {
                 if (stored.equals("STORED")) {
                     plan.overwritten.add(
                             new OwnKeys.Overwritten(abandoned, word, abandonedNode, activeMillis, cluster.nowMillis()));
@@ -229,10 +227,8 @@ final class LibraryClient {
         Matcher found = Pattern.compile("VALUE " + key + " 0 \\d+\r\n(.*)").matcher(answer);
         String value = found.find() ? found.group(1) : null;
         if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value))) {
-            throw cluster.failure(
-                    "A key has an impossible value: " + key + " was " + state.get(key) + ", and is " + value
-                            + " after perhaps " + open,
-                    null);
+            throw cluster.failure("A key has an impossible value: " + key + " was " + state.get(key) + ", and is "
+                    + value + " after perhaps " + open);
         }
     }
 }

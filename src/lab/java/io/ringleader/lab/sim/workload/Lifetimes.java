@@ -51,15 +51,12 @@ final class Lifetimes extends PausingClients<SimCluster> {
                 case ADD -> List.of("add " + key + " 0 " + seconds + " 1\r\nx");
                 case TOUCH -> List.of(TextClient.set(key, 0, "x"), "touch " + key + " " + seconds);
                 case META -> List.of("ms " + key + " 1 T" + seconds + "\r\nx");
-                case TRANSACTION -> List.of(transaction(timed + "\r\n" + beside + "\r\n"), read);
+                case TRANSACTION -> List.of(TextClient.transaction(timed + "\r\n" + beside + "\r\n"), read);
                 case CONVERSATION -> List.of("begin", timed, beside, "commit");
                 case KEPT -> List.of(timed, "begin", "append " + key + " 0 0 1\r\ny", beside, "commit");
-                case NAME -> List.of(transaction("once " + key + " " + seconds + "\r\n" + beside + "\r\n"), read);
+                case NAME ->
+                    List.of(TextClient.transaction("once " + key + " " + seconds + "\r\n" + beside + "\r\n"), read);
             };
-        }
-
-        private static String transaction(String commands) {
-            return "append ringleader:transaction 0 0 " + commands.length() + "\r\n" + commands;
         }
     }
 
@@ -83,9 +80,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
 
     @Override
     void begin(int client) {
-        if (clients[client] == null || clients[client].isClosed()) {
-            clients[client] = cluster.client(cluster.anyNode(random));
-        }
+        connected(client);
         if (lives.isEmpty() || (lives.size() < LIVES_MAX && random.nextInt(BEGUN_ONE_IN) == 0)) {
             beginLife(client);
         } else {
@@ -136,13 +131,13 @@ final class Lifetimes extends PausingClients<SimCluster> {
         double toldMillis = life.seconds * 1_000.0;
         if (answer.equals("END")) {
             if (life.age.most() < toldMillis) {
-                throw cluster.failure(life + " ended early, after " + (long) life.age.most() + " ms at most", null);
+                throw cluster.failure(life + " ended early, after " + (long) life.age.most() + " ms at most");
             }
             coverage.saw(Workload.ENDED);
             lives.remove(life);
             ages.end(life.age);
         } else if (answer.startsWith("VALUE ") && least > toldMillis + ages.lateMillis()) {
-            throw cluster.failure(life + " is there after " + (long) least + " ms at least", null);
+            throw cluster.failure(life + " is there after " + (long) least + " ms at least");
         }
     }
 

@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /**
  * Clients that protect a value by a lock. The client that holds the lock sends two commands at once: a write of the
@@ -13,9 +14,9 @@ import java.util.Random;
  *
  * <p>If a client loses its connection, it may never release the lock. Then the clients use another lock.
  */
-final class LockTurns implements Clients {
+final class LockTurns extends PausingClients<Target> {
     private static final int CLIENTS = 4;
-    private static final int PAUSE_MAX_MILLIS = 30;
+
     private static final int STUCK_MILLIS = 500;
     private static final int PIPELINED_ONE_IN = 2;
     private static final int ANY_ONE_IN = 4;
@@ -36,59 +37,34 @@ final class LockTurns implements Clients {
         }
     }
 
-    private final Target cluster;
-    private final Random random;
     private final Coverage coverage;
-    private final TextClient[] clients = new TextClient[CLIENTS];
     private final List<Pair> pairs = new ArrayList<>();
-    private boolean stopped;
-    private int tempo;
 
     LockTurns(Target cluster, Random random, Coverage coverage) {
-        this.cluster = cluster;
-        this.random = random;
+        super(cluster, random, CLIENTS);
         this.coverage = coverage;
+        pauseMaxMillis = 30;
     }
 
     @Override
-    public void start(int newTempo) {
-        tempo = newTempo;
-        for (int client = 0; client < CLIENTS; client++) {
-            clients[client] = connect();
-            act(client);
-        }
-    }
-
-    @Override
-    public void stop() {
-        stopped = true;
-    }
-
-    @Override
-    public boolean isAnswered() {
-        for (TextClient client : clients) {
-            if (client.waiting() > 0) {
-                return false;
+    void begin(int number) {
+        TextClient client = connected(number);
+        Pair pair = pair();
+        boolean isPipelined = random.nextInt(PIPELINED_ONE_IN) == 0;
+        boolean[] held = new boolean[1];
+        Consumer<String> use = answer -> {
+            use(client, pair, held[0], answer);
+            rest(number);
+        };
+        client.send("add " + pair.lock + " 0 0 1\r\n1", answer -> {
+            held[0] = answer.equals("STORED");
+            if (!isPipelined) {
+                client.send("get " + pair.data, use);
             }
+        });
+        if (isPipelined) {
+            client.send("get " + pair.data, use);
         }
-        return true;
-    }
-
-    private TextClient connect() {
-        return cluster.client(cluster.anyNode(random));
-    }
-
-    private void act(int number) {
-        if (stopped) {
-            return;
-        }
-        if (clients[number].isClosed()) {
-            clients[number] = connect();
-        }
-        if (clients[number].waiting() == 0) {
-            take(clients[number], pair());
-        }
-        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS * tempo), () -> act(number));
     }
 
     /**
@@ -106,21 +82,6 @@ final class LockTurns implements Clients {
             pairs.add(last);
         }
         return last;
-    }
-
-    private void take(TextClient client, Pair pair) {
-        String lock = "add " + pair.lock + " 0 0 1\r\n1";
-        if (random.nextInt(PIPELINED_ONE_IN) == 0) {
-            boolean[] held = new boolean[1];
-            client.send(lock, answer -> held[0] = answer.equals("STORED"));
-            client.send("get " + pair.data, answer -> use(client, pair, held[0], answer));
-        } else {
-            client.send(lock, held -> {
-                if (held.equals("STORED")) {
-                    client.send("get " + pair.data, answer -> use(client, pair, true, answer));
-                }
-            });
-        }
     }
 
     private void use(TextClient client, Pair pair, boolean held, String answer) {
@@ -141,10 +102,9 @@ final class LockTurns implements Clients {
 
     private void requireLast(Pair pair, int found) {
         if (found != pair.version) {
-            throw cluster.failure(
-                    "Who holds " + pair.lock + " reads " + pair.data + " = " + found + ", but the holder before wrote "
-                            + pair.version + " and then released the lock on the same connection",
-                    null);
+            throw cluster.failure("The holder of " + pair.lock + " reads " + pair.data + " = " + found
+                    + ", but the previous holder wrote " + pair.version
+                    + " and then released the lock on the same connection");
         }
     }
 

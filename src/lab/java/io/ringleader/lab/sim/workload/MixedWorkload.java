@@ -31,15 +31,15 @@ public final class MixedWorkload implements Clients {
     private static final int PAUSES_MAX = 10;
     private static final double MILLIS_PER_SECOND = 1_000;
 
-    private final SimCluster cluster;
-    private final Coverage coverage;
-    private final Mix mix;
+    final SimCluster cluster;
+    final Coverage coverage;
+    final Mix mix;
     private final Random random;
-    private final Draw draw;
+    final Draw draw;
     private final Keys keys;
     private final Requests requests;
     private final BinaryRequests binary;
-    private final Journal journal;
+    final Journal journal;
     private final Judgement judgement;
     private final List<Client> clients = new ArrayList<>();
     private int flushes;
@@ -87,7 +87,7 @@ public final class MixedWorkload implements Clients {
     public void start(int tempo) {
         clients.forEach(Client::begin);
         for (int i = 0; i < mix.flushes(); i++) {
-            later(random.nextInt(mix.flushSpanMillis()), () -> flushes++);
+            cluster.world().after(random.nextInt(mix.flushSpanMillis()), () -> flushes++);
         }
     }
 
@@ -98,7 +98,7 @@ public final class MixedWorkload implements Clients {
 
     @Override
     public boolean isAnswered() {
-        return clients.stream().allMatch(client -> client.outstanding().isEmpty());
+        return clients.stream().allMatch(Client::isAnswered);
     }
 
     public History history() {
@@ -120,22 +120,6 @@ public final class MixedWorkload implements Clients {
 
     // ---- for its clients
 
-    SimCluster cluster() {
-        return cluster;
-    }
-
-    Mix mix() {
-        return mix;
-    }
-
-    Draw draw() {
-        return draw;
-    }
-
-    Journal journal() {
-        return journal;
-    }
-
     boolean isStopped() {
         return stopped;
     }
@@ -146,14 +130,6 @@ public final class MixedWorkload implements Clients {
      */
     boolean mayAsk() {
         return journal.operations() < mix.commandsMax();
-    }
-
-    void later(long millis, Runnable what) {
-        cluster.world().after(millis, what);
-    }
-
-    void sawOf(String what) {
-        coverage.saw(what);
     }
 
     /**

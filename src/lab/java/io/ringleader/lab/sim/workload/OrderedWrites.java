@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Checks that the writes of one connection take effect in order. One client, the writer, changes a row of keys again
@@ -17,10 +18,11 @@ import java.util.Set;
  *
  * <p>After a lost connection, the writer begins a row of new keys.
  */
-final class OrderedWrites implements Clients {
+final class OrderedWrites extends PausingClients<SimCluster> {
     private static final int KEYS = 7;
     private static final int ROUNDS_MAX = 3;
-    private static final int PAUSE_MAX_MILLIS = 60;
+    private static final int WRITER = 0;
+    private static final int READER = 1;
 
     /**
      * A row of keys. At any moment, all keys were changed equally often, or the first keys of the row were changed once
@@ -44,82 +46,50 @@ final class OrderedWrites implements Clients {
         }
     }
 
-    private final SimCluster cluster;
-    private final Random random;
     private final Coverage coverage;
     private final TextClient[] readers;
-    private TextClient writer;
     private Row row = new Row(0);
-    private boolean stopped;
-    private int tempo;
 
     OrderedWrites(SimCluster cluster, Random random, Coverage coverage) {
-        this.cluster = cluster;
-        this.random = random;
+        super(cluster, random, 2);
         this.coverage = coverage;
+        pauseMaxMillis = 60;
         readers = new TextClient[cluster.nodes().size()];
     }
 
     @Override
-    public void start(int newTempo) {
-        tempo = newTempo;
-        for (int i = 0; i < readers.length; i++) {
-            readers[i] = cluster.client(cluster.nodes().get(i));
-        }
-        beginRow();
-        write();
-        read();
-    }
-
-    @Override
-    public void stop() {
-        stopped = true;
-    }
-
-    @Override
-    public boolean isAnswered() {
-        for (TextClient reader : readers) {
-            if (reader.waiting() > 0) {
-                return false;
-            }
-        }
-        return writer.waiting() == 0;
-    }
-
-    private void later(Runnable what) {
-        if (!stopped) {
-            cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS * tempo), what);
+    void begin(int client) {
+        if (client == READER) {
+            read(row, row.isReady() ? KEYS - 1 : -1, 0);
+        } else if (row.isReady() && !clients[WRITER].isClosed()) {
+            write(clients[WRITER]);
+        } else {
+            beginRow(reconnect(WRITER, cluster.anyNode(random)));
         }
     }
 
     // ---- the writer
 
-    private void beginRow() {
+    private void beginRow(TextClient writer) {
         Row next = new Row(row.number + 1);
         row = next;
-        writer = cluster.client(cluster.anyNode(random));
         for (int place = 0; place < KEYS; place++) {
             writer.send(
                     TextClient.set(next.key(place), 0, "0"), answer -> next.stored += answer.equals("STORED") ? 1 : 0);
         }
+        writer.send("mn", done -> rest(WRITER));
     }
 
-    private void write() {
-        if (writer.isClosed() || (writer.waiting() == 0 && !row.isReady())) {
-            writer.close();
-            beginRow();
-        } else if (row.isReady() && writer.waiting() == 0) {
-            StringBuilder burst = new StringBuilder();
-            for (int rounds = 1 + random.nextInt(ROUNDS_MAX); rounds > 0; rounds--) {
-                row.rounds++;
-                for (int place = 0; place < KEYS; place++) {
-                    burst.append(change(place)).append("\r\n");
-                }
+    private void write(TextClient writer) {
+        StringBuilder burst = new StringBuilder();
+        for (int rounds = 1 + random.nextInt(ROUNDS_MAX); rounds > 0; rounds--) {
+            row.rounds++;
+            for (int place = 0; place < KEYS; place++) {
+                burst.append(change(place)).append("\r\n");
             }
-            writer.sendOnly(burst.toString());
-            writer.send("get " + row.key(0), done -> {}); // the next burst waits for this answer
         }
-        later(this::write);
+        writer.sendOnly(burst.toString());
+        writer.send("get " + row.key(0), done -> rest(WRITER));
     }
 
     /**
@@ -144,34 +114,29 @@ final class OrderedWrites implements Clients {
      */
     private String transaction(String key, String rounds) {
         String value = TextClient.set(key, 0, rounds) + "\r\n" + TextClient.set(row.key(KEYS), 0, rounds) + "\r\n";
-        return "append ringleader:transaction 0 0 " + value.length() + " noreply\r\n" + value;
+        return TextClient.transaction(value).replaceFirst("\r\n", " noreply\r\n");
     }
 
     // ---- the reader
 
-    private void read() {
-        if (row.isReady()) {
-            read(row, KEYS - 1, 0);
-        } else {
-            later(this::read);
-        }
-    }
-
     private void read(Row of, int place, int least) {
         if (place < 0) {
-            coverage.saw(Workload.ROW);
-            later(this::read);
+            rest(READER);
             return;
         }
         int reader = random.nextInt(readers.length);
-        if (readers[reader].isClosed()) {
+        if (readers[reader] == null || readers[reader].isClosed()) {
             readers[reader] = cluster.client(cluster.anyNode(random));
         }
         readers[reader].send("get " + of.key(place), answer -> {
             if (answer.startsWith("VALUE ")) {
+                if (place == 0) {
+                    coverage.saw(Workload.ROW);
+                }
+
                 read(of, place - 1, requireAtLeast(least, of, place, TextClient.valueOf(answer)));
             } else {
-                later(this::read);
+                rest(READER);
             }
         });
     }
@@ -179,11 +144,9 @@ final class OrderedWrites implements Clients {
     private int requireAtLeast(int least, Row of, int place, String value) {
         int changes = place == 1 ? value.length() - 1 : Integer.parseInt(value);
         if (changes < least) {
-            throw cluster.failure(
-                    of.key(place) + " was changed " + changes + " times, but " + of.key(place + 1)
-                            + ", which is changed after it on" + " the same connection, was changed " + least
-                            + " times before",
-                    null);
+            throw cluster.failure(of.key(place) + " was changed " + changes + " times, but " + of.key(place + 1)
+                    + ", which is changed after it on the same connection, was changed " + least
+                    + " times before");
         }
         return changes;
     }
@@ -200,17 +163,12 @@ final class OrderedWrites implements Clients {
     }
 
     private void requireDifferentCasIds(TextClient client) {
-        StringBuilder keys = new StringBuilder("gets");
-        for (int place = 0; place < KEYS; place++) {
-            keys.append(' ').append(row.key(place));
-        }
-        String answer = client.ask(keys.toString());
-        List<String> ids = answer.lines()
-                .filter(line -> line.startsWith("VALUE "))
-                .map(line -> line.split(" ")[4])
-                .toList();
+        String answer = client.ask("gets "
+                + String.join(" ", IntStream.range(0, KEYS).mapToObj(row::key).toList()));
+        List<String> ids =
+                TextClient.items(answer).stream().map(TextClient.Item::casId).toList();
         if (Set.copyOf(ids).size() < ids.size()) {
-            throw cluster.failure("Two keys have the same cas id: " + answer, null);
+            throw cluster.failure("Two keys have the same cas id: " + answer);
         }
     }
 }

@@ -93,10 +93,8 @@ final class OwnKeys extends PausingClients<SimCluster> {
             coverage.saw(Workload.OVERWRITTEN);
             for (String key : each.keys) {
                 if (!each.value.equals(client.value(key))) {
-                    throw cluster.failure(
-                            "An old command of a paused node has taken effect: " + each + ", but " + key + " is "
-                                    + client.value(key),
-                            null);
+                    throw cluster.failure("An old command of a paused node has taken effect: " + each + ", but " + key
+                            + " is " + client.value(key));
                 }
             }
         }

@@ -6,11 +6,11 @@ import java.util.Random;
 
 /** Clients that each do one task after another, with pauses in between. */
 abstract class PausingClients<T extends Target> implements Clients {
-    private static final int PAUSE_MAX_MILLIS = 80;
 
     final T cluster;
     final Random random;
     final TextClient[] clients;
+    int pauseMaxMillis = 80;
     private int underWay;
     private int tempo;
     private boolean stopped;
@@ -53,6 +53,21 @@ abstract class PausingClients<T extends Target> implements Clients {
         }
     }
 
+    /** Returns the connection of the client. If it has none, connects to any node. */
+    final TextClient connected(int client) {
+        return clients[client] == null || clients[client].isClosed()
+                ? reconnect(client, cluster.anyNode(random))
+                : clients[client];
+    }
+
+    final TextClient reconnect(int client, int node) {
+        if (clients[client] != null) {
+            clients[client].close();
+        }
+        clients[client] = cluster.client(node);
+        return clients[client];
+    }
+
     final void rest(int client) {
         underWay--;
         afterPause(() -> go(client));
@@ -64,6 +79,6 @@ abstract class PausingClients<T extends Target> implements Clients {
     }
 
     final void afterPause(Runnable task) {
-        cluster.world().after(1 + random.nextInt(PAUSE_MAX_MILLIS * tempo), task);
+        cluster.world().after(1 + random.nextInt(pauseMaxMillis * tempo), task);
     }
 }

@@ -24,14 +24,10 @@ final class QuietReads extends PausingClients<SimCluster> {
     @Override
     void begin(int client) {
         if (clients[client] != null && !clients[client].unasked().isEmpty()) {
-            throw cluster.failure(
-                    "After the end of all answers, a client gets " + clients[client].unasked()
-                            + ", which it will take for the answer to its next command",
-                    null);
+            throw cluster.failure("After the end of all answers, a client gets " + clients[client].unasked()
+                    + ", which it will take for the answer to its next command");
         }
-        if (clients[client] == null || clients[client].isClosed()) {
-            clients[client] = cluster.client(cluster.anyNode(random));
-        }
+        connected(client);
         if (random.nextInt(4) == 0) {
             String key = KEY + random.nextInt(KEYS);
             clients[client].send(TextClient.set(key, 0, "of " + key), answer -> rest(client));
@@ -56,14 +52,9 @@ final class QuietReads extends PausingClients<SimCluster> {
             }
             String key = answer.substring(answer.indexOf(" k") + 2, answer.indexOf("\r\n"));
             if (!asked.contains(key)) {
-                throw cluster.failure("A client asks for " + asked + " and is answered " + answer, null);
+                throw cluster.failure("A client asks for " + asked + " and is answered " + answer);
             }
             listen(client, asked);
         });
-    }
-
-    @Override
-    public void verify(int node) {
-        // Every answer was checked when it arrived.
     }
 }

@@ -66,7 +66,7 @@ final class Restore {
             cluster.runMillis(4 * DOWN_MILLIS);
             requireAll(cluster.awaitLeaders().client(cluster.anyNode(random)), items, summary.lastCas());
         } catch (IOException | CommandFailedException e) {
-            throw cluster.failure("A backup cannot be restored: " + e, null);
+            throw cluster.failure("A backup cannot be restored: " + e);
         }
     }
 
@@ -93,9 +93,8 @@ final class Restore {
             String answer = client.ask("gets " + key);
             String cas = answer.startsWith(head) ? answer.substring(head.length(), answer.indexOf("\r\n")) : "0";
             if (Long.parseLong(cas) <= lastCas || !TextClient.valueOf(answer).equals(text(item.value()))) {
-                throw cluster.failure(
-                        "A restored item is wrong: " + answer + " instead of " + head + "and a cas id above " + lastCas,
-                        null);
+                throw cluster.failure("A restored item is wrong: " + answer + " instead of " + head
+                        + "and a cas id above " + lastCas);
             }
         }
     }

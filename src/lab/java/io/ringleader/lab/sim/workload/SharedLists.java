@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import io.ringleader.lab.linearizability.ListTransaction;
 import io.ringleader.lab.linearizability.StrictSerializability;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Clients that append to lists and write registers in several partitions. A register is a key that has only one value
@@ -59,10 +61,7 @@ final class SharedLists extends PausingClients<SimCluster> {
     @Override
     void begin(int client) {
         if (clients[client] == null || clients[client].isClosed() || random.nextInt(10) == 0) {
-            if (clients[client] != null) {
-                clients[client].close();
-            }
-            clients[client] = cluster.client(anyNode());
+            reconnect(client, anyNode());
         }
         Wish wish = new Wish(now());
         switch (random.nextInt(4)) {
@@ -107,25 +106,21 @@ final class SharedLists extends PausingClients<SimCluster> {
                     commands.append("check ").append(key).append(' ').append(id == null ? "0" : id);
                 } else {
                     String value = extended(wish, key);
-                    commands.append(id == null ? "add " : "cas ")
-                            .append(key)
-                            .append(" 0 0 ")
-                            .append(value.length());
-                    commands.append(id == null ? "" : " " + id).append("\r\n").append(value);
+                    String head = key + " 0 0 " + value.length();
+                    commands.append((id == null ? "add " + head : "cas " + head + " " + id) + "\r\n" + value);
                 }
                 commands.append("\r\n");
             }
             String name = "named" + ++lastElement;
             String text = "once " + name + " " + NAME_SECONDS + "\r\n" + commands;
-            insist(client, wish, "append ringleader:transaction 0 0 " + text.length() + "\r\n" + text, 0);
+            insist(client, wish, TextClient.transaction(text), 0);
         });
     }
 
     /** Sends the transaction. If its outcome is unknown, sends the same transaction again, to any node. */
     private void insist(int client, Wish wish, String request, int times) {
         clients[client].send(request, answer -> {
-            boolean unknown = answer.equals(TextClient.LOST) || answer.contains("outcome unknown");
-            if (!unknown || isStopped()) {
+            if (!TextClient.isUnknown(answer) || isStopped()) {
                 if (times > 0 && answer.equals("STORED")) {
                     coverage.saw(Workload.SENT_AGAIN);
                 }
@@ -136,8 +131,7 @@ final class SharedLists extends PausingClients<SimCluster> {
                 return;
             }
             afterPause(() -> {
-                clients[client].close();
-                clients[client] = cluster.client(anyNode());
+                reconnect(client, anyNode());
                 insist(client, wish, request, times + 1);
             });
         });
@@ -168,7 +162,7 @@ final class SharedLists extends PausingClients<SimCluster> {
         if (stored) {
             done.add(new ListTransaction(wish.invoked, now(), wish.reads, wish.appends));
             coverage.saw(wish.reads.size() > 1 ? Workload.TRANSACTION : Workload.BESIDE);
-        } else if (answer.equals(TextClient.LOST) || answer.contains("outcome unknown")) {
+        } else if (TextClient.isUnknown(answer)) {
             done.add(new ListTransaction(wish.invoked, ListTransaction.NEVER, Map.of(), wish.appends));
             coverage.saw(Workload.UNKNOWN);
         } else {
@@ -188,15 +182,9 @@ final class SharedLists extends PausingClients<SimCluster> {
     }
 
     private List<String> keys() {
-        List<String> keys = new ArrayList<>();
-        int count = 1 + random.nextInt(3);
-        while (keys.size() < count) {
-            String key = key();
-            if (!keys.contains(key)) {
-                keys.add(key);
-            }
-        }
-        return keys;
+        List<String> all =
+                IntStream.range(0, LISTS + REGISTERS).mapToObj(SharedLists::key).toList();
+        return Settings.some(random, all, 1 + random.nextInt(3));
     }
 
     private int append(Wish wish, String key) {
@@ -224,11 +212,9 @@ final class SharedLists extends PausingClients<SimCluster> {
     private Map<String, String> readInto(Wish wish, List<String> keys, String answer) {
         Map<String, String> ids = new HashMap<>();
         keys.forEach(key -> wish.reads.put(key, List.of()));
-        String[] lines = answer.split("\r\n");
-        for (int i = 0; i + 1 < lines.length && lines[i].startsWith("VALUE "); i += 2) {
-            String[] words = lines[i].split(" ");
-            ids.put(words[1], words[4]);
-            wish.reads.put(words[1], values(words[1], lines[i + 1]));
+        for (TextClient.Item item : TextClient.items(answer)) {
+            ids.put(item.key(), item.casId());
+            wish.reads.put(item.key(), values(item.key(), item.value()));
         }
         return ids;
     }
@@ -256,14 +242,14 @@ final class SharedLists extends PausingClients<SimCluster> {
             Wish last = new Wish(now());
             String answer = client.ask("gets " + key(list));
             if (!answer.endsWith("END")) {
-                throw cluster.failure(key(list) + " cannot be read at node " + node + ": " + answer, null);
+                throw cluster.failure(key(list) + " cannot be read at node " + node + ": " + answer);
             }
             readInto(last, List.of(key(list)), answer);
             done.add(new ListTransaction(last.invoked, now(), last.reads, Map.of()));
         }
         client.close();
         StrictSerializability.violation(done).ifPresent(wrong -> {
-            throw cluster.failure("The transactions have no order: " + wrong, null);
+            throw cluster.failure("The transactions have no order: " + wrong);
         });
     }
 }

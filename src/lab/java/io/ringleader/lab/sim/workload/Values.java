@@ -67,24 +67,21 @@ final class Values {
         }
         Matcher item = ITEM.matcher(answer);
         if (!item.matches()) {
-            throw cluster.failure(
-                    "Node " + node + " has a value for " + key + " that no client has sent: " + answer, null);
+            throw cluster.failure("Node " + node + " has a value for " + key + " that no client has sent: " + answer);
         }
         String what = key + " = " + item.group(3);
         String earlier = casIds.putIfAbsent(what, item.group(1));
         List<String> appended = List.of(item.group(3).split(";"));
         if ((earlier != null && !earlier.equals(item.group(1)))
                 || Set.copyOf(appended).size() < appended.size()) {
-            throw cluster.failure("A command has taken effect twice: " + what, null);
+            throw cluster.failure("A command has taken effect twice: " + what);
         }
         long seconds = Long.parseLong(item.group(2));
         long ageMillis = cluster.nowMillis() - Long.parseLong(item.group(4));
         // The node rounds the remaining time to whole seconds.
         if (checksTimes && seconds >= 0 && (Call.SECONDS - seconds - 1) * MILLIS_PER_SECOND > ageMillis) {
-            throw cluster.failure(
-                    "An item will expire early: " + what + " was to live for " + Call.SECONDS + " s. After " + ageMillis
-                            + " ms, node " + node + " gives it only " + seconds + " s more",
-                    null);
+            throw cluster.failure("An item will expire early: " + what + " was to live for " + Call.SECONDS
+                    + " s. After " + ageMillis + " ms, node " + node + " gives it only " + seconds + " s more");
         }
     }
 }

@@ -2,11 +2,11 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.linearizability.Operation.Outcome;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 final class WholeTransactions extends PausingClients<Target> implements FlushListener, Backups.Witness {
     private static final int WRITERS = 2;
     private static final int READERS = 3;
-    private static final int KEYS = 4;
+
     /** After this number of transactions, the writer takes new keys. So the first write to a key is tested often. */
     private static final int TRANSACTIONS_PER_GROUP = 40;
 
@@ -83,15 +83,12 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
 
     private KeyGroup newGroup() {
         String prefix = "whole" + ++lastNumber + ".";
-        return new KeyGroup(
-                List.of(prefix + "a", prefix + "b", prefix + "c", prefix + "d").subList(0, KEYS));
+        return new KeyGroup(List.of(prefix + "a", prefix + "b", prefix + "c", prefix + "d"));
     }
 
     @Override
     void begin(int client) {
-        if (clients[client] == null || clients[client].isClosed()) {
-            clients[client] = cluster.client(cluster.anyNode(random));
-        }
+        connected(client);
         if (client >= WRITERS) {
             read(client, groups[random.nextInt(WRITERS)]);
             return;
@@ -128,9 +125,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
 
     /** Returns at least one of the keys, in any order. */
     private List<String> some(List<String> keys) {
-        List<String> some = new ArrayList<>(keys);
-        Collections.shuffle(some, random);
-        return some.subList(0, 1 + random.nextInt(keys.size()));
+        return Settings.some(random, keys, 1 + random.nextInt(keys.size()));
     }
 
     private static Map<String, Content> contents(List<Change> changes) {
@@ -145,8 +140,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
         StringBuilder value = new StringBuilder("once whole" + ++lastNumber + " " + NAME_SECONDS + "\r\n");
         changes.forEach(change -> value.append(change.text()).append("\r\n"));
         group.begin(contents(changes));
-        String request = "append ringleader:transaction 0 0 " + value.length() + "\r\n" + value;
-        insist(client, group, request, holds || isFlushed, true);
+        insist(client, group, TextClient.transaction(value), holds || isFlushed, true);
     }
 
     /** Sends the transaction. If its outcome is unknown, sends the same transaction again, to any node. */
@@ -155,12 +149,12 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
             boolean isRefused = answer.equals("NOT_STORED");
             if (answer.equals("STORED") || isRefused) {
                 if (isRefused == holds) {
-                    throw cluster.failure("The answer is " + answer + " to " + request, null);
+                    throw cluster.failure("The answer is " + answer + " to " + request);
                 }
                 group.end(!isRefused);
                 coverage.saw(isRefused ? Workload.REFUSED : Workload.TRANSACTION);
                 rest(client);
-            } else if (isFirst && !isUnknown(answer)) {
+            } else if (isFirst && !TextClient.isUnknown(answer)) {
                 group.end(false);
                 rest(client);
             } else if (isFlushed) {
@@ -170,16 +164,11 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
                 rest(client);
             } else {
                 afterPause(() -> {
-                    clients[client].close();
-                    clients[client] = cluster.client(cluster.anyNode(random));
+                    reconnect(client, cluster.anyNode(random));
                     insist(client, group, request, holds, false);
                 });
             }
         });
-    }
-
-    private static boolean isUnknown(String answer) {
-        return answer.equals(TextClient.LOST) || answer.contains("outcome unknown");
     }
 
     /**
@@ -198,7 +187,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
         group.begin(
                 contents(changes.stream().filter(change -> change.holds(before)).toList()));
         asking.send("commit", answer -> {
-            if (isUnknown(answer)) {
+            if (TextClient.isUnknown(answer)) {
                 groups[client] = newGroup(); // the transaction may take effect at any time
             } else {
                 group.end(answer.equals("COMMITTED"));
@@ -213,8 +202,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
             right = before.containsKey(change.key()) ? "DELETED" : "NOT_FOUND";
         }
         if (!answer.equals(right) && !answer.equals(TextClient.LOST) && !answer.startsWith("SERVER_ERROR")) {
-            throw cluster.failure(
-                    "In a transaction, the answer is " + answer + " to " + change + ", not " + right, null);
+            throw cluster.failure("In a transaction, the answer is " + answer + " to " + change + ", not " + right);
         }
     }
 
@@ -248,11 +236,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
 
     private void require(KeyGroup group, int least, List<String> keys, String answer) {
         Map<String, Content> found = new TreeMap<>();
-        String[] lines = answer.split("\r\n");
-        for (int i = 0; i + 1 < lines.length && lines[i].startsWith("VALUE "); i += 2) {
-            String[] words = lines[i].split(" ");
-            found.put(words[1], new Content(lines[i + 1], words[2]));
-        }
+        TextClient.items(answer).forEach(item -> found.put(item.key(), new Content(item.value(), item.flags())));
         require(group, least, keys, found, "A get of " + keys, true);
     }
 
@@ -260,7 +244,7 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
             KeyGroup group, int least, List<String> keys, Map<String, Content> found, String who, boolean isCommitted) {
         String wrong = group.judge(least, keys, found, isCommitted);
         if (!wrong.isEmpty()) {
-            throw cluster.failure(who + " shows " + wrong, null);
+            throw cluster.failure(who + " shows " + wrong);
         }
     }
 

@@ -91,7 +91,7 @@ public enum Workload {
             boolean keepsUp) {
         SimCluster cluster = scene.cluster();
         Random random = new Random(scene.random().nextLong());
-        Mix mix = history.mix();
+        Mix mix = history.mix;
         PartitionAges ages = kinds.contains(LIFETIMES) || kinds.contains(BACKUPS) ? new PartitionAges(scene) : null;
         List<Clients> all = new ArrayList<>();
         for (Workload kind : kinds) {
