@@ -78,7 +78,8 @@ final class Leadership {
 
     /** Returns whether another voter could lead better than this replica. */
     boolean hasBetter(long nowNanos) {
-        return LeaderRule.hasBetter(health.voters(group, 0, nowNanos), health.own(group));
+        Voter own = health.own(group);
+        return LeaderRule.shouldLead(health.voters(group, 0, nowNanos), own, own.node()) != own.node();
     }
 
     // ---- elections
