@@ -249,6 +249,22 @@ class ConnectedMajorityTest {
         cluster.runUntil(() -> cluster.raft(leader).commitIndex() > lastIndex, 300_000, "the leader commits");
     }
 
+    /** The leader sends old entries one message at a time, so each message costs a sync. */
+    @Test
+    void aVoterThatIsNeededForTheMajorityGetsOldEntriesInLargeMessages() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int leader = cluster.leaderOf(0);
+        int lagging = cluster.otherThan(leader);
+        cluster.kill(lagging);
+        OneThreadCluster.setKeys(cluster.client(leader), 500, i -> "v".repeat(1_000));
+        cluster.kill(cluster.otherThan(leader, lagging));
+        cluster.start(lagging);
+        cluster.syncDelay(lagging, 300);
+        List<SteadyWriter> writers = writers(cluster, List.of(leader), 20);
+        cluster.runMillis(15_000);
+        assertServed(writers, 10 * ELECTION_MILLIS + 15 * 300);
+    }
+
     /** An idle node writes nothing, so it cannot notice that its disk hangs. It may lead until the next write. */
     @Test
     void anIdleLeaderWhoseDiskHangsServesTheNextWriteAndIsReplaced() {

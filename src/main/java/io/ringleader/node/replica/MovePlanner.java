@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *       single step, because four voters survive no more failures than three.
  *   <li><b>A copy that has begun continues.</b> A short failure of a voter or another new replica does not change which
  *       learners are filled.
- *   <li><b>No zone gets a majority on the way.</b> The voter that leaves is in the zone of the voter that enters. If
+ *   <li><b>No zone gets half of the voters on the way.</b> The voter that leaves is in the zone of the voter that enters. If
  *       that is not enough, the group takes all remaining steps at once, or waits until it can.
  * </ul>
  *
@@ -130,19 +130,20 @@ final class MovePlanner {
         return next;
     }
 
-    /** Returns whether a zone may have the majority of the next nodes, although it lacks that of the wanted nodes. */
+    /** Returns whether a zone may have more {@linkplain #power power} among the next nodes than among the wanted nodes. */
     private static boolean exposesZone(List<Integer> next, List<Integer> wanted, Map<Integer, String> zones) {
-        return zones.values().stream()
-                .anyMatch(zone -> mayHaveMajority(zone, next, zones) && !mayHaveMajority(zone, wanted, zones));
+        return zones.values().stream().anyMatch(zone -> power(zone, next, zones) > power(zone, wanted, zones));
     }
 
-    /** A node that has left the ring counts for every zone, because its zone is not known. */
-    private static boolean mayHaveMajority(String zone, List<Integer> nodes, Map<Integer, String> zones) {
-        return 2
-                        * nodes.stream()
-                                .filter(node -> zones.getOrDefault(node, zone).equals(zone))
-                                .count()
-                > nodes.size();
+    /**
+     * Returns 1 if the zone may have the majority of the nodes, 0 if it may have half of them, and otherwise -1. A node
+     * that has left the ring counts for every zone, because its zone is not known.
+     */
+    private static int power(String zone, List<Integer> nodes, Map<Integer, String> zones) {
+        long inZone = nodes.stream()
+                .filter(node -> zones.getOrDefault(node, zone).equals(zone))
+                .count();
+        return Long.signum(2 * inZone - nodes.size());
     }
 
     private static boolean isMajority(List<Voter> alive, List<Voter> of) {

@@ -300,6 +300,15 @@ class MovePlannerTest {
                 .containsExactly(3L, 4 + NEW, 5 + NEW);
     }
 
+    /** Without a zone that has two of four voters, the other two voters are no majority. */
+    @Test
+    void noZoneGetsHalfOfTheVotersOnTheWayToARingThatGivesItFewer() {
+        Map<Integer, String> zones = Map.of(1, "a", 2, "b", 3, "c", 4, "a", 5, "b", 6, "c");
+        List<Voter> voters = voters(Health.LEADS, Health.STORES, Health.STORES, Health.STORES);
+        assertThat(new State(voters, learners(6, 5), List.of(6, 5, 2, 1), zones).next())
+                .containsExactly(1L, 2L, 5 + NEW, 6 + NEW);
+    }
+
     @Test
     void theVoterThatLeavesIsInTheZoneOfTheVoterThatEnters() {
         assertThat(inZones(List.of(1, 2, 3), List.of(5, 6, 4), 0).next()).containsExactly(1L, 3L, 5 + NEW);

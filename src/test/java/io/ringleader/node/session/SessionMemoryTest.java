@@ -87,6 +87,17 @@ class SessionMemoryTest extends SessionHarness {
         assertThat(side.asked).isEmpty();
     }
 
+    /** The network reports the end of a connection only in a later task. */
+    @Test
+    void aDroppedSessionWaitsForNoRoom() {
+        ClientSide.exhaust(answers);
+        client.says("get " + key + " " + other + "\r\n");
+        side.answerAll(asked -> answerWithValues(asked, 8_000, 0));
+        client.session.drop("the node did not run for a while");
+        runPastTheTimeout();
+        assertThat(answers.waiters()).isZero();
+    }
+
     @Test
     void commandsThatFindNoRoomAreBusyAfterTheTimeout() {
         List<Budget.Claim> others = ClientSide.exhaust(commands);
