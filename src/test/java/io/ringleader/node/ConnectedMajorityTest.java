@@ -200,6 +200,30 @@ class ConnectedMajorityTest {
         assertServed(writers, 35 * 300 + 15 * 2_500);
     }
 
+    /** Both voters campaign before the request of the other voter arrives, and would do so in every term. */
+    @Test
+    void candidatesWithSlowDisksDoNotSplitTheVotesForEver() {
+        for (long seed = 1; seed <= 12; seed++) {
+            OneThreadCluster cluster = settled(seed, options -> {
+                options.nodes = options.replicas = 4;
+                options.partitions = 1;
+                options.electionTimeoutMillis = 300;
+            });
+            int longest = cluster.leaderOf(0);
+            List<Integer> others =
+                    cluster.nodes().stream().filter(node -> node != longest).toList();
+            cluster.isolate(longest);
+            cluster.client(longest).sendOnly("set key 0 0 1 noreply\r\nv\r\n");
+            cluster.runMillis(50);
+            cluster.nodes().forEach(cluster::kill);
+            cluster.heal();
+            List.of(longest, others.get(1)).forEach(node -> cut(cluster, node, others.get(0)));
+            cluster.start();
+            cluster.nodes().forEach(node -> cluster.syncDelay(node, 2_100));
+            cluster.runUntil(() -> cluster.leaderOf(0) != 0, 35 * 300 + 30 * 2_100, "a voter leads");
+        }
+    }
+
     /** Under every leader, some entries need more than 20 timeouts. */
     @Test
     void leadersStopSteppingDownWhileAllDisksStaySlow() {

@@ -12,6 +12,7 @@ import io.ringleader.raft.Progress;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.Role;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * Decides for one replica when it campaigns, when it transfers its leadership (thesis §3.10), and when it steps down.
@@ -46,6 +47,9 @@ final class Leadership {
     private long awaitedIndex;
 
     private long awaitedSinceNanos;
+    /** When the disk of this leader last worked. A slow disk may seem to hang for a moment. */
+    private long diskWorkedNanos;
+
     private long roleSinceNanos;
 
     Leadership(PartitionGroup group, HealthReports health, RaftTimes times) {
@@ -105,8 +109,8 @@ final class Leadership {
 
     /**
      * Returns the action to run when the vote is on disk. The other voters then get twice the time that this vote has
-     * taken. Their disks may be even slower, so a candidate that has failed before adds up to 16 election timeouts.
-     * The limit is the time of two syncs of the slowest working disk.
+     * taken. Their disks may be even slower, so a candidate that has failed before adds up to 16 election timeouts. It
+     * also adds a random time of a few syncs, because the election timeout varies too little to end split votes (§5.2).
      */
     Runnable onVote(Clock clock) {
         long votedNanos = clock.monotonicNanos();
@@ -116,7 +120,10 @@ final class Leadership {
             long nowNanos = clock.monotonicNanos();
             int timeouts = raft.role() == Role.CANDIDATE && candidacies > 1 ? 1 << Math.min(candidacies - 1, 4) : 0;
             long waitNanos = 2 * (nowNanos - votedNanos) + timeouts * times.electionTimeoutMinNanos();
-            noCampaignBeforeNanos = nowNanos + Math.min(waitNanos, 2 * times.diskHangsNanos());
+            long maxNanos = 2 * times.diskHangsNanos(); // two syncs of the slowest working disk
+            double share = timeouts == 0 ? 0 : new SplittableRandom(raft.id() + raft.term()).nextDouble();
+            long randomNanos = (long) (share * Math.min(4 * (nowNanos - votedNanos), maxNanos));
+            noCampaignBeforeNanos = nowNanos + Math.min(waitNanos, maxNanos) + randomNanos;
         };
     }
 
@@ -140,6 +147,7 @@ final class Leadership {
     private void stepDownIfStuck(long nowNanos) {
         boolean hangs = health.own().syncs() == Syncs.HANGING;
 
+        diskWorkedNanos = hangs ? diskWorkedNanos : nowNanos;
         boolean isStored = !hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex;
         if (isStored || !areOthersMajority(false, nowNanos)) {
             awaitedIndex = isStored ? raft.lastIndex() : awaitedIndex;
@@ -148,7 +156,8 @@ final class Leadership {
         }
         boolean slow = group.voters().stream()
                 .anyMatch(node -> health.of(node, nowNanos).syncs() == Syncs.SLOW);
-        if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), slow && !hangs)) {
+        boolean works = nowNanos - diskWorkedNanos < times.diskHangsNanos();
+        if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), slow && works)) {
             Marks.reached("a leader that cannot commit steps down");
             raft.resign("could not store and commit entry " + awaitedIndex + " in time", nowNanos);
             noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, false);
