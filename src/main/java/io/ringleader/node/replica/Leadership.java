@@ -146,7 +146,6 @@ final class Leadership {
      */
     private void stepDownIfStuck(long nowNanos) {
         boolean hangs = health.own().syncs() == Syncs.HANGING;
-
         diskWorkedNanos = hangs ? diskWorkedNanos : nowNanos;
         boolean isStored = !hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex;
         if (isStored || !areOthersMajority(false, nowNanos)) {

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *       single step, because four voters survive no more failures than three.
  *   <li><b>A copy that has begun continues.</b> A short failure of a voter or another new replica does not change which
  *       learners are filled.
- *   <li><b>No zone gets half of the voters on the way.</b> The voter that leaves is in the zone of the voter that enters. If
- *       that is not enough, the group takes all remaining steps at once, or waits until it can.
+ *   <li><b>No zone gets half of the voters on the way.</b> The voter that leaves is in the zone of the voter that
+ *       enters. If that is not enough, the group takes all remaining steps at once, or waits until it can.
  * </ul>
  *
  * The plan only says whom the leader fills. Raft decides when it is safe to let the learners vote (thesis §4.2.1).
@@ -130,7 +130,7 @@ final class MovePlanner {
         return next;
     }
 
-    /** Returns whether a zone may have more {@linkplain #power power} among the next nodes than among the wanted nodes. */
+    /** Returns whether a zone has more {@link #power} among the next nodes than among the wanted nodes. */
     private static boolean exposesZone(List<Integer> next, List<Integer> wanted, Map<Integer, String> zones) {
         return zones.values().stream().anyMatch(zone -> power(zone, next, zones) > power(zone, wanted, zones));
     }

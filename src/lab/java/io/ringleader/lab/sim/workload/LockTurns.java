@@ -16,7 +16,6 @@ import java.util.function.Consumer;
  */
 final class LockTurns extends PausingClients<Target> {
     private static final int CLIENTS = 4;
-
     private static final int STUCK_MILLIS = 500;
     private static final int PIPELINED_ONE_IN = 2;
     private static final int ANY_ONE_IN = 4;

@@ -133,7 +133,6 @@ final class OrderedWrites extends PausingClients<SimCluster> {
                 if (place == 0) {
                     coverage.saw(Workload.ROW);
                 }
-
                 read(of, place - 1, requireAtLeast(least, of, place, TextClient.valueOf(answer)));
             } else {
                 rest(READER);

@@ -6,7 +6,6 @@ import java.util.Random;
 
 /** Clients that each do one task after another, with pauses in between. */
 abstract class PausingClients<T extends Target> implements Clients {
-
     final T cluster;
     final Random random;
     final TextClient[] clients;
