@@ -25,7 +25,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -39,11 +38,8 @@ import java.util.stream.IntStream;
  */
 public class SimCluster implements Target {
     private static final long NANOS_PER_MILLI = 1_000_000L;
-    private static final long EQUAL_REPLICAS_MILLIS = 20_000;
+
     private static final long CONNECTED_MILLIS = 10_000;
-    private static final long PLACEMENT_MILLIS = 60_000;
-    /** No multiple of a heartbeat, so that the looks do not all meet a periodic task. */
-    private static final long LOOK_MILLIS = 73;
 
     private static final int NOTES_MAX = 300;
     /** The host of all clients. */
@@ -672,17 +668,6 @@ public class SimCluster implements Target {
         }
     }
 
-    /** Runs until {@code wrong} returns an empty text. Fails with its last text if the time is over first. */
-    void awaitNone(String check, Supplier<String> wrong, long maxMillis) {
-        long deadlineMillis = nowMillis() + maxMillis;
-        for (String text = wrong.get(); !text.isEmpty(); text = wrong.get()) {
-            if (nowMillis() >= deadlineMillis) {
-                throw failure(check + text);
-            }
-            runMillis(LOOK_MILLIS);
-        }
-    }
-
     public long nowMillis() {
         return world.wallMillis();
     }
@@ -711,10 +696,7 @@ public class SimCluster implements Target {
      * gives it. All nodes must be up.
      */
     public void awaitPlacement() {
-        awaitNone(
-                "The replicas are not where the ring wants them: ",
-                new Placement(this)::difference,
-                PLACEMENT_MILLIS + options.slowWorkMillis());
+        new Rest(this).awaitPlacement();
     }
 
     /**
@@ -722,22 +704,14 @@ public class SimCluster implements Target {
      * be up.
      */
     public void awaitEqualReplicas() {
-        runMillis(LOOK_MILLIS);
-        awaitNone(
-                "The replicas stay different: ",
-                new Replicas(this)::difference,
-                EQUAL_REPLICAS_MILLIS + 2 * options.slowWorkMillis());
+        new Rest(this).awaitEqualReplicas();
     }
 
     /**
      * Requires that no node still holds the state of an unfinished command. Call it when no client waits for an answer.
      */
     public void requireNothingLeftBehind() {
-        // This may take long: a transaction ends only when all participants are connected and know its outcome.
-        awaitNone(
-                "",
-                new Unfinished(this)::first,
-                2 * options.commandTimeoutMillis + CONNECTED_MILLIS + options.slowWorkMillis());
+        new Rest(this).awaitNothingUnfinished();
     }
 
     @Override

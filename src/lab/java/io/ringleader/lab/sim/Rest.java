@@ -1,0 +1,54 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.node.status.NodeFacts;
+import java.util.function.Supplier;
+
+/** Waits until a cluster without faults and clients has come to rest. Fails the run if this takes too long. */
+record Rest(SimCluster cluster) {
+    /** No multiple of a heartbeat, so that the looks do not all meet a periodic task. */
+    private static final long LOOK_MILLIS = 73;
+
+    void awaitPlacement() {
+        await("The replicas are not where the ring wants them: ", new Placement(cluster)::difference, 60_000);
+    }
+
+    void awaitEqualReplicas() {
+        cluster.runMillis(LOOK_MILLIS);
+        await(
+                "The replicas stay different: ",
+                new Replicas(cluster)::difference,
+                20_000 + cluster.options().slowWorkMillis());
+    }
+
+    /** This may take long: a transaction ends only when all participants are connected and know its outcome. */
+    void awaitNothingUnfinished() {
+        await("", this::unfinished, 2 * cluster.options().commandTimeoutMillis + 10_000);
+    }
+
+    private void await(String check, Supplier<String> wrong, long millis) {
+        long deadlineMillis = cluster.nowMillis() + millis + cluster.options().slowWorkMillis();
+        for (String text = wrong.get(); !text.isEmpty(); text = wrong.get()) {
+            if (cluster.nowMillis() >= deadlineMillis) {
+                throw cluster.failure(check + text);
+            }
+            cluster.runMillis(LOOK_MILLIS);
+        }
+    }
+
+    private String unfinished() {
+        for (int id : cluster.nodes()) {
+            String left = cluster.isUp(id) ? cluster.node(id).unfinished() : "";
+            if (!left.isEmpty()) {
+                return "Node " + id + " still holds " + left;
+            } else if (cluster.isAwake(id)
+                    && cluster.facts(id).queues().stream().anyMatch(Rest::isPrepared)) {
+                return "Node " + id + " still counts memory for prepared transactions";
+            }
+        }
+        return "";
+    }
+
+    private static boolean isPrepared(NodeFacts.Queue row) {
+        return row.name().equals("transactions") && row.bytes() != 0;
+    }
+}
