@@ -639,11 +639,6 @@ public class SimCluster implements Target {
         return clients.client(node, patienceMillis, clients.judgeAt(node.id()), true);
     }
 
-    /** Returns the process of all clients. */
-    public VirtualProcess clients() {
-        return clients.process;
-    }
-
     public ClientHost clientHost() {
         return clients;
     }

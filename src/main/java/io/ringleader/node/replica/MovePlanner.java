@@ -136,8 +136,8 @@ final class MovePlanner {
     }
 
     /**
-     * Returns 1 if the zone may have the majority of the nodes, 0 if it may have half of them, and otherwise -1. A node
-     * that has left the ring counts for every zone, because its zone is not known.
+     * Returns 1 if the zone may have the majority of the nodes, 0 if it may have half of them, and otherwise -1. The
+     * ring has no zone for a removed node, so this method counts such a node in every zone.
      */
     private static int power(String zone, List<Integer> nodes, Map<Integer, String> zones) {
         long inZone = nodes.stream()
