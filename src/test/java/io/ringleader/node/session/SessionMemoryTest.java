@@ -99,6 +99,13 @@ class SessionMemoryTest extends SessionHarness {
     }
 
     @Test
+    void aRequestWithoutAKeyIsAnsweredWhileCommandsFindNoRoom() {
+        ClientSide.exhaust(commands);
+        client.says("version\r\n");
+        assertThat(client.heard()).isEqualTo("VERSION 1.2.3\r\n");
+    }
+
+    @Test
     void commandsThatFindNoRoomAreBusyAfterTheTimeout() {
         List<Budget.Claim> others = ClientSide.exhaust(commands);
         client.says(set(key, 100) + "get " + key + " " + other + "\r\nversion\r\n");
