@@ -189,6 +189,8 @@ public final class Answers {
             Limits limits = cluster.config().limits();
             if (error.startsWith("out of memory")) {
                 return load.mayFill && refusals.isJustified(command);
+            } else if (error.startsWith("ended early: this node has no memory")) {
+                return load.mayFill && limits.itemHeapBytes() > 0; // old versions get only what the items leave free
             } else if (error.contains("too large")) {
                 // Other commands than set can make a large value from small parts.
                 return command.length() > limits.itemMaxBytes() || hasBegunTransaction || !command.startsWith("set ");
