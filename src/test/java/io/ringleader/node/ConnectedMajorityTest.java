@@ -411,6 +411,20 @@ class ConnectedMajorityTest {
         assertServed(writers, ELECTION_MILLIS);
     }
 
+    /** The voter that ranks highest stores each proof too late. */
+    @Test
+    void aLeaderWithASlowDiskGivesWayToAnotherVoterIfTheBestVoterIsLate() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.partitions = 1;
+            options.reluctant = List.of(3);
+        });
+        int leader = cluster.leaderOf(0);
+        cluster.syncDelay(leader, 800);
+        cluster.syncDelay(cluster.otherThan(leader, 3), ELECTION_MILLIS / 2);
+        writers(cluster, List.of(3), 100);
+        cluster.runUntil(() -> cluster.leaderOf(0) == 3, 20 * ELECTION_MILLIS, "node 3 leads");
+    }
+
     /** No single sync takes two election timeouts, but each write waits for two syncs of the leader. */
     @Test
     void aLeaderGivesWayIfItsWritesQueueForItsDisk() {

@@ -16,9 +16,7 @@ final class Backoff {
     }
 
     void onAttempt(long nowNanos) {
-        if (sinceAttemptNanos(nowNanos) >= minNanos) { // otherwise this is the same attempt, seen twice
-            nanos = sinceAttemptNanos(nowNanos) < MEMORY_NANOS ? Math.min(2 * nanos, MAX_NANOS) : minNanos;
-        }
+        nanos = Math.min(2 * pauseNanos(nowNanos), MAX_NANOS);
         attemptNanos = nowNanos;
     }
 

@@ -95,19 +95,16 @@ final class HealthReports {
 
     /** Returns this node as a voter of the group. Its other partitions may be behind, but that does not matter here. */
     Voter own(PartitionGroup group) {
-        return new Voter(self, own.fitness(group.isBehind()), false);
+        return new Voter(self, own.fitness(group.isBehind()));
     }
 
-    /** Returns the voters in the order of the ring. A voter is proven if it has the entry at this index on disk. */
-    List<Voter> voters(PartitionGroup group, long proofIndex, long nowNanos) {
+    /** Returns the voters in the order of the ring.  */
+    List<Voter> voters(PartitionGroup group, long nowNanos) {
         List<Voter> voters = new ArrayList<>();
         for (int node : group.voters()) {
-            long matchIndex = group.raft.matchIndex(group.voterOn(node));
-            boolean lags = group.raft.isLeader() && group.raft.lastIndex() - matchIndex > StoreFeed.BEHIND_ENTRIES;
             Health health = of(node, nowNanos);
-            Fitness fitness = isConnected(node) ? health.fitness(health.behind() || lags) : Fitness.GONE;
-            voters.add(
-                    node == self ? own(group) : new Voter(node, fitness, proofIndex > 0 && matchIndex >= proofIndex));
+            Fitness fitness = isConnected(node) ? health.fitness(health.behind()) : Fitness.GONE;
+            voters.add(node == self ? own(group) : new Voter(node, fitness));
         }
         voters.sort(Comparator.comparingInt(voter -> group.placeInRing(voter.node())));
         return voters;

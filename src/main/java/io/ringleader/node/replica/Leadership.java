@@ -13,6 +13,7 @@ import io.ringleader.raft.Raft;
 import io.ringleader.raft.Role;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
  * Decides for one replica when it campaigns, when it transfers its leadership (thesis §3.10), and when it steps down.
@@ -39,7 +40,6 @@ final class Leadership {
 
     private final Backoff toPreferred = new Backoff(PROBATION_NANOS);
     private final Backoff toBetter;
-    private long preferredInTerm;
     /** The entry that a successor must have on disk before the transfer begins; 0 if no transfer is wanted. */
     private long proofIndex;
 
@@ -57,15 +57,11 @@ final class Leadership {
         this.raft = group.raft;
         this.health = health;
         this.times = times;
-        toBetter = new Backoff(times.electionTimeoutMinNanos());
+        toBetter = new Backoff(times.electionTimeoutMinNanos() / 2);
     }
 
     void onRoleChange(Effects.RoleChange change, long nowNanos) {
         candidacies = change.leader() != HardState.NOBODY ? 0 : candidacies + (change.role() == Role.CANDIDATE ? 1 : 0);
-        if (group.assigned.get(0) == Servers.nodeOf(change.leader()) && change.term() != preferredInTerm) {
-            preferredInTerm = change.term();
-            toPreferred.onAttempt(nowNanos); // if the preferred leader fails again, any voter may be its successor
-        }
         proofIndex = 0;
         awaitedIndex = 0;
         roleSinceNanos = nowNanos;
@@ -83,7 +79,7 @@ final class Leadership {
     /** Returns whether another voter could lead better than this replica. */
     boolean hasBetter(long nowNanos) {
         Voter own = health.own(group);
-        return LeaderRule.shouldLead(health.voters(group, 0, nowNanos), own, own.node()) != own.node();
+        return LeaderRule.shouldLead(health.voters(group, nowNanos), own, own.node()) != own.node();
     }
 
     // ---- elections
@@ -131,7 +127,7 @@ final class Leadership {
     void onProcessEnded(int node, long nowNanos) {
         // If the partition has no leader, the process may have been its next candidate.
         if (group.leader() == node || raft.leader() == HardState.NOBODY || raft.isElectionUrgent(nowNanos)) {
-            List<Voter> voters = health.voters(group, 0, nowNanos);
+            List<Voter> voters = health.voters(group, nowNanos);
             voters.removeIf(voter -> voter.node() == node); // a newer process may be connected already
             raft.leaderEnded(TURN_NANOS * Math.max(0, LeaderRule.turn(voters, health.own(group))), nowNanos);
         }
@@ -148,7 +144,7 @@ final class Leadership {
         boolean hangs = health.own().syncs() == Syncs.HANGING;
         diskWorkedNanos = hangs ? diskWorkedNanos : nowNanos;
         boolean isStored = !hangs && Math.min(raft.commitIndex(), raft.matchIndex(raft.id())) >= awaitedIndex;
-        if (isStored || !areOthersMajority(false, nowNanos)) {
+        if (isStored || !areOthersMajority(Health::hasDisk, 0, nowNanos)) {
             awaitedIndex = isStored ? raft.lastIndex() : awaitedIndex;
             awaitedSinceNanos = nowNanos;
             return;
@@ -156,7 +152,8 @@ final class Leadership {
         boolean slow = group.voters().stream()
                 .anyMatch(node -> health.of(node, nowNanos).syncs() == Syncs.SLOW);
         boolean works = nowNanos - diskWorkedNanos < times.diskHangsNanos();
-        if (nowNanos - awaitedSinceNanos >= times.stuckNanos(areOthersMajority(true, nowNanos), slow && works)) {
+        boolean fast = areOthersMajority(Health::hasFastDisk, awaitedIndex, nowNanos);
+        if (nowNanos - awaitedSinceNanos >= times.stuckNanos(fast, slow && works)) {
             Marks.reached("a leader that cannot commit steps down");
             raft.resign("could not store and commit entry " + awaitedIndex + " in time", nowNanos);
             noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, false);
@@ -164,21 +161,20 @@ final class Leadership {
     }
 
     /**
-     * Returns whether the other voters with working disks are a majority. A voter that this node cannot reach counts,
+     * Returns whether the other voters with such disks are a majority. A voter that this node cannot reach counts,
      * too, because the other voters may reach it. Without such a majority, another leader could not commit sooner.
      *
-     * @param fast whether to leave out voters that have slow disks, or that this leader is still filling
+     * @param index leaves out voters that lack this entry while this leader fills their logs
      */
-    private boolean areOthersMajority(boolean fast, long nowNanos) {
+    private boolean areOthersMajority(Predicate<Health> disk, long index, long nowNanos) {
         return raft.configuration().isMajority(voter -> {
-            Health reported = health.of(Servers.nodeOf(voter), nowNanos);
-            return voter != raft.id() && (fast ? reported.hasFastDisk() && !isFilled(voter) : reported.hasDisk());
+            boolean counts = voter != raft.id() && disk.test(health.of(Servers.nodeOf(voter), nowNanos));
+            return counts && (raft.matchIndex(voter) >= index || !isFilled(voter));
         });
     }
 
     private boolean isFilled(long voter) {
-        return raft.matchIndex(voter) < awaitedIndex
-                && health.isConnected(Servers.nodeOf(voter))
+        return health.isConnected(Servers.nodeOf(voter))
                 && raft.followers().stream()
                         .anyMatch(follower -> follower.server() == voter && follower.sync() != Progress.State.PROBE);
     }
@@ -196,7 +192,7 @@ final class Leadership {
      * <p>First the leader appends an entry, the <em>proof</em>, and continues to serve until its successor has this entry
      * on disk. Suppose the disk of the successor hangs while no client writes: without the proof, the successor would
      * look sound. Clients wait during the transfer itself. So if this leader serves them well enough, the successor
-     * must acknowledge the proof fast.
+     * must acknowledge the proof fast. If the best voter is late, another voter that is better than this leader will do.
      */
     boolean transferIfDue(long nowNanos) {
         Voter own = health.own(group);
@@ -206,18 +202,22 @@ final class Leadership {
         long quietNanos = nowNanos - Math.max(roleSinceNanos, health.lastNewsNanos(preferred));
         boolean isDue = preferred != own.node() && quietNanos >= pauseNanos;
         boolean serves = own.fitness().isBetterThan(Fitness.NO_DISK) && !group.isBehind();
-        boolean stays = raft.isTransferring()
+        if (raft.isTransferring()
                 || (serves && !group.knowsTime()) // a new leader cannot append a proof yet
                 || backoff.sinceAttemptNanos(nowNanos) < pauseNanos
                 || (own.fitness() == Fitness.SOUND && !isDue)
-                || (own.fitness() == Fitness.SLOW_DISK && !areOthersMajority(true, nowNanos))
-                || (own.fitness() == Fitness.NO_DISK && !areOthersMajority(false, nowNanos));
-        int otherwise = isDue ? preferred : own.node();
-        int successor =
-                stays ? own.node() : LeaderRule.shouldLead(health.voters(group, proofIndex, nowNanos), own, otherwise);
-        if (successor == own.node()) {
+                || (own.fitness() == Fitness.SLOW_DISK && !areOthersMajority(Health::hasFastDisk, 0, nowNanos))
+                || (own.fitness() == Fitness.NO_DISK && !areOthersMajority(Health::hasDisk, 0, nowNanos))) {
             proofIndex = 0;
             return false;
+        }
+        List<Voter> voters = health.voters(group, nowNanos);
+        long proofNanos = times.proofNanos(health.own().reluctant());
+        boolean isLate = backoff.sinceAttemptNanos(nowNanos) >= proofNanos;
+        voters.removeIf(voter -> isLate && raft.matchIndex(group.voterOn(voter.node())) < proofIndex);
+        int successor = LeaderRule.shouldLead(voters, own, isDue ? preferred : own.node());
+        if (successor == own.node()) {
+            proofIndex = serves ? 0 : proofIndex;
         } else if (!awaitsProof()) {
             group.tick(null, group.timeMillis()); // if this is refused, the log has an uncommitted entry anyway
             proofIndex = raft.lastIndex();
@@ -226,10 +226,6 @@ final class Leadership {
         } else if (raft.matchIndex(group.voterOn(successor)) >= proofIndex) {
             proofIndex = 0;
             return raft.transferLeadership(group.voterOn(successor), nowNanos);
-        }
-        long proofNanos = times.proofNanos(health.own().reluctant());
-        if (serves && backoff.sinceAttemptNanos(nowNanos) >= proofNanos) {
-            proofIndex = 0;
         }
         return false;
     }

@@ -11,10 +11,11 @@ class BackoffTest {
 
     @Test
     void eachAttemptDoublesThePauseUpToALimit() {
+        assertThat(backoff.pauseNanos(0)).isEqualTo(MIN_NANOS);
         backoff.onAttempt(0);
-        assertThat(backoff.pauseNanos(1)).isEqualTo(MIN_NANOS);
+        assertThat(backoff.pauseNanos(1)).isEqualTo(2 * MIN_NANOS);
         backoff.onAttempt(MIN_NANOS);
-        assertThat(backoff.pauseNanos(MIN_NANOS)).isEqualTo(2 * MIN_NANOS);
+        assertThat(backoff.pauseNanos(MIN_NANOS)).isEqualTo(4 * MIN_NANOS);
         for (int i = 2; i < 100; i++) {
             backoff.onAttempt(i * MIN_NANOS);
         }
@@ -27,6 +28,6 @@ class BackoffTest {
         backoff.onAttempt(0);
         assertThat(backoff.pauseNanos(Backoff.MEMORY_NANOS)).isEqualTo(MIN_NANOS);
         backoff.onAttempt(Backoff.MEMORY_NANOS);
-        assertThat(backoff.pauseNanos(Backoff.MEMORY_NANOS)).isEqualTo(MIN_NANOS);
+        assertThat(backoff.pauseNanos(Backoff.MEMORY_NANOS)).isEqualTo(2 * MIN_NANOS);
     }
 }

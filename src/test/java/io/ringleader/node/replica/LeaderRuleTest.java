@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LeaderRuleTest {
     private static List<Voter> voters(Fitness... fitness) {
         return IntStream.range(0, fitness.length)
-                .mapToObj(i -> new Voter(i + 1, fitness[i], false))
+                .mapToObj(i -> new Voter(i + 1, fitness[i]))
                 .toList();
     }
 
@@ -46,12 +46,6 @@ class LeaderRuleTest {
         assertThat(shouldLead(2, voters(BEHIND, GONE, SOUND))).isEqualTo(3);
         assertThat(shouldLead(2, voters(BEHIND, GONE, GONE))).isEqualTo(1);
         assertThat(shouldLead(2, voters(GONE, GONE, GONE))).isEqualTo(2);
-    }
-
-    @Test
-    void ofTwoSoundVotersTheLeaderChoosesTheVoterWhoseDiskHasAnswered() {
-        List<Voter> voters = List.of(new Voter(1, GONE, false), new Voter(2, SOUND, false), new Voter(3, SOUND, true));
-        assertThat(shouldLead(1, voters)).isEqualTo(3);
     }
 
     @Test
