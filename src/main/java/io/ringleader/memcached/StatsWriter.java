@@ -14,4 +14,7 @@ public interface StatsWriter {
 
     /** Writes that there are no statistics with the requested name. */
     void unknown(ByteWriter out);
+
+    /** Writes an error in place of the statistics. */
+    void failure(String sentence, ByteWriter out);
 }

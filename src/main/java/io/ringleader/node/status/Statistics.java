@@ -1,6 +1,7 @@
 package io.ringleader.node.status;
 
 import io.ringleader.budget.Ledger;
+import io.ringleader.loop.Clock;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
@@ -22,12 +23,14 @@ import java.util.function.Function;
 /** Answers the commands of {@link NodeQueries} with facts from several loops. */
 public final class Statistics implements NodeQueries {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    private static final String NO_ANSWER = "not read: a thread of this node does not answer";
 
     private final NodeParts parts;
     private final Environment env;
     private final ClientServices services;
     private final Ledger ledger;
     private final ItemStatistics itemStatistics;
+    private final TimedQuestions questions;
     /** The reply to {@code version}; null until the first client asks. */
     private String version;
 
@@ -39,6 +42,8 @@ public final class Statistics implements NodeQueries {
         env = parts.env();
         this.services = services;
         itemStatistics = new ItemStatistics(parts);
+        questions = new TimedQuestions(
+                env.clientLoop(), parts.config().timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI);
     }
 
     @Override
@@ -68,9 +73,9 @@ public final class Statistics implements NodeQueries {
     @Override
     public void stats(String argument, StatsWriter writer, Consumer<byte[]> reply) {
         switch (argument) {
-            case "" -> withStores(reply, stores -> general(stores.counters(), writer));
+            case "" -> withStores(writer, reply, stores -> general(stores.counters(), writer));
             case "settings" -> reply.accept(settings().of(writer));
-            case "items" -> withStores(reply, stores -> itemStatistics.items(stores.counters(), writer));
+            case "items" -> withStores(writer, reply, stores -> itemStatistics.items(stores.counters(), writer));
             case "slabs" -> reply.accept(itemStatistics.slabs(writer));
             case "sizes" -> itemStatistics.sizes(writer, reply);
             case "conns" -> reply.accept(connections(writer));
@@ -78,10 +83,10 @@ public final class Statistics implements NodeQueries {
                 parts.clients().reset();
                 reply.accept(written(writer::reset));
             }
-            case "raft" -> groups(writer, reply);
+            case "raft" -> inTime(writer, reply, then -> groups(writer, then));
             case "ring" -> reply.accept(ring(writer));
-            case "memory" -> memory(writer, reply);
-            case "transactions" -> withStores(reply, stores -> transactions(stores, writer));
+            case "memory" -> inTime(writer, reply, then -> memory(writer, then));
+            case "transactions" -> withStores(writer, reply, stores -> transactions(stores, writer));
             case "digests" -> digests.request(found -> reply.accept(digests(found, writer)));
             default -> reply.accept(written(writer::unknown));
         }
@@ -99,11 +104,19 @@ public final class Statistics implements NodeQueries {
     }
 
     /** Gets the facts from the store loop, and then makes the reply on the client loop. */
-    private void withStores(Consumer<byte[]> reply, Function<StoreHost.StoreFacts, byte[]> made) {
-        env.storeLoop().execute(() -> {
-            StoreHost.StoreFacts stores = parts.store().facts();
-            env.clientLoop().execute(() -> reply.accept(made.apply(stores)));
-        });
+    private void withStores(StatsWriter writer, Consumer<byte[]> reply, Function<StoreHost.StoreFacts, byte[]> made) {
+        inTime(
+                writer,
+                reply,
+                then -> env.storeLoop().execute(() -> {
+                    StoreHost.StoreFacts stores = parts.store().facts();
+                    env.clientLoop().execute(() -> then.accept(made.apply(stores)));
+                }));
+    }
+
+    /** Replies with an error if other loops do not answer within the command timeout. */
+    private void inTime(StatsWriter writer, Consumer<byte[]> reply, Consumer<Consumer<byte[]>> asking) {
+        questions.ask(asking, reply, () -> reply.accept(written(out -> writer.failure(NO_ANSWER, out))));
     }
 
     private byte[] transactions(StoreHost.StoreFacts stores, StatsWriter writer) {

@@ -54,6 +54,11 @@ class StatisticsTest {
         public void unknown(ByteWriter out) {
             throw new AssertionError("They are known.");
         }
+
+        @Override
+        public void failure(String sentence, ByteWriter out) {
+            throw new AssertionError(sentence);
+        }
     }
 
     private Statistics statistics() {
