@@ -98,7 +98,7 @@ final class HealthReports {
         return new Voter(self, own.fitness(group.isBehind()));
     }
 
-    /** Returns the voters in the order of the ring.  */
+    /** Returns the voters in the order of the ring. */
     List<Voter> voters(PartitionGroup group, long nowNanos) {
         List<Voter> voters = new ArrayList<>();
         for (int node : group.voters()) {
