@@ -186,6 +186,11 @@ public final class FaultAtlas {
         });
     }
 
+    /** A node that has lost one replica earlier may still have the only replica of another partition. */
+    public boolean mayEmpty(int node) {
+        return !isReadable(node) || mayDamage(node);
+    }
+
     /** Returns whether the node may lose durable data now. */
     public boolean mayDamage(int node) {
         if (!mayBearAllWanted(other -> other != node)) {

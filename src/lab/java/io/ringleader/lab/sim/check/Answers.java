@@ -25,6 +25,8 @@ public final class Answers {
     private static final Pattern UNTIMED =
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
 
+    private static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
+
     /** A trouble is a reason for errors until this long after its end. */
     private static final long UNREST_MILLIS = 10_000;
     /** A command timeout of this length is enough for several elections in a row. */
@@ -222,9 +224,11 @@ public final class Answers {
          * command before it adds one timeout.
          */
         private boolean isLate(Asked asked, long askedMillis, long waitedMillis) {
+            boolean isHeld = TRANSACTION.matcher(asked.command).lookingAt() && scene.mayBeHeld.getAsBoolean();
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
             } else if (load.keepsUp
+                    && !isHeld
                     && scene.harmSince(askedMillis - UNREST_MILLIS).isEmpty()) {
                 return true;
             }

@@ -29,6 +29,9 @@ public final class FlippedBit {
             return false;
         }
         cluster.awaitEqualReplicas();
+        if (!replicas.stream().allMatch(cluster::isUp)) {
+            return false; // a node has found earlier damage only now
+        }
         cluster.note("a bit of " + key + " flips at node " + node);
         long server = cluster.rafts(node).get(partition).id();
         cluster.node(node).storeHost.captureAfter(partition - 1, flip(key), () -> {});

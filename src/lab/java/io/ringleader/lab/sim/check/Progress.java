@@ -45,6 +45,8 @@ public final class Progress {
     private static final long WAIT_MAX_MILLIS = 500;
     /** A settled partition may still have a few elections, because leaderships return to their preferred nodes. */
     private static final int LATE_TERMS_MAX = 3;
+    /** A voter with more unapplied entries than this replays its log, as after a restart. */
+    private static final int REPLAYED = 100;
     /** A replica finds out that there is no memory only when it executes a committed write. */
     private static final Set<String> AGREED = Set.of("STORED", "SERVER_ERROR out of memory storing object");
 
@@ -175,15 +177,15 @@ public final class Progress {
         return up.equals(up());
     }
 
-    /** Returns the voters of the core that lack committed entries, with the last indexes of their logs. */
+    /** Returns the voters of the core that lack committed entries or replay their logs, with a measure of progress. */
     private Map<Raft, Long> lagging() {
         Map<Raft, Long> lagging = new HashMap<>();
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             List<Raft> rafts = voters(partition).map(Map.Entry::getValue).toList();
             long commitIndex = rafts.stream().mapToLong(Raft::commitIndex).max().orElse(0);
             rafts.stream()
-                    .filter(each -> each.lastIndex() < commitIndex)
-                    .forEach(each -> lagging.put(each, each.lastIndex()));
+                    .filter(each -> each.lastIndex() < commitIndex || each.lastApplied() + REPLAYED < commitIndex)
+                    .forEach(each -> lagging.put(each, each.lastIndex() + each.lastApplied()));
         }
         return lagging;
     }

@@ -130,7 +130,7 @@ public final class Scene {
             cluster.mayFail(node);
         }
         boolean up = cluster.start(node);
-        if (!up && damaged && cluster.refusals(node) >= REFUSALS_BELIEVED) {
+        if (!up && damaged && cluster.refusals(node) >= REFUSALS_BELIEVED && atlas.mayEmpty(node)) {
             operators.empty(node);
         } else if (up && damaged) {
             // A successful start ends the permission that mayFail has given. Renew it, because the node may notice the
