@@ -6,7 +6,6 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.Pending.ReadWork;
 import io.ringleader.raft.Entry;
@@ -388,14 +387,17 @@ public final class StoreHost {
         if (pending == null) {
             return;
         }
-        if (pending.write != null) {
-            BatchRequest request = pending.write;
+        if (!pending.writes.isEmpty()) {
             int session = CommandBatch.sessionNode(entry.bytes(), entry.offset());
-            BatchResult result = outcome == PartitionStore.Outcome.STALE
-                    ? BatchResult.stale(request.id(), slot.store.incarnationOf(session))
-                    : BatchResult.ok(request.id(), slot.store.answered(), results.toByteArray())
-                            .at(entry.index(), 0, BatchResult.NO_CHANGES);
-            Runnable answer = () -> resultSender.sendResult(request.from(), result);
+            byte[] bytes = results.toByteArray();
+            int answered = slot.store.answered();
+            long incarnation = outcome == PartitionStore.Outcome.STALE ? slot.store.incarnationOf(session) : -1;
+            long index = entry.index();
+            Runnable answer = () -> pending.writes.forEach(request -> resultSender.sendResult(
+                    request.from(),
+                    outcome == PartitionStore.Outcome.STALE
+                            ? BatchResult.stale(request.id(), incarnation)
+                            : BatchResult.ok(request.id(), answered, bytes).at(index, 0, BatchResult.NO_CHANGES)));
             if (slot.store.isStopped() && slot.store.answered() == 0) {
                 waiters.add(partition, slot.store.obstacle(), answer);
             } else {

@@ -207,8 +207,8 @@ public final class StoreHostSchedule {
         }
         while (submitted < log.size()) {
             Pending pending = log.get(submitted++).pending();
-            if (pending != null && pending.write != null) {
-                expected.remove(pending.write.id());
+            if (pending != null && !pending.writes.isEmpty()) {
+                expected.remove(pending.writes.get(0).id());
             } else if (pending != null) {
                 pending.reads.forEach(read -> expected.remove(read.request().id()));
             }
