@@ -124,10 +124,10 @@ public final class HeapWatch {
                 .filter(row -> row.name().equals("items") || row.name().equals("uncommitted"))
                 .mapToLong(NodeFacts.Queue::bytes)
                 .sum();
+        // A log may grow for many minutes before a snapshot is due, at most to the size of the last snapshot.
+        long logMaxBytes = Math.max(bytes, cluster.config().limits().snapshotLogBytes());
         for (Raft raft : cluster.rafts(id).values()) {
-            // With the limits of a real node, a log may grow for many minutes before a snapshot is due.
-            bytes += Math.min(
-                    raft.logBytesAfterSnapshot(), cluster.config().limits().snapshotLogBytes());
+            bytes += Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
             for (long index = raft.commitIndex() + 1; !raft.isLeader() && index <= raft.lastIndex(); index++) {
                 bytes += raft.entry(index).sizeBytes();
             }
