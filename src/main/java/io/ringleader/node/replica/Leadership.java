@@ -127,9 +127,8 @@ final class Leadership {
     void onProcessEnded(int node, long nowNanos) {
         // If the partition has no leader, the process may have been its next candidate.
         if (group.leader() == node || raft.leader() == HardState.NOBODY || raft.isElectionUrgent(nowNanos)) {
-            List<Voter> voters = health.voters(group, nowNanos);
-            voters.removeIf(voter -> voter.node() == node); // a newer process may be connected already
-            raft.leaderEnded(TURN_NANOS * Math.max(0, LeaderRule.turn(voters, health.own(group))), nowNanos);
+            int turn = LeaderRule.turn(health.voters(group, nowNanos), health.own(group));
+            raft.leaderEnded(TURN_NANOS * Math.max(0, turn), nowNanos);
         }
     }
 
