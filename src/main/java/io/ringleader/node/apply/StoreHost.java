@@ -6,6 +6,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
+import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.Pending.ReadWork;
 import io.ringleader.raft.Entry;
@@ -20,6 +21,7 @@ import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.StoredRing;
 import io.ringleader.store.TransactionId;
 import io.ringleader.store.Unsettled;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -390,14 +392,15 @@ public final class StoreHost {
         if (!pending.writes.isEmpty()) {
             int session = CommandBatch.sessionNode(entry.bytes(), entry.offset());
             byte[] bytes = results.toByteArray();
-            int answered = slot.store.answered();
-            long incarnation = outcome == PartitionStore.Outcome.STALE ? slot.store.incarnationOf(session) : -1;
-            long index = entry.index();
-            Runnable answer = () -> pending.writes.forEach(request -> resultSender.sendResult(
-                    request.from(),
-                    outcome == PartitionStore.Outcome.STALE
-                            ? BatchResult.stale(request.id(), incarnation)
-                            : BatchResult.ok(request.id(), answered, bytes).at(index, 0, BatchResult.NO_CHANGES)));
+            List<Runnable> sends = new ArrayList<>(pending.writes.size());
+            for (BatchRequest request : pending.writes) {
+                BatchResult result = outcome == PartitionStore.Outcome.STALE
+                        ? BatchResult.stale(request.id(), slot.store.incarnationOf(session))
+                        : BatchResult.ok(request.id(), slot.store.answered(), bytes)
+                                .at(entry.index(), 0, BatchResult.NO_CHANGES);
+                sends.add(() -> resultSender.sendResult(request.from(), result));
+            }
+            Runnable answer = () -> sends.forEach(Runnable::run);
             if (slot.store.isStopped() && slot.store.answered() == 0) {
                 waiters.add(partition, slot.store.obstacle(), answer);
             } else {
