@@ -94,6 +94,9 @@ public final class StoreHost {
          */
         default void onExpired(Map<Integer, Long> entries) {}
 
+        /** Called when a partition needs a snapshot at once, see {@link PeakSizes}. */
+        default void onShrunk(int partition) {}
+
         /**
          * Reports the sizes of all partitions of this node, in bytes of items. Called once a second, and also when the
          * sum of the sizes has changed by some percent.
@@ -134,6 +137,7 @@ public final class StoreHost {
 
     private final ByteWriter results;
     private final FullMemory full = new FullMemory();
+    private final PeakSizes peaks = new PeakSizes();
     private final LockWaiters waiters;
     /** Reports transactions that have not ended. Runs only while there are such transactions. */
     private final Ticker transactions;
@@ -190,6 +194,7 @@ public final class StoreHost {
         times.restored(partition, store.stateTimeMillis());
         slots.put(partition, slot);
         cache.add(store);
+        peaks.onSize(partition, store.itemHeapBytes());
         itemSum += store.itemCount();
         byteSum += store.usedBytes();
     }
@@ -203,6 +208,7 @@ public final class StoreHost {
     public void remove(int partition) {
         Slot slot = slots.remove(partition);
         cache.remove(partition);
+        peaks.forget(partition);
         ofRemoved.add(slot.store.counters());
         itemSum -= slot.store.itemCount();
         byteSum -= slot.store.usedBytes();
@@ -318,6 +324,7 @@ public final class StoreHost {
                 times.applied(partition, slot.store.stateTimeMillis(), arrived, each.pending() != null);
             }
             compare(partition, slot.store, committed);
+            peaks.onSize(partition, slot.store.itemHeapBytes());
         }
         itemSum += slot.store.itemCount() - itemsBefore;
         byteSum += slot.store.usedBytes() - bytesBefore;
@@ -418,6 +425,8 @@ public final class StoreHost {
     public Captured capture(int partition) {
         Slot slot = slots.get(partition);
         SnapshotPoint point = new SnapshotPoint(slot.store.appliedIndex(), slot.appliedTerm);
+        peaks.forget(partition);
+        peaks.onSize(partition, slot.store.itemHeapBytes());
         return new Captured(point, slot.store.beginCapture());
     }
 
@@ -630,6 +639,7 @@ public final class StoreHost {
             reportSizes();
         }
         limitReaders();
+        peaks.due(itemHeapBytes).ifPresent(partition -> raft.run(ticks -> ticks.onShrunk(partition)));
         items = itemSum;
         bytes = byteSum;
         results.clear();
