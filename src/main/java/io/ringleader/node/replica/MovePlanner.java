@@ -80,8 +80,10 @@ final class MovePlanner {
         } else {
             next = replace(voters, alive, learners, wanted, zones);
             boolean addsNode = next.stream().anyMatch(server -> !hasNode(servers(voters), server));
-            if ((addsNode || next.size() < voters.size())
-                    && exposesZone(next.stream().map(Servers::nodeOf).toList(), wanted, zones)) {
+            boolean shrinks = next.size() < voters.size();
+            List<Integer> nodes = next.stream().map(Servers::nodeOf).toList();
+            if (((addsNode || shrinks) && exposesZone(nodes, wanted, zones))
+                    || (shrinks && exposesRemovedZone(nodes, zones))) {
                 List<Long> last = Stream.concat(
                                 servers(alive).stream(), learners.stream().map(Learner::server))
                         .filter(server -> wanted.contains(Servers.nodeOf(server)))
@@ -133,6 +135,15 @@ final class MovePlanner {
     /** Returns whether a zone has more {@link #power} among the next nodes than among the wanted nodes. */
     private static boolean exposesZone(List<Integer> next, List<Integer> wanted, Map<Integer, String> zones) {
         return zones.values().stream().anyMatch(zone -> power(zone, next, zones) > power(zone, wanted, zones));
+    }
+
+    /**
+     * Returns whether half of the next nodes may be in a zone that the ring no longer has. Suppose three voters shrink to
+     * one, whose node has left the ring: the group would then depend on the zone of this node.
+     */
+    private static boolean exposesRemovedZone(List<Integer> next, Map<Integer, String> zones) {
+        long removed = next.stream().filter(node -> !zones.containsKey(node)).count();
+        return !zones.isEmpty() && 2 * removed >= next.size();
     }
 
     /**

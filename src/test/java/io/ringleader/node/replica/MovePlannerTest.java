@@ -310,6 +310,15 @@ class MovePlannerTest {
     }
 
     @Test
+    void aGroupDoesNotShrinkToAZoneThatHasLeftTheRing() {
+        List<Voter> voters = voters(Health.LEADS, Health.STORES, Health.STORES);
+        assertThat(new State(voters, learners(), List.of(4), Map.of(4, "a")).next())
+                .containsExactly(1L, 2L, 3L);
+        assertThat(new State(voters, learners(4), List.of(4), Map.of(4, "a")).next())
+                .containsExactly(4 + NEW);
+    }
+
+    @Test
     void theVoterThatLeavesIsInTheZoneOfTheVoterThatEnters() {
         assertThat(inZones(List.of(1, 2, 3), List.of(5, 6, 4), 0).next()).containsExactly(1L, 3L, 5 + NEW);
     }
