@@ -62,7 +62,7 @@ class BackupFaultsIT {
         String config = cluster.config();
         Path file = cluster.directory.resolve("it.backup");
         Path unfinished = cluster.directory.resolve("it.backup.unfinished");
-        ProcessNode leader = cluster.busiestLeader();
+        ProcessNode leader = cluster.settledLeader(1); // the backup reads this partition last
         String said =
                 run(leader, () -> Files.size(unfinished) > 0, "backup", "--config", config, "--out", file.toString());
         assertThat(said)

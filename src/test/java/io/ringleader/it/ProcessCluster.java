@@ -276,6 +276,16 @@ final class ProcessCluster {
         return leaders;
     }
 
+    /** Waits until the preferred leader leads the partition, and returns it. It then keeps the leadership. */
+    ProcessNode settledLeader(int partition) {
+        ProcessNode preferred = node(ring.preferredLeader(partition));
+        Await.until(
+                preferred + " leads partition " + partition,
+                READY,
+                () -> leaders().get(partition) == preferred);
+        return preferred;
+    }
+
     /** The node that leads most partitions. */
     ProcessNode busiestLeader() throws IOException {
         List<ProcessNode> leaders = List.copyOf(leaders().values());
