@@ -18,7 +18,7 @@ final class FaultRun {
      * The time that Java needs to compile the code of a new cluster. Without this pause, the run without a fault would
      * show long waits, and so would make the goals of the other runs too easy.
      */
-    private static final Duration FIRST_WARM_UP = Duration.ofSeconds(15);
+    private static final Duration FIRST_WARM_UP = Duration.ofSeconds(40);
 
     private static final Duration WARM_UP = Duration.ofSeconds(3);
     private static final Duration BEFORE = Duration.ofSeconds(3);
@@ -57,7 +57,7 @@ final class FaultRun {
         long stoppedNanos;
         double rateShare;
         try {
-            Stage.pause(isNewCluster ? FIRST_WARM_UP : WARM_UP);
+            warmUp(isNewCluster ? FIRST_WARM_UP : WARM_UP);
             Stage.pause(BEFORE);
             fromNanos = System.nanoTime();
             scenario.course().run(stage);
@@ -78,6 +78,17 @@ final class FaultRun {
         }
         try (SocketClient client = new SocketClient(cluster.node(1).clientAddress(), PATIENCE)) {
             return noticed(stage, fromNanos, stoppedNanos, rateShare, ledger.judge(client, clients));
+        }
+    }
+
+    /**
+     * Asks the nodes for their state once a second, as the stage does just before a fault. Otherwise the nodes would
+     * compile the code for this question during the fault, and the compilers would delay the election.
+     */
+    private void warmUp(Duration time) throws IOException {
+        for (long second = 0; second < time.toSeconds(); second++) {
+            cluster.standings();
+            Stage.pause(Duration.ofSeconds(1));
         }
     }
 
