@@ -133,8 +133,8 @@ model-check: ## Visit all states of small clusters
 mutants: test-classes ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
 	@$(LAB_WITH_TESTS).mutants.Trials --only=$(call typed,ONLY) $(if $(TABLE),--table) --seconds $(or $(SECONDS),0.5)
 
-put-back: build ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 each)
-	@$(LAB).mutants.PutBack --only=$(call typed,ONLY) --minutes $(MINUTES)
+put-back: build ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 without a find)
+	@$(LAB).mutants.PutBack --only=$(call typed,ONLY) --minutes $(MINUTES) $(ARGS)
 
 SECONDS_LONG ?= 300
 test-greedy: ## Press real nodes that have small heaps with greedy clients for longer (SECONDS_LONG=300)

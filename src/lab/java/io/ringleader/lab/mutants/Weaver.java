@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Compiles several mutants and the original into one program. {@link Variant} chooses between them while the program
@@ -28,12 +31,10 @@ public final class Weaver {
     private static final Edit UNCHECKED =
             new Edit("unchecked", "raft/Invariants.java", "if (!holds) {", "if (false) {");
 
-    /** A change, and the condition under which the changed body runs instead of the original body. */
-    private record Change(String condition, Edit edit) {
-        static Change of(Edit edit) {
-            return new Change("io.ringleader.lab.script.Variant.is(\"" + edit.mutant() + "\")", edit);
-        }
-    }
+    private static final String VARIANT = "io.ringleader.lab.script.Variant";
+
+    /** An edit, and the condition under which the changed body runs instead of the original body. */
+    private record Change(String condition, Edit edit) {}
 
     private Weaver() {}
 
@@ -45,43 +46,69 @@ public final class Weaver {
      * @throws IllegalArgumentException if there is no such mutant, or if it cannot be woven
      */
     public static void weave(List<String> names, String classPath, Path directory) throws IOException {
-        Map<String, List<Change>> changes = new TreeMap<>();
+        List<Change> changes = new ArrayList<>();
         for (String name : names) {
-            Edit edit = Mutant.named(name).edit();
-            changes.computeIfAbsent(edit.file(), file -> new ArrayList<>()).add(Change.of(edit));
+            changes.add(new Change(
+                    VARIANT + ".is(\"" + name + "\")", Mutant.named(name).edit()));
         }
-        changes.computeIfAbsent(UNCHECKED.file(), file -> new ArrayList<>())
-                .add(new Change(
-                        "!io.ringleader.lab.script.Variant.is(io.ringleader.lab.script.Variant.REAL)", UNCHECKED));
-        List<SourceText> sources = new ArrayList<>();
-        for (Map.Entry<String, List<Change>> file : changes.entrySet()) {
-            String original = Files.readString(file.getValue().get(0).edit().source());
-            sources.add(new SourceText(file.getKey(), woven(original, file.getValue())));
-        }
-        new MutantCompiler(classPath).compile("The program with the mutants " + names, sources, directory);
+        changes.add(new Change("!" + VARIANT + ".is(" + VARIANT + ".REAL)", UNCHECKED));
+        new MutantCompiler(classPath).compile("The program with the mutants " + names, woven(changes), directory);
     }
 
-    /** Returns the source. Each method that a mutant changes contains an {@code if} that chooses between the bodies. */
+    /** Like {@link #weave}, but {@link FaultSwitch} chooses any number of the faults, and all checks stay on. */
+    static void weaveFaults(List<Mutant> faults, String classPath, Path directory) throws IOException {
+        List<Change> changes = faults.stream()
+                .flatMap(fault -> fault.edits().stream())
+                .map(edit -> new Change(FaultSwitch.class.getName() + ".isOn(\"" + edit.mutant() + "\")", edit))
+                .toList();
+        new MutantCompiler(classPath).compile("The program with the faults " + faults, woven(changes), directory);
+    }
+
+    private static List<SourceText> woven(List<Change> changes) throws IOException {
+        Map<String, List<Change>> files = changes.stream()
+                .collect(Collectors.groupingBy(change -> change.edit().file(), TreeMap::new, Collectors.toList()));
+        List<SourceText> sources = new ArrayList<>();
+        for (Map.Entry<String, List<Change>> file : files.entrySet()) {
+            String source = Files.readString(file.getValue().get(0).edit().source());
+            List<Change> ofMethods = new ArrayList<>();
+            for (Change change : file.getValue()) {
+                if (addsField(change.edit(), source)) {
+                    source = change.edit().apply(source);
+                } else {
+                    ofMethods.add(change);
+                }
+            }
+            sources.add(new SourceText(file.getKey(), woven(source, ofMethods)));
+        }
+        return sources;
+    }
+
+    /** Returns whether the edit only appends a declaration to another one. The original code ignores a new field. */
+    private static boolean addsField(Edit edit, String source) {
+        int at = edit.position(source);
+        return edit.from().endsWith(";")
+                && edit.to().startsWith(edit.from())
+                && SourceMethod.around(source, at, at + edit.from().length()).isEmpty();
+    }
+
+    /**
+     * Returns the source. Each method that a mutant changes contains an {@code if} that chooses between the bodies. If
+     * several conditions of a method hold, the first one wins.
+     */
     private static String woven(String original, List<Change> changes) {
-        Map<Integer, SourceMethod> methods = new TreeMap<>();
-        Map<Integer, StringBuilder> choices = new TreeMap<>();
+        Map<SourceMethod, Map<String, String>> bodies = new TreeMap<>(Comparator.comparing(SourceMethod::bodyStart));
         for (Change change : changes) {
             Edit edit = change.edit();
-            int at = edit.position(original);
-            SourceMethod method = methodAround(edit, original, at);
-            methods.put(method.bodyStart(), method);
-            choices.computeIfAbsent(method.bodyStart(), start -> new StringBuilder())
-                    .append("if (" + change.condition() + ") ")
-                    .append(original, method.bodyStart(), at)
-                    .append(edit.to())
-                    .append(original, at + edit.from().length(), method.bodyEnd())
-                    .append(" else ");
+            SourceMethod method = methodAround(edit, original, edit.position(original));
+            String unchanged = original.substring(method.bodyStart(), method.bodyEnd());
+            bodies.computeIfAbsent(method, first -> new LinkedHashMap<>())
+                    .compute(change.condition(), (condition, body) -> edit.apply(body == null ? unchanged : body));
         }
         StringBuilder woven = new StringBuilder();
         int copied = 0;
-        for (SourceMethod method : methods.values()) {
+        for (SourceMethod method : bodies.keySet()) {
             woven.append(original, copied, method.bodyStart()).append("{ ");
-            woven.append(choices.get(method.bodyStart()));
+            bodies.get(method).forEach((condition, body) -> woven.append("if (" + condition + ") " + body + " else "));
             woven.append(original, method.bodyStart(), method.bodyEnd()).append(" }");
             copied = method.bodyEnd();
         }

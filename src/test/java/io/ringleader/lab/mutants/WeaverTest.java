@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,15 @@ class WeaverTest {
                     .contains("RaftState.class", "Message.class", "Replication.class", "Invariants.class")
                     .doesNotContain("Raft.class");
         }
+    }
+
+    @Test
+    void allFaultsOfThePastCompileTogether() throws IOException {
+        Weaver.weaveFaults(Mutant.faults(), ChangedClasses.CLASS_PATH, directory);
+
+        assertThat(directory.resolve("io/ringleader/node/routing/Router.class"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("old-commands-take-effect-after-a-stop", "results-of-gat-fill-the-memory");
     }
 
     @Test
