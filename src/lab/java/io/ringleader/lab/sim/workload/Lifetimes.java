@@ -116,7 +116,8 @@ final class Lifetimes extends PausingClients<SimCluster> {
         ages.look();
         double least = life.age.least();
         clients[client].send("get " + life.key, answer -> {
-            judge(life, least, answer);
+            ages.look(); // a restart may have set the time back while the read waited
+            judge(life, Math.min(least, life.age.least()), answer);
             rest(client);
         });
     }
