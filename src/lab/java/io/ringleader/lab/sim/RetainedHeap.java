@@ -74,16 +74,14 @@ public final class RetainedHeap {
         return bytesOf.getOrDefault(VirtualConnection.class.getSimpleName(), 0L);
     }
 
-    /** Returns the fields that keep the most memory. */
-    public String largest() {
-        return growthSince(new RetainedHeap());
+    /** Returns how many bytes each field keeps, such as {@code Entry.bytes}. */
+    public Map<String, Long> byField() {
+        return bytesOf;
     }
 
-    /** Returns the fields that keep much more memory than before. */
-    public String growthSince(RetainedHeap before) {
-        Map<String, Long> growth = new TreeMap<>(bytesOf);
-        before.bytesOf.forEach((owner, then) -> growth.merge(owner, -then, Long::sum));
-        return growth.entrySet().stream()
+    /** Returns the fields that keep the most memory. */
+    public String largest() {
+        return bytesOf.entrySet().stream()
                 .sorted(Comparator.comparing((Map.Entry<String, Long> each) -> -each.getValue()))
                 .limit(LARGEST_SHOWN)
                 .map(each -> each.getKey() + " " + each.getValue())

@@ -16,7 +16,7 @@ class RetainedHeapTest {
         entries.add(new Entry(1, 1, EntryType.COMMANDS, new byte[10_000]));
         RetainedHeap after = RetainedHeap.of(List.of(entries));
         assertThat(after.bytes() - before.bytes()).isBetween(10_000L, 10_100L);
-        assertThat(after.growthSince(before)).startsWith("Entry.bytes 100");
+        assertThat(after.largest()).startsWith("Entry.bytes 100");
     }
 
     @Test

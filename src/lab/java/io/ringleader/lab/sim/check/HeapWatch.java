@@ -2,7 +2,6 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.transaction.Coordinator;
@@ -10,10 +9,9 @@ import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Requires that no node needs more heap than it has, and that no heap keeps growing. */
@@ -28,7 +26,7 @@ public final class HeapWatch {
     /** So many steps are needed only if a heap has grown in each step. */
     private static final int STEPS_MAX = 12;
     /** A node may need this much more memory after each step, because it shortens its log only sometimes. */
-    private static final long GROWTH_BYTES = 4 << 10;
+    private static final long GROWTH_BYTES = 2 << 10;
     /**
      * A node may need this many times the bytes that it counts for items, entries and transactions. These have a
      * limit, so their growth is no fault. For example, a leader that can commit nothing gathers entries until it
@@ -36,11 +34,11 @@ public final class HeapWatch {
      */
     private static final int HEAP_PER_COUNTED_BYTE = 2;
 
-    /** @param sizes by node: the size of the heap without the memory that the node counts */
-    private record Sample(Map<Integer, RetainedHeap> heaps, Map<Integer, Long> sizes) {}
+    /** These fields keep the log and the items, so they may grow with the bytes that a node counts for both. */
+    private static final Pattern OF_DATA = Pattern.compile(
+            "(Entry|RaftLog|Payloads|ReleasedEntries|EntryPlaces|LogPositions|ItemPages|ItemTable)\\..*");
 
     private final SimCluster cluster;
-    private final List<Sample> samples = new ArrayList<>();
 
     public HeapWatch(SimCluster cluster) {
         this.cluster = cluster;
@@ -85,54 +83,82 @@ public final class HeapWatch {
         });
     }
 
-    /** @param wait lets this many ms pass */
+    /**
+     * Requires that neither the heap of a node nor any field in it grows in every step. The heap alone would hide a
+     * small leak, because the log grows and shrinks by more.
+     *
+     * @param wait lets this many ms pass
+     */
     public void requireNoGrowth(LongConsumer wait) {
         wait.accept(STEP_MILLIS);
-        samples.add(measure());
-        Set<Integer> growing = new TreeSet<>(samples.get(0).heaps.keySet());
-        for (int step = 1; step <= STEPS || !growing.isEmpty(); step++) {
+        Map<String, List<Long>> growing = new TreeMap<>();
+        measure().forEach((part, bytes) -> growing.put(part, new ArrayList<>(List.of(bytes))));
+        for (int step = 1; step <= STEPS || (!growing.isEmpty() && step <= STEPS_MAX); step++) {
             wait.accept(STEP_MILLIS);
-            Sample before = samples.get(step - 1);
-            Sample now = measure();
-            samples.add(now);
-            growing.removeIf(
-                    id -> !now.sizes.containsKey(id) || now.sizes.get(id) - before.sizes.get(id) < GROWTH_BYTES);
-            if (step == STEPS_MAX && !growing.isEmpty()) {
-                throw needsMore(growing.iterator().next());
-            }
+            Map<String, Long> now = measure();
+            growing.keySet().retainAll(now.keySet());
+            growing.forEach((part, sizes) -> sizes.add(now.get(part)));
+            growing.values().removeIf(sizes -> last(sizes, 1) - last(sizes, 2) < GROWTH_BYTES);
+        }
+        if (!growing.isEmpty()) {
+            Stream<String> largest = cluster.nodes().stream()
+                    .filter(cluster::isUp)
+                    .map(id -> "node " + id + " has " + cluster.heap(id).largest());
+            throw cluster.failure("A heap keeps growing: no limit counts " + growing + "; " + largest.toList());
         }
     }
 
-    private Sample measure() {
-        Sample sample = new Sample(new TreeMap<>(), new TreeMap<>());
+    private static long last(List<Long> sizes, int fromEnd) {
+        return sizes.get(sizes.size() - fromEnd);
+    }
+
+    /** Returns the bytes of each node and of each of its fields, without the memory that the node counts. */
+    private Map<String, Long> measure() {
+        Map<String, Long> sizes = new TreeMap<>();
         for (int id : cluster.nodes()) {
             // A node reports its counts only if its loops run.
             if (cluster.isAwake(id)
                     && Stream.of("client", "raft", "store").noneMatch(loop -> cluster.isStalled(id, loop))) {
-                long countedBytes = countedBytes(id);
+                NodeFacts facts = cluster.facts(id);
+                long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id, facts);
+                long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id, facts);
                 RetainedHeap heap = cluster.heap(id);
-                sample.heaps.put(id, heap);
-                sample.sizes.put(id, heap.bytes() - HEAP_PER_COUNTED_BYTE * countedBytes);
+                sizes.put("node " + id, heap.bytes() - allBytes);
+                heap.byField()
+                        .forEach((field, bytes) -> sizes.put(
+                                field + " of node " + id,
+                                bytes - (OF_DATA.matcher(field).matches() ? allBytes : waitingBytes)));
             }
         }
-        return sample;
+        return sizes;
     }
 
-    private long countedBytes(int id) {
-        NodeFacts facts = cluster.facts(id);
-        long bytes = facts.queues().stream()
-                .filter(row -> row.name().equals("items") || row.name().equals("uncommitted"))
-                .mapToLong(NodeFacts.Queue::bytes)
-                .sum();
+    private long dataBytes(int id, NodeFacts facts) {
+        long bytes = bytesOf("items", facts);
         // A log may grow for many minutes before a snapshot is due, at most to the size of the last snapshot.
         long logMaxBytes = Math.max(bytes, cluster.config().limits().snapshotLogBytes());
         for (Raft raft : cluster.rafts(id).values()) {
             bytes += Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
+        }
+        return bytes;
+    }
+
+    /** Returns the bytes of the entries and transactions that wait for other nodes. */
+    private long waitingBytes(int id, NodeFacts facts) {
+        long bytes = bytesOf("uncommitted", facts);
+        for (Raft raft : cluster.rafts(id).values()) {
             for (long index = raft.commitIndex() + 1; !raft.isLeader() && index <= raft.lastIndex(); index++) {
                 bytes += raft.entry(index).sizeBytes();
             }
         }
         return bytes + (facts.transactions().outcomes().get("failed") > 0 ? unfinishedBytes(id) : 0);
+    }
+
+    private static long bytesOf(String queue, NodeFacts facts) {
+        return facts.queues().stream()
+                .filter(row -> row.name().equals(queue))
+                .mapToLong(NodeFacts.Queue::bytes)
+                .sum();
     }
 
     /** Returns what the coordinator counts for transactions whose outcome some partitions do not know yet. */
@@ -151,14 +177,5 @@ public final class HeapWatch {
                 .mapToLong(line -> Long.parseLong(line.substring(start.length())))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private SimulationFailure needsMore(int id) {
-        List<Long> sizes =
-                samples.stream().map(sample -> sample.heaps.get(id).bytes()).toList();
-        RetainedHeap first = samples.get(0).heaps.get(id);
-        RetainedHeap last = samples.get(samples.size() - 1).heaps.get(id);
-        return cluster.failure(
-                "A heap keeps growing: node " + id + " needs " + sizes + " bytes, for " + last.growthSince(first));
     }
 }
