@@ -81,7 +81,7 @@ public final class Simulation {
                 ? new SimCluster(seed, plan.cluster, recorder, new SafetyChecks(coverage))
                 : new SimCluster(seed, plan.cluster, recorder, new SafetyChecks(coverage), spec);
         scene = new Scene(cluster);
-        random = cluster.world().random();
+        random = new Random(cluster.world().random().nextLong());
         answers = new Answers(scene, plan.load, sizes::isSmall, plan.faults::commandSent);
         heaps = new HeapWatch(cluster);
         history = new MixedWorkload(cluster, plan.mix, coverage, ears);

@@ -142,7 +142,7 @@ public final class Progress {
     /** Leaves out as many nodes as possible, or nearly as many. Prefers to leave out nodes with troubles. */
     private void drawCore() {
         List<Integer> nodes = new ArrayList<>(cluster.nodes());
-        Collections.shuffle(nodes, scene.random());
+        Collections.shuffle(nodes, scene.reseed("core"));
         if (scene.random().nextInt(4) > 0) {
             nodes.sort(Comparator.comparing(node -> scene.harm().stream().noneMatch(each -> each.hit.node() == node)));
         }

@@ -115,8 +115,9 @@ public final class Faults {
     }
 
     private void plan(Planned each) {
+        scene.reseed("pause of " + each);
         scene.later(scene.aboutMillis(each.meanMillis), () -> {
-            if (waiting.size() < 2 && scene.random().nextBoolean()) {
+            if (scene.reseed("victim of " + each).nextBoolean() && waiting.size() < 2) {
                 waiting.add(each.fault);
             } else {
                 strike(each.fault, anyVictim());
@@ -129,7 +130,7 @@ public final class Faults {
     public void commandSent(int node) {
         Fault fault = waiting.poll();
         if (fault != null) {
-            soon(fault, scene.random().nextBoolean() ? node : anyVictim(), 5_000);
+            soon(fault, scene.reseed("command").nextBoolean() ? node : anyVictim(), 5_000);
         }
     }
 
@@ -148,12 +149,13 @@ public final class Faults {
     /** Lets one more fault happen, which lasts until it is healed. */
     public void strikeForEver() {
         if (!planned.isEmpty()) {
+            scene.reseed("fault without an end");
             hit(anyKind(), victims(anyVictim()), Hit.FOREVER);
         }
     }
 
     private void strike(Fault fault, int node) {
-        Random random = scene.random();
+        Random random = scene.reseed(fault.name());
         List<Integer> victims = victims(node);
         if (random.nextInt(8) == 0) {
             repeat(fault, victims, scene.between(2, 8));

@@ -4,8 +4,11 @@ import io.ringleader.lab.sim.FaultAtlas;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -21,7 +24,9 @@ public final class Scene {
 
     private final SimCluster cluster;
     private final FaultAtlas atlas;
-    private final Random random;
+    private final Random random = new Random();
+    private final long seed;
+    private final Map<String, Long> occasions = new HashMap<>();
     private final Operators operators;
     private final List<Trouble> troubles = new ArrayList<>();
     private final List<Trouble> active = new ArrayList<>();
@@ -32,7 +37,8 @@ public final class Scene {
     public Scene(SimCluster cluster) {
         this.cluster = cluster;
         atlas = new FaultAtlas(cluster);
-        random = cluster.world().random();
+        seed = cluster.world().random().nextLong();
+        random.setSeed(seed);
         operators = new Operators(this);
     }
 
@@ -51,6 +57,16 @@ public final class Scene {
     }
 
     public Random random() {
+        return random;
+    }
+
+    /**
+     * Makes the next random numbers depend only on the seed of the run and on this occasion. So a seed keeps most of its
+     * faults after a small change of the product, and a failure can be repeated with the change.
+     */
+    public Random reseed(String occasion) {
+        long times = occasions.merge(occasion, 1L, Long::sum);
+        random.setSeed(new SplittableRandom(seed + ((long) occasion.hashCode() << Integer.SIZE) + times).nextLong());
         return random;
     }
 
