@@ -29,6 +29,7 @@ final class FaultSearch {
      */
     record Finding(List<String> faults, long seed, long tried, String failure) {}
 
+    private final Set<String> disturbing;
     private final Runs runs;
     private final Consumer<Finding> findings;
 
@@ -36,8 +37,13 @@ final class FaultSearch {
     private final List<String> unnoticed;
     private long tried;
 
-    FaultSearch(List<String> faults, Runs runs, Consumer<Finding> findings) {
+    /**
+     * @param disturbing these faults change the course of most runs. A failure with them seldom repeats with one fault
+     *     alone, so only odd seeds have them
+     */
+    FaultSearch(List<String> faults, Set<String> disturbing, Runs runs, Consumer<Finding> findings) {
         unnoticed = new ArrayList<>(faults);
+        this.disturbing = disturbing;
         this.runs = runs;
         this.findings = findings;
     }
@@ -52,6 +58,9 @@ final class FaultSearch {
 
     void trySeed(long seed) {
         List<String> faults = new ArrayList<>(unnoticed());
+        if (seed % 2 == 0 && !disturbing.containsAll(faults)) {
+            faults.removeAll(disturbing);
+        }
         Collections.shuffle(faults, new Random(seed)); // so the halves differ from seed to seed
         Optional<String> failure = runs.failure(seed, faults);
         synchronized (this) {

@@ -38,6 +38,15 @@ final class PutBack implements Callable<Integer> {
             "holds-and-items-end-early-after-a-restart",
             "restarted-node-says-too-soon-that-it-is-caught-up");
 
+    /** These faults change the number of events of many runs, even where they do no harm. */
+    private static final Set<String> DISTURBING = Set.of(
+            "entries-after-the-snapshot-fill-the-memory-at-every-start",
+            "holds-and-items-end-early-after-a-restart",
+            "partitions-lose-the-time-of-each-election",
+            "reads-fill-the-memory-of-a-new-leader",
+            "restarted-node-says-too-soon-that-it-is-caught-up",
+            "results-of-gat-fill-the-memory");
+
     @Spec
     private CommandSpec command;
 
@@ -93,7 +102,7 @@ final class PutBack implements Callable<Integer> {
         System.setProperty(LogSettings.LEVEL, "off");
         LoggerFactory.getILoggerFactory(); // otherwise slf4j warns that several threads log while it starts
         System.out.println("| fault | seeds tried | seed | message |\n| --- | ---: | --- | --- |");
-        FaultSearch search = new FaultSearch(faults, PutBack::failure, this::print);
+        FaultSearch search = new FaultSearch(faults, DISTURBING, PutBack::failure, this::print);
         AtomicLong seeds = new AtomicLong(firstSeed);
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < CORES; i++) {

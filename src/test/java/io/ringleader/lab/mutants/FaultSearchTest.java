@@ -6,6 +6,7 @@ import io.ringleader.lab.mutants.FaultSearch.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,15 @@ class FaultSearchTest {
     }
 
     @Test
+    void aDisturbingFaultHidesNoFaultFromEvenSeeds() {
+        FaultSearch search = search(faults -> faults.contains("e") && !faults.contains("a"));
+        search.trySeed(1);
+        search.trySeed(2);
+
+        assertThat(findings).containsExactly(new Finding(List.of("e"), 2, 2, "failed"));
+    }
+
+    @Test
     void aFailureOfTheUnchangedProgramCountsForNoFault() {
         search(faults -> true).trySeed(1);
 
@@ -49,6 +59,9 @@ class FaultSearchTest {
 
     private FaultSearch search(Predicate<List<String>> fails) {
         return new FaultSearch(
-                FAULTS, (seed, faults) -> fails.test(faults) ? Optional.of("failed") : Optional.empty(), findings::add);
+                FAULTS,
+                Set.of("a"),
+                (seed, faults) -> fails.test(faults) ? Optional.of("failed") : Optional.empty(),
+                findings::add);
     }
 }
