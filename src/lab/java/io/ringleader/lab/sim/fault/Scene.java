@@ -24,7 +24,7 @@ public final class Scene {
 
     private final SimCluster cluster;
     private final FaultAtlas atlas;
-    private final Random random = new Random();
+    private final Random random;
     private final long seed;
     private final Map<String, Long> occasions = new HashMap<>();
     private final Operators operators;
@@ -38,7 +38,7 @@ public final class Scene {
         this.cluster = cluster;
         atlas = new FaultAtlas(cluster);
         seed = cluster.world().random().nextLong();
-        random.setSeed(seed);
+        random = new Random(seed);
         operators = new Operators(this);
     }
 
