@@ -71,7 +71,7 @@ class SimulationTest {
                 .mapToObj(Simulation::run)
                 .toList();
         List<Outcome> failed = outcomes.stream()
-                .filter(outcome -> !outcome.passed() && !known.contains(outcome.kind()))
+                .filter(outcome -> !outcome.passed() && !known.contains(outcome.seed() + " " + outcome.kind()))
                 .toList();
         failed.forEach(outcome -> TracePage.write(outcome.seed()));
         assertThat(failed).isEmpty();
