@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Searches for many faults with the same runs. A run has all faults that are not noticed yet. If the run fails, the
+ * Searches for many faults with the same runs. A run has the faults that are not noticed yet. If the run fails, the
  * search repeats its seed with fewer and fewer faults. A fault counts as noticed if the seed fails with this fault
  * alone, and passes without any fault. Several threads may try seeds at the same time.
  */

@@ -25,7 +25,7 @@ public final class HeapWatch {
     private static final int STEPS = 3;
     /** So many steps are needed only if a heap has grown in each step. */
     private static final int STEPS_MAX = 12;
-    /** A node may need this much more memory after each step, because it shortens its log only sometimes. */
+    /** A heap or a field counts as growing if it needs at least this much more memory after a step. */
     private static final long GROWTH_BYTES = 2 << 10;
     /**
      * A node may need this many times the bytes that it counts for items, entries and transactions. These have a
