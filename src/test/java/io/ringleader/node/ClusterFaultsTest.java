@@ -82,7 +82,8 @@ class ClusterFaultsTest {
         assertThat(cluster.nowMillis() - began).isBetween(2_900L, 3_100L);
         String where = ": partition \\d \\(replicas on nodes \\[\\d, \\d, \\d]\\) cannot be served, ";
         String why = "node \\d (does not lead|is unreachable)";
-        String reason = where + "(" + why + "|earlier commands for it are still waiting \\(" + why + "\\))";
+        String reason =
+                where + "(" + why + "|earlier commands for it (are still waiting|took too long) \\(" + why + "\\))";
         assertThat(reads).allMatch(text -> text.matches("SERVER_ERROR not read" + reason));
         assertThat(writes).allMatch(text -> text.matches("SERVER_ERROR not applied" + reason));
         cluster.start(2);

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ringleader.lab.sim.workload.MixedWorkload;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,7 +14,6 @@ import org.slf4j.LoggerFactory;
 
 /** Simulates whole clusters with a fixed set of seeds. {@code make sim SEED=n} repeats a single seed. */
 class SimulationTest {
-    private static final Path KNOWN_FAILURES = Path.of("src/test/resources/sim/known-failures.txt");
     private static final int SEEDS_OF_SHORT_TEST = 24;
     private static final int SEEDS = 120;
     private static final int SEEDS_RUN_TWICE = 5;
@@ -30,13 +26,13 @@ class SimulationTest {
     }
 
     @Test
-    void noRunBreaksAProperty() throws IOException {
+    void noRunBreaksAProperty() {
         requireGoodRuns(1, SEEDS_OF_SHORT_TEST);
     }
 
     @Tag("long")
     @Test
-    void nearlyEverySituationHappensWithoutAViolation() throws IOException {
+    void nearlyEverySituationHappensWithoutAViolation() {
         Coverage sum = requireGoodRuns(1 + SEEDS_OF_SHORT_TEST, SEEDS);
         List<String> expected = Simulation.expectedCoverage();
         assertThat(sum.missing(expected))
@@ -62,17 +58,13 @@ class SimulationTest {
         assertThat(Simulation.run(1).eventHash()).isNotEqualTo(Simulation.run(2).eventHash());
     }
 
-    private static Coverage requireGoodRuns(long first, int count) throws IOException {
-        List<String> known = Files.readAllLines(KNOWN_FAILURES).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .toList();
+    private static Coverage requireGoodRuns(long first, int count) {
         List<Outcome> outcomes = LongStream.range(first, first + count)
                 .parallel()
                 .mapToObj(Simulation::run)
                 .toList();
-        List<Outcome> failed = outcomes.stream()
-                .filter(outcome -> !outcome.passed() && !known.contains(outcome.seed() + " " + outcome.kind()))
-                .toList();
+        List<Outcome> failed =
+                outcomes.stream().filter(outcome -> !outcome.passed()).toList();
         failed.forEach(outcome -> TracePage.write(outcome.seed()));
         assertThat(failed).isEmpty();
         Coverage sum = new Coverage();

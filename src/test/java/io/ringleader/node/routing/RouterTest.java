@@ -487,6 +487,19 @@ class RouterTest extends RouterHarness {
     }
 
     @Test
+    void aBatchThatSpentMostOfItsTimeInTheQueueNamesTheEarlierCommands() {
+        Asked first = sendSet();
+        Client second = side.client().says("delete " + key + "\r\n");
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS * 3 / 4);
+        side.asked.clear();
+        side.answer(first, Result.STORED);
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS / 2, asked -> side.fail(asked, Status.NOT_LEADER));
+        assertThat(second.heard())
+                .startsWith("SERVER_ERROR not applied")
+                .contains("earlier commands for it took too long");
+    }
+
+    @Test
     void aFullQueueHoldsSessionsBack() {
         Asked first = sendSet();
         String large = "x".repeat(7_000);

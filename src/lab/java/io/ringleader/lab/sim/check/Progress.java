@@ -50,7 +50,7 @@ public final class Progress {
     /** A replica finds out that there is no memory only when it executes a committed write. */
     private static final Set<String> AGREED = Set.of("STORED", "SERVER_ERROR out of memory storing object");
 
-    private static final Pattern OVERLOADED = Pattern.compile("is behind with what was asked|are still waiting");
+    private static final Pattern OVERLOADED = Pattern.compile("is behind with what was asked|earlier commands for it");
 
     private final Scene scene;
     private final SimCluster cluster;
