@@ -69,6 +69,37 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(responses.get(responses.size() - 1).leader()).isEqualTo(2);
     }
 
+    /** The time of the follower may be late by as much as the entry, so the follower could show an expired item. */
+    @Test
+    void aLeaderThatHasWaitedLongForACommitGivesNoReadIndex() {
+        becomeLeader();
+        ask(write(10));
+        assertThat(givesReadIndex(1)).isTrue();
+        for (int ask = 2; ask < 35; ask++) {
+            world.runMillis(100);
+            store.times.look();
+            onLoop(() -> host.onHealth(2, new Health(false, false, false, false, Health.Syncs.SLOW)));
+            givesReadIndex(ask);
+        }
+        assertThat(givesReadIndex(35)).isFalse();
+        assertThat(group.raft.isLeader()).isTrue();
+
+        acknowledge();
+
+        assertThat(givesReadIndex(36)).isTrue();
+    }
+
+    /** Lets node 2 ask for a read index, and confirm the leader's latest round of heartbeats. */
+    private boolean givesReadIndex(long ask) {
+        deliver(new Message.ReadIndex(2, 1, group.raft.term(), ask));
+        long round = sent(Message.Heartbeat.class).stream()
+                .mapToLong(Message.Heartbeat::readRound)
+                .max()
+                .orElseThrow();
+        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round " + round);
+        return sent(Message.ReadIndexReply.class).stream().anyMatch(reply -> reply.ask() == ask);
+    }
+
     @Test
     void anObserverNeverLearnsOfARecordBeforeItIsDurable() {
         logLoop.hold();
