@@ -32,6 +32,9 @@ public final class RunExecutor {
     /** Returned by {@link #execute} if it has executed all commands. */
     static final int NONE = -1;
 
+    /** The largest buffer that stays for the next run. It is small, because each partition has two and no budget counts them. */
+    private static final int KEPT_BYTES = 8 << 10;
+
     private static final byte[] NOTHING = {};
 
     /**
@@ -67,9 +70,9 @@ public final class RunExecutor {
     /** The keys of the run by their hashes, in the order in which the run first used them. */
     private final Map<Long, Touched> touched = new LinkedHashMap<>();
     /** A {@link Part} for each saved item, which would restore the item. */
-    private final ByteWriter saved = new ByteWriter();
+    private final ByteWriter saved = ByteWriter.keeping(KEPT_BYTES);
 
-    private final ByteWriter parts = new ByteWriter();
+    private final ByteWriter parts = ByteWriter.keeping(KEPT_BYTES);
 
     private byte[] commands = NOTHING;
     private long changedBytes;

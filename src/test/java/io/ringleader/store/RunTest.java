@@ -2,6 +2,7 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.RetainedHeap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -46,6 +47,15 @@ class RunTest {
         here.itemMaxBytes(large.length()).plain(Command.set("a", large), Command.set("b", large));
         assertThat(here.run(1, TWO, Command.touch("a", 9), Command.set("a", "1"), Command.get("a"), Command.get("b")))
                 .containsExactly("BUSY 3");
+    }
+
+    @Test
+    void aPartitionKeepsNoLargeBuffersAfterARun() {
+        here.itemMaxBytes(100_000).plain(Command.set("a", "x".repeat(100_000)));
+        long before = RetainedHeap.of(List.of(here.store)).bytes();
+        here.run(1, TWO, Command.touch("a", 9));
+        here.tell(Op.COMMIT, 1);
+        assertThat(RetainedHeap.of(List.of(here.store)).bytes() - before).isLessThan(50_000);
     }
 
     /** Stores 8 MB, and touches one item in each run. Returns how many runs are prepared before the first is refused. */

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.check;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -9,6 +10,7 @@ import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
@@ -37,6 +39,11 @@ public final class HeapWatch {
     /** These fields keep the log and the items, so they may grow with the bytes that a node counts for both. */
     private static final Pattern OF_DATA = Pattern.compile(
             "(Entry|RaftLog|Payloads|ReleasedEntries|EntryPlaces|LogPositions|ItemPages|ItemTable)\\..*");
+
+    /** A snapshot shares the pages of the items, and the input of simulated connections has no limit. */
+    private static final Set<String> MAY_BE_LARGE = Set.of("SnapshotCapture.pages", "VirtualConnection");
+    /** Any other field may take 1 / UNCOUNTED_SHARE of the heap, in addition to what the budgets count. */
+    private static final int UNCOUNTED_SHARE = 12;
 
     private final SimCluster cluster;
 
@@ -67,10 +74,26 @@ public final class HeapWatch {
                     throw cluster.failure("A node needs more heap than it has: node " + node + " has " + heapBytes
                             + " bytes, and needs " + heap.bytes() + " for " + heap.largest());
                 }
+                requireCounted(node, heap, heapBytes / UNCOUNTED_SHARE);
             }
         }
         awaitTraffic(
                 heapBytes, cluster.world().bytesArrived() + heapBytes / 16, cluster.nowMillis() + 100 * LOOK_MILLIS);
+    }
+
+    /** Finds memory without a budget, even if the heap has room for it because there are few items or partitions. */
+    private void requireCounted(int node, RetainedHeap heap, long uncountedMaxBytes) {
+        long countedBytes = cluster.node(node).ledger().budgets().stream()
+                .mapToLong(Budget::usedBytes)
+                .sum();
+        heap.byField().forEach((field, bytes) -> {
+            if (bytes > HEAP_PER_COUNTED_BYTE * countedBytes + uncountedMaxBytes
+                    && !OF_DATA.matcher(field).matches()
+                    && !MAY_BE_LARGE.contains(field)) {
+                throw cluster.failure("No budget counts a large field: " + field + " of node " + node + " keeps "
+                        + bytes + " bytes, and all budgets count " + countedBytes);
+            }
+        });
     }
 
     private void awaitTraffic(long heapBytes, long bytes, long millis) {
