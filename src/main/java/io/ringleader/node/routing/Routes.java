@@ -85,18 +85,22 @@ public final class Routes {
      * the remaining nodes, in turn.
      */
     int another(int partition, Batch batch) {
-        int outsider = batch.attempts % ELSEWHERE_EACH == ELSEWHERE_EACH - 1 ? outsider(partition) : Servers.NO_NODE;
+        // Attempts that followed a hint take no turn. Suppose two replicas still name an old leader: the attempts at
+        // this old leader could otherwise take all turns of the only replica that knows the new leader.
+        int turn = batch.attempts - batch.hints;
+        int outsider = turn % ELSEWHERE_EACH == ELSEWHERE_EACH - 1 ? outsider(partition) : Servers.NO_NODE;
         if (outsider != Servers.NO_NODE) {
             return outsider;
         }
         List<Integer> replicas = ring.replicas(partition);
+        int first = turn - turn / ELSEWHERE_EACH; // otherwise the fifth of five replicas would never have a turn
         for (int i = 0; i < replicas.size(); i++) {
-            int next = replicas.get((batch.attempts + i) % replicas.size());
+            int next = replicas.get((first + i) % replicas.size());
             if (isReached(batch, next) || (batch.attempts >= SEARCH_AFTER && !reaches(next))) {
                 return next;
             }
         }
-        return replicas.get(batch.attempts % replicas.size());
+        return replicas.get(first % replicas.size());
     }
 
     /**

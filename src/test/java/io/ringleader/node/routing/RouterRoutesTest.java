@@ -225,6 +225,37 @@ class RouterRoutesTest extends RouterHarness {
         assertThat(asked).hasSize(9);
     }
 
+    /** All nodes but the leader name an old leader, and the old leader names none. */
+    @Test
+    void theSearchFindsEachLeaderEvenIfNodesNameAnOldOne() {
+        List<Integer> nodes = List.of(1, 2, 3, 4, 5, 6);
+        nodes.forEach(node -> side.router.onReach(node, true));
+        for (int replicas = 1; replicas <= 5; replicas++) {
+            Ring ring = Ring.build(nodes, 2, replicas, 32, 1.25);
+            side.router.adopt(ring);
+            for (int leader : ring.replicas(0)) {
+                for (int old : nodes) {
+                    assertThat(answerToASet(leader, old))
+                            .as("%d replicas, leader %d, old leader %d", replicas, leader, old)
+                            .isEqualTo("STORED\r\n");
+                }
+            }
+        }
+    }
+
+    private String answerToASet(int leader, int old) {
+        side.router.onLeads(0, Servers.NO_NODE);
+        set(key);
+        answerAttempts(1_000, each -> {
+            if (each.node() == leader) {
+                side.answer(each, Result.STORED);
+            } else {
+                side.respond(BatchResult.notLeader(each.request().id(), each.node() == old ? Servers.NO_NODE : old));
+            }
+        });
+        return client.heard();
+    }
+
     @Test
     void anEmptyNearReplicaDoesNotMakeTheRouterForgetTheLeader() {
         side.router.onLeads(0, 3);
