@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
+import io.ringleader.memcached.Limits;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
@@ -117,6 +118,16 @@ class SessionMemoryTest extends SessionHarness {
                         "SERVER_ERROR not applied: " + BUSY + "SERVER_ERROR not read: " + BUSY + "VERSION 1.2.3\r\n");
         assertThat(side.asked).isEmpty();
         assertThat(ledger.held()).isEmpty();
+    }
+
+    /** Without this reply, the client would take the reply to its next command for the reply to the set. */
+    @Test
+    void aTooLargeSetWhoseRemovalFindsNoRoomIsBusy() {
+        ClientSide removing = new ClientSide(Limits.ofItemMaxBytes(8_000).refusedSetRemoves(true));
+        ClientSide.exhaust(removing.services.memory().commands);
+        Client sender = removing.client().says(set(key, 8_001) + "version\r\n");
+        removing.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 200);
+        assertThat(sender.heard()).isEqualTo("SERVER_ERROR not applied: " + BUSY + "VERSION 1.2.3\r\n");
     }
 
     @Test
