@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Progress;
 import io.ringleader.raft.Raft;
+import io.ringleader.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -271,6 +272,52 @@ class ConnectedMajorityTest {
         new SteadyWriter(cluster, leader, 0, 20);
         long lastIndex = cluster.raft(leader).lastIndex();
         cluster.runUntil(() -> cluster.raft(leader).commitIndex() > lastIndex, 300_000, "the leader commits");
+    }
+
+    /** The two voters with the whole log take turns as leaders, and each sends its own snapshot. */
+    @Test
+    void aVoterThatIsNeededForTheMajorityReceivesASnapshotFromChangingLeaders() {
+        OneThreadCluster cluster = settled(1, options -> {
+            options.nodes = options.replicas = 5;
+            options.partitions = 1;
+            options.snapshotLogBytes = 4_096;
+            options.snapshotChunkBytes = 512;
+        });
+        int leader = cluster.leaderOf(0);
+        List<Integer> others =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        int lagging = others.get(0);
+        cluster.kill(lagging);
+        OneThreadCluster.setKeys(cluster.client(leader), 200, i -> "v".repeat(1_000));
+        cluster.node(leader).takeSnapshot(0);
+        cluster.runMillis(1_000);
+        others.subList(1, 3).forEach(cluster::kill);
+        cluster.diskDelay(lagging, 200_000_000);
+        cluster.start(lagging);
+        new SteadyWriter(cluster, leader, 0, 20);
+        long lastIndex = cluster.raft(leader).lastIndex();
+        cluster.runUntil(() -> cluster.raft(leader).commitIndex() > lastIndex, 300_000, "a leader commits");
+    }
+
+    /** Only this candidate has the whole log. Its vote took long, but the disk of the other voter is fast. */
+    @Test
+    void aCandidateWhoseDiskHasHungCampaignsAgainSoon() {
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        int leader = cluster.leaderOf(0);
+        int candidate = cluster.otherThan(leader);
+        int other = cluster.otherThan(leader, candidate);
+        cut(cluster, leader, other);
+        cluster.set(leader, "key", "v");
+        cluster.runMillis(1_000);
+        cluster.stallDisk(candidate, FOR_EVER_MILLIS);
+        cluster.kill(leader);
+        cluster.runUntil(() -> cluster.raft(candidate).role() == Role.CANDIDATE, 5_000, "the voter campaigns");
+        cluster.runMillis(20 * ELECTION_MILLIS);
+        cluster.kill(other);
+        cluster.stallDisk(candidate, 0);
+        cluster.runMillis(100);
+        cluster.start(other);
+        cluster.runUntil(() -> cluster.leaderOf(0) == candidate, 10 * ELECTION_MILLIS, "the candidate leads");
     }
 
     /** The leader sends old entries one message at a time, so each message costs a sync. */

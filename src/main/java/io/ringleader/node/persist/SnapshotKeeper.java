@@ -19,10 +19,12 @@ import io.ringleader.store.StoreSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,11 +62,14 @@ public class SnapshotKeeper {
      */
     public record Loaded(long fileBytes, Configuration configuration, PartitionStore store) {}
 
+    /** A snapshot that this replica receives from the server {@code sender}. */
+    private record Transfer(SnapshotId id, long sender) {}
+
     private final SnapshotFiles files;
     private final int chunkBytes;
     private final int partitions;
     private ItemHeap heap = ItemHeap.unlimited();
-    private final Map<SnapshotId, SnapshotReceiver> receivers = new HashMap<>();
+    private final Map<Transfer, SnapshotReceiver> receivers = new LinkedHashMap<>();
     /** By partition: the last snapshot that was sent completely. */
     private final Map<Integer, SnapshotId> sentWhole = new HashMap<>();
     /** By partition: indexes of older snapshots that were still being sent when the newest snapshot was taken. */
@@ -104,7 +109,7 @@ public class SnapshotKeeper {
      * the snapshot never arrives.
      */
     public void deleteOlder(int partition, SnapshotPoint point) {
-        giveUp(partition, point.index());
+        giveUp(partition, transfer -> transfer.id.point().index() <= point.index());
         try {
             files.deleteOlder(partition, point.index(), sending.getOrDefault(partition, Set.of()));
         } catch (NoDescriptorException e) {
@@ -129,7 +134,7 @@ public class SnapshotKeeper {
             writing.giveUp();
             writing = null;
         }
-        giveUp(partition, Long.MAX_VALUE);
+        giveUp(partition, any -> true);
         sentWhole.remove(partition);
         sending.remove(partition);
         files.deleteAll(partition);
@@ -230,14 +235,16 @@ public class SnapshotKeeper {
             // The file may be complete already: an earlier attempt may have stored the last chunk, and then failed to
             // open the file.
             if (!files.exists(id)) {
-                SnapshotReceiver receiver = receiver(id);
+                Transfer transfer = new Transfer(id, chunk.from());
+                SnapshotReceiver receiver = receiver(transfer);
                 boolean wanted = chunk.offset() == receiver.nextOffset();
                 receiver.append(chunk.offset(), chunk.data(), 0, chunk.data().length);
                 if (!wanted || !chunk.done()) {
                     return Optional.of(Received.upTo(receiver.nextOffset()));
                 }
-                receivers.remove(id);
+                receivers.remove(transfer);
                 commit(receiver);
+                giveUp(partition, any -> true);
             }
         } catch (CorruptSnapshotException e) {
             log.warn("Snapshot {} of partition {} was damaged: {}", chunk.snapshot(), partition, e.getMessage());
@@ -249,7 +256,7 @@ public class SnapshotKeeper {
                     partition,
                     e.problem(),
                     e.getMessage());
-            giveUp(partition, Long.MAX_VALUE);
+            giveUp(partition, any -> true);
             return Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException("Storing a snapshot of partition " + partition + " failed.", e);
@@ -284,32 +291,25 @@ public class SnapshotKeeper {
     }
 
     /**
-     * Returns the receiver that writes the file of this snapshot. If this snapshot is new, first deletes the incomplete
-     * file of any other snapshot that was being received for the partition.
+     * Returns the receiver that writes the file of this transfer. A new transfer replaces only an earlier transfer of the
+     * same sender. Suppose two leaders take turns, because neither can commit before this replica has a snapshot: if
+     * each of them replaced the transfer of the other leader, a long transfer would never end.
      */
-    private SnapshotReceiver receiver(SnapshotId id) throws IOException {
-        SnapshotReceiver receiver = receivers.get(id);
+    private SnapshotReceiver receiver(Transfer transfer) throws IOException {
+        SnapshotReceiver receiver = receivers.get(transfer);
         if (receiver == null) {
-            giveUp(id.group(), Long.MAX_VALUE);
-            receiver = files.receive(id);
-            receivers.put(id, receiver);
+            giveUp(transfer.id.group(), earlier -> earlier.sender == transfer.sender);
+            receiver = files.receive(transfer.id);
+            receivers.put(transfer, receiver);
         }
         return receiver;
     }
 
-    /**
-     * Deletes the incomplete files that were received for the partition, because other files may need the space. Keeps
-     * the files of snapshots after the index {@code last}.
-     */
-    private void giveUp(int partition, long last) {
-        Iterator<Map.Entry<SnapshotId, SnapshotReceiver>> all =
-                receivers.entrySet().iterator();
-        while (all.hasNext()) {
-            Map.Entry<SnapshotId, SnapshotReceiver> each = all.next();
-            SnapshotId id = each.getKey();
-            if (id.group() == partition && id.point().index() <= last) {
-                all.remove();
-                abort(each.getValue());
+    /** Deletes the incomplete files of these transfers of the partition, because other files may need the space. */
+    private void giveUp(int partition, Predicate<Transfer> which) {
+        for (Transfer transfer : List.copyOf(receivers.keySet())) {
+            if (transfer.id.group() == partition && which.test(transfer)) {
+                abort(receivers.remove(transfer));
             }
         }
     }

@@ -122,14 +122,9 @@ final class HealthReports {
 
     /** Returns those of the nodes whose disks are full, in ascending order. */
     List<Integer> fullDisks(List<Integer> nodes, long nowNanos) {
-        for (int node : nodes) { // this runs for each batch of writes, and usually allocates no list
-            if (of(node, nowNanos).diskFull()) {
-                return nodes.stream()
-                        .filter(each -> of(each, nowNanos).diskFull())
-                        .sorted()
-                        .toList();
-            }
-        }
-        return List.of();
+        List<Integer> full = new ArrayList<>(nodes);
+        full.removeIf(node -> !of(node, nowNanos).diskFull());
+        full.sort(null);
+        return full;
     }
 }

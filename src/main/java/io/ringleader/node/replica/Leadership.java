@@ -13,6 +13,7 @@ import io.ringleader.raft.Raft;
 import io.ringleader.raft.Role;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -36,7 +37,8 @@ final class Leadership {
     /** How many times this replica has become a candidate since it last knew a leader. */
     private int candidacies;
 
-    private long noCampaignBeforeNanos = Long.MIN_VALUE;
+    /** Returns when this replica may campaign again. The argument is the longest time that other votes can take. */
+    private LongUnaryOperator pauseEndNanos = voteMaxNanos -> Long.MIN_VALUE;
 
     private final Backoff toPreferred = new Backoff(PROBATION_NANOS);
     private final Backoff toBetter;
@@ -86,13 +88,16 @@ final class Leadership {
 
     /** Called when the election timeout has elapsed. A better voter gets a head start. */
     private boolean mayCampaign(long nowNanos) {
-        boolean hangs = health.own().syncs() == Syncs.HANGING;
-        if (health.own().stopping() || hangs || isVoting() || nowNanos < noCampaignBeforeNanos) {
+        boolean isUnfit = health.own().stopping() || health.own().syncs() == Syncs.HANGING;
+        boolean fast = raft.configuration()
+                .isMajority(voter -> voter == raft.id() || health.hasFastDisk(Servers.nodeOf(voter), nowNanos));
+        // A vote takes up to two syncs. Suppose only this disk has hung: then the other votes do not take as long.
+        long voteMaxNanos = 2 * (fast ? times.diskPatienceNanos() : times.diskHangsNanos());
+        if (isUnfit || isVoting() || nowNanos < pauseEndNanos.applyAsLong(voteMaxNanos)) {
             return false;
         }
-        return raft.isElectionUrgent(nowNanos)
-                || raft.isElectionOverdue(times.headStartNanos(), nowNanos)
-                || !hasBetter(nowNanos);
+        boolean isDue = raft.isElectionUrgent(nowNanos) || raft.isElectionOverdue(times.headStartNanos(), nowNanos);
+        return isDue || !hasBetter(nowNanos);
     }
 
     /**
@@ -116,10 +121,9 @@ final class Leadership {
             long nowNanos = clock.monotonicNanos();
             int timeouts = raft.role() == Role.CANDIDATE && candidacies > 1 ? 1 << Math.min(candidacies - 1, 4) : 0;
             long waitNanos = 2 * (nowNanos - votedNanos) + timeouts * times.electionTimeoutMinNanos();
-            long maxNanos = 2 * times.diskHangsNanos(); // two syncs of the slowest working disk
             double share = timeouts == 0 ? 0 : new SplittableRandom(raft.id() + raft.term()).nextDouble();
-            long randomNanos = (long) (share * Math.min(4 * (nowNanos - votedNanos), maxNanos));
-            noCampaignBeforeNanos = nowNanos + Math.min(waitNanos, maxNanos) + randomNanos;
+            long randomNanos = (long) (share * Math.min(4 * (nowNanos - votedNanos), 2 * times.diskHangsNanos()));
+            pauseEndNanos = voteMaxNanos -> nowNanos + Math.min(waitNanos, voteMaxNanos) + randomNanos;
         };
     }
 
@@ -155,7 +159,7 @@ final class Leadership {
         if (nowNanos - awaitedSinceNanos >= times.stuckNanos(fast, slow && works)) {
             Marks.reached("a leader that cannot commit steps down");
             raft.resign("could not store and commit entry " + awaitedIndex + " in time", nowNanos);
-            noCampaignBeforeNanos = nowNanos + times.stuckNanos(true, false);
+            pauseEndNanos = voteMaxNanos -> nowNanos + times.stuckNanos(true, false);
         }
     }
 

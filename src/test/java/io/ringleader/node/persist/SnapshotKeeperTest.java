@@ -93,6 +93,23 @@ class SnapshotKeeperTest {
     }
 
     @Test
+    void aTransferContinuesAfterAnotherLeaderHasBegunItsOwn() {
+        writeSource();
+        target.receive(3, chunk(0));
+        target.receive(3, new InstallSnapshot(7, 2, 6, NEWER, 0, new byte[10], false));
+        assertThat(target.receive(3, chunk(CHUNK_BYTES)).orElseThrow().nextOffset())
+                .isEqualTo(2 * CHUNK_BYTES);
+    }
+
+    @Test
+    void aCompleteSnapshotEndsTheTransfersOfOtherLeaders() {
+        writeSource();
+        target.receive(3, new InstallSnapshot(7, 2, 4, NEWER, 0, new byte[10], false));
+        receiveFrom(0);
+        assertThat(files()).singleElement().asString().endsWith(".snap");
+    }
+
+    @Test
     void aDamagedTransferBeginsAgain() {
         writeSource();
         InstallSnapshot first = chunk(0);
