@@ -44,7 +44,8 @@ public final class MachineClock implements Clock {
         return WALL_ORIGIN_MILLIS + offsetMillis + (frozen ? frozenMillis : elapsedNanos() / NANOS_PER_MILLI);
     }
 
-    private long elapsedNanos() {
+    /** Returns for how long this clock has run at its rates, without its jumps. */
+    public long elapsedNanos() {
         return ownNanos + (long) ((world.elapsedNanos() - trueNanos) * rate);
     }
 

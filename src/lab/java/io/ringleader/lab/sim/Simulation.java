@@ -161,8 +161,14 @@ public final class Simulation {
         zones = new ZoneWatch(cluster);
         zones.watch();
         heaps.keepBudgets();
-        clients.addAll(
-                Workload.create(plan.workloads, scene, coverage, history, plan.letterBytes(), plan.load.keepsUp()));
+        clients.addAll(Workload.create(
+                plan.workloads,
+                scene,
+                coverage,
+                history,
+                plan.letterBytes(),
+                plan.load.keepsUp(),
+                plan.load.mayFill()));
         clients.addAll(plan.cache.clients(cluster, random, coverage, plan.mix.flushes() > 0));
         if (plan.steady != null) {
             steady = new Crowd(cluster, new Random(random.nextLong()), "steady", plan.steady);

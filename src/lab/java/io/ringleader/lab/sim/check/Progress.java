@@ -93,7 +93,14 @@ public final class Progress {
         for (long wellMillis = changedMillis; cluster.nowMillis() - wellMillis < SETTLED_MILLIS; ) {
             long askedMillis = cluster.nowMillis();
             List<Long> before = terms;
-            changedMillis = round() ? changedMillis : cluster.nowMillis();
+            if (!round()) {
+                changedMillis = cluster.nowMillis();
+                // Suppose a node outside the core has become a voter, and a waiting fault has ended it only now.
+                if (!scene.atlas().isEnough(core)) {
+                    healCore();
+                    return;
+                }
+            }
             if (wrong.isEmpty() && !terms.equals(before)) {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }

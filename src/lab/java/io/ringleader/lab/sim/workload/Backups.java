@@ -65,17 +65,25 @@ final class Backups extends PausingClients<SimCluster> {
     private final Coverage coverage;
     private final PartitionAges ages;
     private final List<Witness> witnesses;
+    private final boolean mayFillHeap;
     /** Holds that may still be in force. Each of them ends by itself after its time. */
     private final List<Hold> forgotten = new ArrayList<>();
     /** The last finished backup; null if there is none. */
     private byte[] backup;
 
-    Backups(Scene scene, Random random, Coverage coverage, PartitionAges ages, List<Witness> witnesses) {
+    Backups(
+            Scene scene,
+            Random random,
+            Coverage coverage,
+            PartitionAges ages,
+            List<Witness> witnesses,
+            boolean mayFill) {
         super(scene.cluster(), random, 1);
         this.scene = scene;
         this.coverage = coverage;
         this.ages = ages;
         this.witnesses = witnesses;
+        mayFillHeap = mayFill && cluster.config().limits().itemHeapBytes() > 0;
         scene.mayBeHeld = () -> !forgotten.stream().allMatch(this::isOver);
     }
 
@@ -97,8 +105,9 @@ final class Backups extends PausingClients<SimCluster> {
             } catch (Terminal.Killed e) {
                 cluster.note("a backup is killed");
             } catch (IOException | InterruptedException | CommandFailedException e) {
-
-                if (scene.harmSince(beganMillis - UNREST_MILLIS).stream().allMatch(each -> each.hit.node() == 0)) {
+                if (!(mayFillHeap && e.toString().contains("no memory for the old values"))
+                        && scene.harmSince(beganMillis - UNREST_MILLIS).stream()
+                                .allMatch(each -> each.hit.node() == 0)) {
                     throw cluster.failure("A backup fails without a reason: " + e);
                 }
             }

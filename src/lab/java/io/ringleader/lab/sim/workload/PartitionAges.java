@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.lab.sim.MachineClock;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.raft.Raft;
@@ -64,7 +65,8 @@ final class PartitionAges {
 
     private double lookedMillis;
     private int jumps;
-    private double fastest = 1;
+    /** For how long each clock had run at the last update. */
+    private final Map<MachineClock, Long> elapsedNanos = new HashMap<>();
 
     PartitionAges(Scene scene) {
         this.scene = scene;
@@ -122,16 +124,17 @@ final class PartitionAges {
     void look() {
         double passed = nowMillis() - lookedMillis;
         lookedMillis += passed;
-        double fastestBefore = fastest;
-        fastest = cluster.nodes().stream()
-                .mapToDouble(node -> cluster.clock(node).rate())
-                .max()
-                .orElse(1);
+        double fastest = 0;
+        for (int node : cluster.nodes()) {
+            MachineClock clock = cluster.clock(node);
+            Long before = elapsedNanos.put(clock, clock.elapsedNanos());
+            fastest = Math.max(fastest, before == null ? passed * clock.rate() : (clock.elapsedNanos() - before) / 1e6);
+        }
         int jumpsBefore = jumps;
         jumps = cluster.nodes().stream()
                 .mapToInt(node -> cluster.clock(node).jumps())
                 .sum();
-        double most = passed * Math.max(fastest, fastestBefore) + Math.max(0, jumps - jumpsBefore) * JUMP_MILLIS;
+        double most = fastest + Math.max(0, jumps - jumpsBefore) * JUMP_MILLIS;
         ages.forEach(age -> age.most += most);
         for (int partition : awake.keySet()) {
             look(partition, passed);

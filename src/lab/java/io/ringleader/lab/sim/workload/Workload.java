@@ -88,7 +88,8 @@ public enum Workload {
             Coverage coverage,
             MixedWorkload history,
             int letterBytes,
-            boolean keepsUp) {
+            boolean keepsUp,
+            boolean mayFill) {
         SimCluster cluster = scene.cluster();
         Random random = new Random(scene.random().nextLong());
         Mix mix = history.mix;
@@ -105,7 +106,7 @@ public enum Workload {
                         case LISTS -> new SharedLists(cluster, random, coverage);
                         case BANK -> new Accounts(cluster, random, coverage, letterBytes);
                         case LIFETIMES -> new Lifetimes(cluster, random, coverage, ages);
-                        case BACKUPS -> new Backups(scene, random, coverage, ages, witnesses(all));
+                        case BACKUPS -> new Backups(scene, random, coverage, ages, witnesses(all), mayFill);
                         case KEY_LISTS -> new KeyLists(scene, random, coverage, keepsUp);
                         case LOCKS -> new LockTurns(cluster, random, coverage);
                         case ORDERED_WRITES -> new OrderedWrites(cluster, random, coverage);
