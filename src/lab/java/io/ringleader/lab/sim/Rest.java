@@ -14,10 +14,16 @@ record Rest(SimCluster cluster) {
 
     void awaitEqualReplicas() {
         cluster.runMillis(LOOK_MILLIS);
+        // A replica that has restarted may need one read of its disk for each entry.
+        long unapplied = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .flatMap(node -> cluster.rafts(node).values().stream())
+                .mapToLong(raft -> raft.lastIndex() - raft.lastApplied())
+                .sum();
         await(
                 "The replicas stay different: ",
                 new Replicas(cluster)::difference,
-                20_000 + cluster.options().slowWorkMillis());
+                20_000 + cluster.options().slowWorkMillis() + unapplied * cluster.options().diskDelayNanos / 1_000_000);
     }
 
     /** This may take long: a transaction ends only when all participants are connected and know its outcome. */

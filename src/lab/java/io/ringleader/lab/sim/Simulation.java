@@ -269,6 +269,7 @@ public final class Simulation {
             if (tries == TRANSFERS_MAX) {
                 throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition);
             }
+            start(heir); // the node may have found old damage only now
             cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, heir);
             cluster.world().runUntil(() -> cluster.leaderOf(partition) == heir, TRANSFER_MILLIS);
         }

@@ -20,6 +20,8 @@ final class KeyLists extends PausingClients<SimCluster> {
     private static final Pattern KEY = Pattern.compile("^(?:key=|ITEM )(listed\\d+) ", Pattern.MULTILINE);
     private static final Pattern LAST_LINE = Pattern.compile("(END|BUSY.*|SERVER_ERROR.*|\\(connection lost\\))$");
     private static final long UNREST_MILLIS = 10_000;
+    /** After this time, a node lists a replica even if it is behind, for example while it receives a snapshot. */
+    private static final long CATCH_UP_MILLIS = 1_000;
 
     private final Scene scene;
     private final Coverage coverage;
@@ -65,6 +67,7 @@ final class KeyLists extends PausingClients<SimCluster> {
                     KEY.matcher(list).results().map(key -> key.group(1)).toList();
             boolean isExact = keepsUp
                     && lines.endsWith("END")
+                    && cluster.nowMillis() - askedMillis < CATCH_UP_MILLIS
                     && scene.harmSince(askedMillis - UNREST_MILLIS).isEmpty();
             List<String> missing = expected.stream()
                     .filter(key -> isExact
