@@ -450,12 +450,15 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
     }
 
-    /** Begins another attempt after a short pause, unless the time is up by then, for example because of a SIGSTOP. */
+    /**
+     * Begins another attempt after a short pause, unless the time is nearly up by then, for example because of a
+     * SIGSTOP. An attempt that is still under way when the time is up would have an unknown outcome.
+     */
     private void tryAgain(Transaction transaction) {
         transaction.attempt = null;
         long mostMillis = 1L << Math.min(MAX_BACKOFF_SHIFT, transaction.attempts);
         loop.schedule(Clock.NANOS_PER_MILLI + random.nextLong(mostMillis * Clock.NANOS_PER_MILLI), () -> {
-            if (!transaction.isLate(clock.monotonicNanos())) {
+            if (!transaction.isLate(clock.monotonicNanos() + settings.timeoutNanos / 10)) {
                 attempt(transaction);
             }
         });

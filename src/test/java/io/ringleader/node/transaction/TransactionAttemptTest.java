@@ -119,6 +119,16 @@ class TransactionAttemptTest {
         assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
+    /** An attempt that is under way when the time is up would have an unknown outcome. */
+    @Test
+    void noAttemptBeginsShortlyBeforeTheTimeIsUp() {
+        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
+        answer(Op.PREPARE, Vote.BUSY, Vote.BUSY);
+        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS - LONGEST_PAUSE_MILLIS);
+        side.world.runMillis(2 * LONGEST_PAUSE_MILLIS);
+        assertThat(client.heard()).isEqualTo("SERVER_ERROR not applied: busy, other transactions hold its keys\r\n");
+    }
+
     /** The process is stopped while the transaction waits for its next attempt. */
     @Test
     void aTransactionIsNotTriedAgainAfterALongStop() {
