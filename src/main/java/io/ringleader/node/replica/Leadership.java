@@ -66,6 +66,7 @@ final class Leadership {
         candidacies = change.leader() != HardState.NOBODY ? 0 : candidacies + (change.role() == Role.CANDIDATE ? 1 : 0);
         proofIndex = 0;
         awaitedIndex = 0;
+        awaitedSinceNanos = nowNanos;
         roleSinceNanos = nowNanos;
     }
 

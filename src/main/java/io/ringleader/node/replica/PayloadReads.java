@@ -61,18 +61,23 @@ final class PayloadReads {
     private void read(Request request, boolean mayLookAgain) {
         long first = request.entries.get(0).index();
         Entry last = request.entries.get(request.entries.size() - 1);
-        stall.onHandOver(clock.monotonicNanos());
         // the log can find an entry only after the entry was synced
         gate.whenDurable(
                 gate.token(),
                 () -> links.log().run(writer -> {
                     Optional<EntryReader> located = writer.locate(request.partition, first, last);
-                    links.readLoop()
-                            .execute(() -> DiskWork.onceThereIsSpace(
-                                    links.readLoop(),
-                                    "Old entries of the log cannot be read",
-                                    () -> finish(read(request, located, mayLookAgain))));
+                    raftLoop.accept(() -> handOver(request, located, mayLookAgain));
                 }));
+    }
+
+    /** The time of the read begins only now. With a slow disk, the syncs before it would make it seem to hang. */
+    private void handOver(Request request, Optional<EntryReader> located, boolean mayLookAgain) {
+        stall.onHandOver(clock.monotonicNanos());
+        links.readLoop()
+                .execute(() -> DiskWork.onceThereIsSpace(
+                        links.readLoop(),
+                        "Old entries of the log cannot be read",
+                        () -> finish(read(request, located, mayLookAgain))));
     }
 
     private void finish(Runnable then) {

@@ -9,6 +9,7 @@ import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.apply.Pending;
 import io.ringleader.node.apply.Pending.ReadWork;
 import io.ringleader.node.persist.DiskSpace;
+import io.ringleader.node.persist.LogWriter;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.node.persist.SnapshotWriting;
 import io.ringleader.raft.Configuration;
@@ -87,6 +88,32 @@ class RaftHostTest extends RaftHostHarness {
         acknowledge();
 
         assertThat(givesReadIndex(36)).isTrue();
+    }
+
+    /** A slow store loop or disk may seem to hang for a moment, also at the moment of the election. */
+    @Test
+    void aNewLeaderGetsTheWholeTimeForItsFirstCommit() {
+        storeLoop.hold();
+        receive(new Message.AppendEntries(2, 1, 5, 0, 0, List.of(new Entry(1, 5, EntryType.NOOP, new byte[0])), 1));
+        world.runMillis(2_900);
+        deliver("2>1 PreVoteReply t6 yes");
+        world.runMillis(200);
+        assertThat(host.health.own().syncs()).isEqualTo(Health.Syncs.HANGING);
+        deliver("2>1 VoteReply t6 yes");
+        world.runMillis(200);
+        assertThat(group.raft.isLeader()).isTrue();
+    }
+
+    /** With a slow disk, these syncs take longer than ten election timeouts, and the leader would step down. */
+    @Test
+    void aReadOfOldEntriesDoesNotHangWhileItWaitsForSyncs() {
+        LogGate gate = new LogGate();
+        gate.add(new LogWriter.Append(PARTITION, List.of(new HardState(1, 0)), 0));
+        PayloadReads reads = new PayloadReads(null, world, gate, loop::execute);
+        Entry entry = new Entry(1, 1, EntryType.NOOP, new byte[0]);
+        reads.read(new PayloadReads.Request(PARTITION, List.of(entry), read -> {}, failure -> {}));
+        world.runMillis(10_000);
+        assertThat(reads.stall.nanos(world.monotonicNanos())).isZero();
     }
 
     /** Lets node 2 ask for a read index, and confirm the leader's latest round of heartbeats. */
