@@ -65,12 +65,13 @@ public final class PartitionTimes {
 
     /** Reads the monotonic clock. Called by a timer every second. */
     public void look() {
-        look = new Look(clock.monotonicNanos(), passedNanos());
+        // Suppose the clock were read twice, with a pause of the process in between: the pause would count twice.
+        long nowNanos = clock.monotonicNanos();
+        look = new Look(nowNanos, passedNanos(look, nowNanos));
     }
 
-    private long passedNanos() {
-        Look last = look;
-        long sinceNanos = clock.monotonicNanos() - last.monotonicNanos;
+    private static long passedNanos(Look last, long nowNanos) {
+        long sinceNanos = nowNanos - last.monotonicNanos;
         return last.passedNanos + Math.max(0, Math.min(GAP_NANOS, sinceNanos));
     }
 
@@ -86,7 +87,7 @@ public final class PartitionTimes {
 
     /** Returns how long this process has run. */
     public long passedMillis() {
-        return passedNanos() / Clock.NANOS_PER_MILLI;
+        return passedNanos(look, clock.monotonicNanos()) / Clock.NANOS_PER_MILLI;
     }
 
     /** The time of the partition now. */

@@ -10,10 +10,14 @@ class PartitionTimesTest {
     private static final long STAMP = 1_700_000_000_000L;
 
     private long monotonicMillis = 5_000;
+    /** The process stands still for this long before each reading of the monotonic clock. */
+    private long pauseMillis;
+
     private long wallMillis = 1_000;
     private final Clock machine = new Clock() {
         @Override
         public long monotonicNanos() {
+            monotonicMillis += pauseMillis;
             return monotonicMillis * 1_000_000;
         }
 
@@ -37,6 +41,15 @@ class PartitionTimesTest {
         pass(90_500);
         assertThat(times.millis(0)).isEqualTo(STAMP + 90_500);
         assertThat(times.millis(1)).isEqualTo(PartitionTimes.BEGIN_MILLIS + 90_500);
+    }
+
+    @Test
+    void aPauseOfTheProcessCountsOnce() {
+        long beganMillis = monotonicMillis;
+        pauseMillis = 1_000;
+        times.look();
+        pauseMillis = 0;
+        assertThat(times.passedMillis()).isEqualTo(monotonicMillis - beganMillis);
     }
 
     @Test
