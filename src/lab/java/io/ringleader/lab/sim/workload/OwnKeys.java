@@ -21,8 +21,9 @@ import java.util.Random;
  * node. When the process continues, the old commands must not overwrite the new values.
  */
 final class OwnKeys extends PausingClients<SimCluster> {
-    private static final int CLIENTS = 2;
     private static final long UNREST_MILLIS = 2_000;
+    /** An answer may reach a client this long after the node has begun to stand still. */
+    private static final long IN_FLIGHT_MILLIS = 10;
 
     /** A client has given up a node, and has then set its keys to this value at another node. */
     record Overwritten(List<String> keys, String value, int node, long sentMillis, long nowMillis) {}
@@ -44,7 +45,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
 
     /** @param earlyMillis by how much items may expire too early */
     OwnKeys(Scene scene, Random random, Coverage coverage, long earlyMillis) {
-        super(scene.cluster(), random, CLIENTS);
+        super(scene.cluster(), random, pick(random, 2, 2, 10));
         this.scene = scene;
         this.coverage = coverage;
         values = new Values(cluster, earlyMillis == 0);
@@ -57,7 +58,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
         pipelineMax = pick(random, 1, 3, 6, 8);
         quietShare = pick(random, 0.0, 0.3, 1.0);
         givesUp = random.nextInt(4) > 0;
-        for (int i = 0; i < CLIENTS; i++) {
+        for (int i = 0; i < clients.length; i++) {
             owners.add(new LibraryClient(cluster, this));
         }
     }
@@ -102,20 +103,27 @@ final class OwnKeys extends PausingClients<SimCluster> {
     }
 
     /**
-     * Returns whether the node stood still for long, and nothing else happened before the client overwrote its keys. If
-     * all loops share a thread, the pause may begin while a batch is on its way to the socket, and nothing stops it.
+     * Returns whether the node stood still for long, and no other trouble can have delayed the commands. If the pause
+     * began after they were sent, they may have left the node, so the troubles of all nodes count. If all loops share a
+     * thread, such a pause may even begin while a batch is on its way to the socket, and nothing stops the batch.
      */
     private boolean hadOnlyLongPause(Overwritten write) {
         List<Trouble> troubles = scene.harmSince(write.sentMillis - UNREST_MILLIS).stream()
                 .filter(each -> each.beganMillis <= write.nowMillis)
                 .toList();
         long longMillis = 2 * cluster.options().commandTimeoutMillis + 3_000;
-        return cluster.options().loopThreads > 1
-                && troubles.stream().allMatch(each -> each.hit == troubles.get(0).hit)
-                && troubles.stream()
-                        .anyMatch(each -> each.hit.fault() == NodeFaults.PAUSED
-                                && each.hit.node() == write.node
-                                && each.endedMillis() > write.nowMillis
-                                && each.endedMillis() - each.beganMillis >= longMillis);
+        return troubles.stream()
+                .filter(pause -> pause.hit.fault() == NodeFaults.PAUSED
+                        && pause.hit.node() == write.node
+                        && pause.endedMillis() > write.nowMillis
+                        && pause.endedMillis() - pause.beganMillis >= longMillis)
+                .anyMatch(pause -> {
+                    boolean isUnread = pause.beganMillis + IN_FLIGHT_MILLIS < write.sentMillis;
+                    return (isUnread || cluster.options().loopThreads > 1)
+                            && troubles.stream()
+                                    .filter(each ->
+                                            !isUnread || each.nodes.isEmpty() || each.nodes.contains(write.node))
+                                    .allMatch(each -> each.hit == pause.hit);
+                });
     }
 }
