@@ -45,6 +45,8 @@ public final class HeapWatch {
     /** Any other field may take 1 / UNCOUNTED_SHARE of the heap, in addition to what the budgets count. */
     private static final int UNCOUNTED_SHARE = 12;
 
+    private record Size(long bytes, long counted) {}
+
     private final SimCluster cluster;
 
     public HeapWatch(SimCluster cluster) {
@@ -114,14 +116,14 @@ public final class HeapWatch {
      */
     public void requireNoGrowth(LongConsumer wait) {
         wait.accept(STEP_MILLIS);
-        Map<String, List<Long>> growing = new TreeMap<>();
+        Map<String, List<Size>> growing = new TreeMap<>();
         measure().forEach((part, bytes) -> growing.put(part, new ArrayList<>(List.of(bytes))));
         for (int step = 1; step <= STEPS || (!growing.isEmpty() && step <= STEPS_MAX); step++) {
             wait.accept(STEP_MILLIS);
-            Map<String, Long> now = measure();
+            Map<String, Size> now = measure();
             growing.keySet().retainAll(now.keySet());
             growing.forEach((part, sizes) -> sizes.add(now.get(part)));
-            growing.values().removeIf(sizes -> last(sizes, 1) - last(sizes, 2) < GROWTH_BYTES);
+            growing.values().removeIf(sizes -> lastGrowth(sizes) < GROWTH_BYTES);
         }
         if (!growing.isEmpty()) {
             Stream<String> largest = cluster.nodes().stream()
@@ -131,13 +133,16 @@ public final class HeapWatch {
         }
     }
 
-    private static long last(List<Long> sizes, int fromEnd) {
-        return sizes.get(sizes.size() - fromEnd);
+    /** Returns the growth that the counts do not explain. If only the counts shrink, nothing has grown. */
+    private static long lastGrowth(List<Size> sizes) {
+        Size now = sizes.get(sizes.size() - 1);
+        Size before = sizes.get(sizes.size() - 2);
+        return now.bytes - before.bytes - Math.max(0, now.counted - before.counted);
     }
 
-    /** Returns the bytes of each node and of each of its fields, without the memory that the node counts. */
-    private Map<String, Long> measure() {
-        Map<String, Long> sizes = new TreeMap<>();
+    /** Returns the bytes of each node and of each of its fields, with the memory that the node counts for them. */
+    private Map<String, Size> measure() {
+        Map<String, Size> sizes = new TreeMap<>();
         for (int id : cluster.nodes()) {
             // A node reports its counts only if its loops run.
             if (cluster.isAwake(id)
@@ -146,11 +151,11 @@ public final class HeapWatch {
                 long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id, facts);
                 long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id, facts);
                 RetainedHeap heap = cluster.heap(id);
-                sizes.put("node " + id, heap.bytes() - allBytes);
+                sizes.put("node " + id, new Size(heap.bytes(), allBytes));
                 heap.byField()
                         .forEach((field, bytes) -> sizes.put(
                                 field + " of node " + id,
-                                bytes - (OF_DATA.matcher(field).matches() ? allBytes : waitingBytes)));
+                                new Size(bytes, OF_DATA.matcher(field).matches() ? allBytes : waitingBytes)));
             }
         }
         return sizes;
@@ -159,7 +164,10 @@ public final class HeapWatch {
     private long dataBytes(int id, NodeFacts facts) {
         long bytes = bytesOf("items", facts);
         // A log may grow for many minutes before a snapshot is due, at most to the size of the last snapshot.
-        long logMaxBytes = Math.max(bytes, cluster.config().limits().snapshotLogBytes());
+        long logMaxBytes = cluster.disk(id).paths().stream()
+                .filter(path -> path.endsWith(".snap"))
+                .mapToLong(path -> cluster.disk(id).content(path).length)
+                .reduce(Math.max(bytes, cluster.config().limits().snapshotLogBytes()), Math::max);
         for (Raft raft : cluster.rafts(id).values()) {
             bytes += Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
         }
