@@ -65,6 +65,14 @@ class ClusterTimeTest {
     }
 
     @Test
+    void timePassesWhileTheStoreLoopsHang() {
+        store("add", List.of("lock"), 20);
+        cluster.nodes().forEach(node -> cluster.stallLoop(node, "store", 30_000));
+        cluster.runMillis(30_100);
+        assertThat(cluster.client(1).value("lock")).isNull();
+    }
+
+    @Test
     void afterAStartWithAWrongClockALockIsHeldAsLongAsAsked() {
         restartWithOneWrongClock(2, TWO_HOURS_MILLIS);
         List<String> locks = keysOfAllPartitions();

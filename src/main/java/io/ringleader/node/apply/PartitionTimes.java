@@ -63,8 +63,11 @@ public final class PartitionTimes {
         }
     }
 
-    /** Reads the monotonic clock. Called by a timer every second. */
-    public void look() {
+    /**
+     * Reads the monotonic clock. The store loop and the raft loop both call this at least every second, so the time
+     * continues while one of these loops hangs.
+     */
+    public synchronized void look() {
         // Suppose the clock were read twice, with a pause of the process in between: the pause would count twice.
         long nowNanos = clock.monotonicNanos();
         look = new Look(nowNanos, passedNanos(look, nowNanos));

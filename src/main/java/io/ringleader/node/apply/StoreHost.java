@@ -2,6 +2,7 @@ package io.ringleader.node.apply;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.ItemHeap;
+import io.ringleader.config.HeapLimits;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -100,11 +101,8 @@ public final class StoreHost {
         /**
          * Reports the sizes of all partitions of this node, in bytes of items. Called once a second, and also when the
          * sum of the sizes has changed by some percent.
-         *
-         * @param heapBytes how much heap the items of all partitions need, including the holes that removed items have
-         *     left
          */
-        void onSizes(Map<Integer, Long> sizes, long heapBytes);
+        void onSizes(Map<Integer, Long> sizes, HeapUse use);
     }
 
     /** The state of a partition after it has applied the entry at {@code point}. */
@@ -547,38 +545,41 @@ public final class StoreHost {
         reportedSum = byteSum;
         Map<Integer, Long> sizes = new TreeMap<>();
         slots.forEach((partition, slot) -> sizes.put(partition, slot.store.usedBytes()));
-        long heapBytes = heapUse().bytes();
+        HeapUse use = heapUse();
         heap.onStored(
                 slots.values().stream()
                         .mapToLong(slot -> slot.store.itemHeapBytes())
                         .sum(),
                 byteSum);
         cache.report();
-        raft.run(ticks -> ticks.onSizes(sizes, heapBytes));
+        raft.run(ticks -> ticks.onSizes(sizes, use));
     }
 
     /**
-     * How much heap the items of all partitions need. {@code MemoryShares} always reserves room for a copy of the largest
-     * partition. Old versions of items, which only captures still read, use this room first.
+     * How much heap the items of all partitions need.
      *
-     * @param excessBytes old versions that do not fit into this room
+     * @param presentBytes the present items, including the holes that removed items have left
+     * @param keptBytes old versions of items, which only captures still read
+     * @param copyBytes the heap of the largest partition. A snapshot may keep old versions of all its items, so this
+     *     much room is always reserved
      */
-    private record HeapUse(long presentBytes, long excessBytes) {
-        long bytes() {
-            return presentBytes + excessBytes;
+    public record HeapUse(long presentBytes, long keptBytes, long copyBytes) {
+        /** Returns the heap for old versions: the reserved room, or more if captures keep more. */
+        public long oldBytes() {
+            return Math.max(keptBytes, copyBytes);
         }
     }
 
     private HeapUse heapUse() {
         long presentBytes = 0;
         long keptBytes = 0;
-        long largestBytes = 0;
+        long copyBytes = 0;
         for (Slot slot : slots.values()) {
             presentBytes += slot.store.heapBytes() - slot.store.keptBytes();
             keptBytes += slot.store.keptBytes();
-            largestBytes = Math.max(largestBytes, slot.store.usedBytes());
+            copyBytes = Math.max(copyBytes, slot.store.itemHeapBytes());
         }
-        return new HeapUse(presentBytes, Math.max(0, keptBytes - largestBytes));
+        return new HeapUse(presentBytes, keptBytes, copyBytes);
     }
 
     /**
@@ -589,7 +590,8 @@ public final class StoreHost {
     private void limitReaders() {
         if (!readers.isEmpty() && itemHeapBytes > 0) {
             HeapUse use = heapUse();
-            if (use.excessBytes() > 0 && use.bytes() > itemHeapBytes - itemHeapBytes / SPARE_SHARE) {
+            long roomBytes = itemHeapBytes + itemHeapBytes / HeapLimits.LOG_SHARE - itemHeapBytes / SPARE_SHARE;
+            if (use.keptBytes() > use.copyBytes() && use.presentBytes() + use.keptBytes() > roomBytes) {
                 readers.endOldest();
             }
         }

@@ -52,7 +52,7 @@ class StoreHostTest {
             public void onTickNeeded(int partition, Pending.ReadWork read, long nowMillis) {}
 
             @Override
-            public void onSizes(Map<Integer, Long> sizes, long heapBytes) {}
+            public void onSizes(Map<Integer, Long> sizes, StoreHost.HeapUse use) {}
         });
     }
 
@@ -101,7 +101,7 @@ class StoreHostTest {
             fill(1 + 40 * reader);
         }
         fill(161);
-        assertThat(seen).as("the readers that were ended").startsWith(1).doesNotContain(3);
+        assertThat(seen).as("the readers that were ended").startsWith(1, 2).doesNotContain(3);
     }
 
     private void storeAnItem(int partition) {

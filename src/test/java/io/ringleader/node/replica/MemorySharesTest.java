@@ -3,10 +3,12 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.config.HeapLimits;
 import io.ringleader.lab.script.Settings;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.apply.StoreHost.HeapUse;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.PersistentState;
@@ -148,8 +150,17 @@ class MemorySharesTest {
         Ring ring = Ring.build(List.of(1, 2, 3), 1, 3, 16, 1.25);
         MemoryShares shares = new MemoryShares(1, MUCH, MUCH, ring, new ArrayList<>());
         assertThat(shares.fittingBytes()).isEqualTo(MUCH);
-        shares.onOwnSizes(Map.of(0, LITTLE), 2 * LITTLE);
+        shares.onOwnSizes(Map.of(0, LITTLE), new HeapUse(2 * LITTLE, 0, 0));
         assertThat(shares.fittingBytes()).isEqualTo(MUCH / 2);
+    }
+
+    /** A value of 1 MiB takes 2 MiB, and so does its old version while a snapshot is written. */
+    @Test
+    void aNodeReservesHeapForTheOldVersionsOfLargeValues() {
+        Ring ring = Ring.build(List.of(1, 2, 3), 1, 3, 16, 1.25);
+        MemoryShares shares = new MemoryShares(1, MUCH, MUCH, ring, new ArrayList<>());
+        shares.onOwnSizes(Map.of(0, MUCH / 4), new HeapUse(MUCH / 2, 0, MUCH / 2));
+        assertThat(shares.own().bytes()).isEqualTo(MUCH / 4 + MUCH / HeapLimits.LOG_SHARE);
     }
 
     @Test
@@ -194,7 +205,7 @@ class MemorySharesTest {
         }
         Ring ring = Ring.build(List.of(1, 2, 3), partitions, 3, 16, 1.25);
         MemoryShares shares = new MemoryShares(1, MUCH, 0, ring, groups);
-        shares.onOwnSizes(sizes, 0);
+        shares.onOwnSizes(sizes, new HeapUse(0, 0, 0));
         sizes.forEach(shares::onSize);
         groups.scans = 0;
         shares.update();

@@ -17,7 +17,7 @@ import java.util.Map;
  * <p>The time of a partition certainly passes while a majority of the replicas is awake and connected. It then passes as fast
  * as the monotonic clocks of these replicas. A replica that has just started or woken up knows only the last time stamp
  * in its log, which may be a minute old. If this replica becomes the leader, the time of the partition goes back to
- * this time stamp. A replica is not awake while its store loop stands still, because this loop reads the clock.
+ * this time stamp.
  */
 final class PartitionAges {
     private static final double LATE_MILLIS = 5_000;
@@ -146,7 +146,8 @@ final class PartitionAges {
         Map<Integer, Raft> now = new HashMap<>();
         for (int node : cluster.nodes()) {
             Raft replica = cluster.rafts(node).get(partition);
-            if (replica != null && cluster.isAwake(node) && !cluster.isStalled(node, "store")) {
+            boolean hangs = cluster.isStalled(node, "store") && cluster.isStalled(node, "raft");
+            if (replica != null && cluster.isAwake(node) && !hangs) {
                 now.put(node, replica);
             }
         }
