@@ -6,6 +6,7 @@ import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.ring.Ring;
 import io.ringleader.storage.ClusterFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,10 +22,12 @@ class ClusterCacheTest {
     private static final String FULL = "SERVER_ERROR out of memory storing object";
 
     private OneThreadCluster cluster;
+    private int partitions = 4;
 
     private void start(int nodes, String... prefixes) {
         cluster = OneThreadCluster.running(5, options -> {
             options.nodes = nodes;
+            options.partitions = partitions;
             options.memoryBytes = MEMORY_BYTES;
             options.cachePrefixes = List.of(prefixes);
         });
@@ -97,6 +100,46 @@ class ClusterCacheTest {
         String large = "x".repeat(16_000);
         cluster.set(1, cluster.keyOf(0, 1), large);
         assertThat(cluster.client(2).value(cluster.keyOf(0, 1))).isEqualTo(large);
+    }
+
+    /** Node 1 leads a partition without pages, and all pages are in a partition of node 2. */
+    @Test
+    void aWriteDoesNotWaitForALeaderThatItsOwnLeaderCannotReach() {
+        start(3, "");
+        cluster.runUntil(() -> !cluster.ledBy(1).isEmpty() && !cluster.ledBy(2).isEmpty(), 20_000, "both lead");
+        int withPages = cluster.ledBy(2).get(0);
+        store(1, 150, i -> cluster.keyOf(withPages, i));
+        cluster.world().cutBetween("node1", "node2");
+        cluster.runMillis(5_000);
+
+        String set = TextClient.set(cluster.keyOf(cluster.ledBy(1).get(0), 1), 0, "x".repeat(16_000));
+        assertThat(cluster.client(1).ask(set)).isEqualTo(FULL);
+
+        cluster.heal();
+        cluster.runMillis(3_000);
+        assertThat(cluster.client(1).ask(set)).isEqualTo("STORED");
+    }
+
+    @Test
+    void aWriteDoesNotWaitForALeaderThatCanCommitNoEvictions() {
+        partitions = 16;
+        start(5, "");
+        Ring ring = cluster.config().ring();
+        int withPages = IntStream.range(1, ring.partitions())
+                .filter(each -> ring.replicas(each).stream()
+                                .filter(ring.replicas(0)::contains)
+                                .count()
+                        == 1)
+                .findFirst()
+                .orElseThrow();
+        store(1, 150, i -> cluster.keyOf(withPages, i));
+        ring.replicas(withPages).stream()
+                .filter(node -> !ring.replicas(0).contains(node))
+                .forEach(node -> cluster.stallDisk(node, 60_000));
+        cluster.runMillis(10_000);
+
+        String set = TextClient.set(cluster.keyOf(0, 1), 0, "x".repeat(16_000));
+        assertThat(cluster.client(cluster.leaderOf(0)).ask(set)).isEqualTo(FULL);
     }
 
     @Test

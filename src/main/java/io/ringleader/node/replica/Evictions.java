@@ -1,9 +1,12 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
+import io.ringleader.node.Servers;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.apply.CacheMessage.Usage;
 import io.ringleader.node.apply.CacheMessage.Uses;
@@ -22,11 +25,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * computes the {@link Shortage} of each node, lets the store choose {@link Victims}, and deletes them through the log.
  * So replicas stay equal, although each of them knows other accesses.
  *
+ * <p>A write waits only for evictions that can happen. A leader reports the {@link Usage} of its partition while it can
+ * commit, and all items of a partition without recent reports count as durable. Suppose two leaders share a full
+ * follower, and cannot reach each other: without this rule, each leader would wait for the evictions of the other leader.
+ *
  * <p>Only the raft loop uses this class, except where a method says otherwise.
  */
 public final class Evictions implements StoreCache.Listener {
     /** The pause after a choice that has led to no entry, for example because transactions lock all cached items. */
     private static final long PAUSE_NANOS = 5 * Clock.NANOS_PER_MILLI;
+
+    /** Leaders report once a second. A report stays valid for at least this long, which covers an election. */
+    private static final long VALID_MIN_SECONDS = 3;
 
     private static final int ENTRY_MAX_BYTES = 64 << 10;
     /** If the store is behind with this many bytes of other nodes' uses, further uses are dropped. */
@@ -46,28 +56,45 @@ public final class Evictions implements StoreCache.Listener {
 
     private final int self;
     private final Loop loop;
+    private final Clock clock;
     private final RaftHost host;
     private final LoopRef<StoreHost> store;
     private final Others others;
     private final int entryMaxBytes;
+    private final long validSeconds;
+    private final Ticker aging;
     private final LoopRef<Evictions> reference;
 
     // by partition
     private final Map<Integer, Usage> own = new TreeMap<>();
     private final Map<Integer, Usage> ofLeaders = new TreeMap<>();
     private final Map<Integer, Underway> underway = new TreeMap<>();
+    private final Map<Integer, Long> reportedSecond = new TreeMap<>();
+
+    /** For how long the prefixes have been in use. A pause of this process does not count. */
+    private long seconds;
 
     private final AtomicLong usesBytes = new AtomicLong();
     private volatile CachePrefixes prefixes = CachePrefixes.NONE;
     private boolean isChoosing;
 
-    public Evictions(int self, Loop loop, RaftHost host, LoopRef<StoreHost> store, Others others, long batchMaxBytes) {
+    public Evictions(
+            int self,
+            Loop loop,
+            Clock clock,
+            RaftHost host,
+            LoopRef<StoreHost> store,
+            Others others,
+            ClusterConfig config) {
         this.self = self;
         this.loop = loop;
+        this.clock = clock;
         this.host = host;
         this.store = store;
         this.others = others;
-        entryMaxBytes = (int) Math.min(ENTRY_MAX_BYTES, batchMaxBytes / 2);
+        entryMaxBytes = (int) Math.min(ENTRY_MAX_BYTES, config.limits().batchMaxBytes() / 2);
+        validSeconds = Math.max(VALID_MIN_SECONDS, config.timeouts().commandTimeoutMillis() / 2 / 1_000);
+        aging = new Ticker(loop, 1_000 * Clock.NANOS_PER_MILLI, this::age);
         reference = new LoopRef<>(loop);
         reference.set(this);
         host.shares.whenShared(this::look);
@@ -84,6 +111,9 @@ public final class Evictions implements StoreCache.Listener {
             prefixes = agreed;
             own.clear();
             ofLeaders.clear();
+            reportedSecond.clear();
+            seconds = 0;
+            aging.start();
             store.run(stores -> stores.cache.use(agreed, reference));
             host.groups().forEach(group -> group.mostFreeBytes = 0);
             look();
@@ -92,6 +122,12 @@ public final class Evictions implements StoreCache.Listener {
 
     // ---- news
 
+    private boolean age() {
+        seconds++;
+        look();
+        return !prefixes.isEmpty();
+    }
+
     @Override
     public void onReports(List<StoreCache.Report> reports) {
         own.clear();
@@ -99,7 +135,8 @@ public final class Evictions implements StoreCache.Listener {
             int partition = report.usage().partition();
             own.put(partition, report.usage());
             underway.computeIfPresent(partition, (same, entry) -> entry.index <= report.appliedIndex() ? null : entry);
-            if (leads(partition)) {
+            if (canEvict(partition)) {
+                reportedSecond.put(partition, seconds);
                 others.announce(report.usage());
             }
         }
@@ -108,6 +145,7 @@ public final class Evictions implements StoreCache.Listener {
     /** Called when the leader of a partition has sent its usage. */
     public void onUsage(Usage usage) {
         ofLeaders.put(usage.partition(), usage);
+        reportedSecond.put(usage.partition(), seconds);
     }
 
     /** Sends the uses to all voters, because each of them may be the next leader. */
@@ -140,6 +178,17 @@ public final class Evictions implements StoreCache.Listener {
         return group != null && group.raft.isLeader();
     }
 
+    /** Returns whether this node leads the partition, and a majority of its voters has working disks. */
+    private boolean canEvict(int partition) {
+        long nowNanos = clock.monotonicNanos();
+        return leads(partition)
+                && host.group(partition)
+                        .raft
+                        .configuration()
+                        .isMajority(voter ->
+                                host.health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
+    }
+
     private void look() {
         if (prefixes.isEmpty()) {
             return;
@@ -167,12 +216,16 @@ public final class Evictions implements StoreCache.Listener {
     }
 
     private Shortage.Partition describe(int partition) {
+        long bytes = host.shares.assumedSize(partition);
+        if (!canEvict(partition) && seconds - reportedSecond.getOrDefault(partition, 0L) > validSeconds) {
+            return new Shortage.Partition(partition, false, bytes, bytes, 0);
+        }
         Usage usage = ofLeaders.getOrDefault(partition, own.get(partition));
         Underway entry = underway.get(partition);
         return new Shortage.Partition(
                 partition,
                 leads(partition),
-                host.shares.assumedSize(partition) - (entry == null ? 0 : entry.itemBytes),
+                bytes - (entry == null ? 0 : entry.itemBytes),
                 usage == null ? CachedItems.UNKNOWN : usage.durableBytes(),
                 usage == null ? 0 : usage.wantedBytes());
     }

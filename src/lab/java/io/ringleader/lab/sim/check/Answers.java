@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
+import io.ringleader.node.replica.RaftTimes;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
@@ -33,6 +34,9 @@ public final class Answers {
     private static final long GENEROUS_MILLIS = 4_000;
 
     private static final long HEALTHY_WAIT_MAX_MILLIS = 1_000;
+    /** In a healthy cluster, each command without an answer may delay the next answer by one commit. */
+    private static final long COMMIT_MILLIS = 10;
+
     private static final long SLACK_MILLIS = 300;
 
     /**
@@ -112,6 +116,20 @@ public final class Answers {
                         && cluster.options().commandTimeoutMillis >= GENEROUS_MILLIS);
     }
 
+    /** A node answers a larger get in parts. */
+    private long wholeGetBytes() {
+        Limits limits = cluster.config().limits();
+        return Math.min(
+                limits.connectionOutputMaxBytes() / 4,
+                limits.budgets().answers().reserveBytes() / 2);
+    }
+
+    /** With read leases, a new leader waits for failed voters, and commands may not wait this long for a lock. */
+    private boolean mayAwaitHolder() {
+        long holderMillis = RaftTimes.of(cluster.config()).holderWaitNanos() / 1_000_000;
+        return !scene.harm().isEmpty() && 2 * holderMillis > cluster.options().commandTimeoutMillis / 2;
+    }
+
     private final class Judge implements TextClient.Listener {
         private final int node;
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
@@ -178,9 +196,9 @@ public final class Answers {
             }
             // Transactions that wait for each other's memory give up only after a fifth of the timeout.
             long memoryMillis = cluster.options().hasSmallHeap ? cluster.options().commandTimeoutMillis / 5 : 0;
-            if (waitedMillis >= HEALTHY_WAIT_MAX_MILLIS + memoryMillis
+            if (waitedMillis >= HEALTHY_WAIT_MAX_MILLIS + memoryMillis + asked.silent * COMMIT_MILLIS
                     && isTimed
-                    && isLate(asked, askedMillis, waitedMillis)) {
+                    && isLate(asked, answer, askedMillis, waitedMillis)) {
                 throw failure(
                         "An answer is late", asked, answer.substring(lastLine) + " after " + waitedMillis + " ms");
             }
@@ -190,7 +208,7 @@ public final class Answers {
         private boolean isAllowed(String command, String error, long askedMillis) {
             Limits limits = cluster.config().limits();
             if (error.startsWith("out of memory")) {
-                return load.mayFill && refusals.isJustified(command);
+                return load.mayFill && refusals.isJustified(command, scene.harmSince(askedMillis - UNREST_MILLIS));
             } else if (error.startsWith("ended early: this node has no memory")) {
                 return load.mayFill && limits.itemHeapBytes() > 0; // old versions get only what the items leave free
             } else if (error.contains("too large")) {
@@ -204,12 +222,10 @@ public final class Answers {
                 return true;
             } else if (error.endsWith("other transactions hold its keys") && scene.mayBeHeld.getAsBoolean()) {
                 return true;
+            } else if (error.endsWith("cannot end holds the key") && mayAwaitHolder()) {
+                return true;
             } else if (error.startsWith("not read: a transaction has changed a key")) {
-                long keys = command.chars().filter(each -> each == ' ').count();
-                long wholeBytes = Math.min(
-                        limits.connectionOutputMaxBytes() / 4,
-                        limits.budgets().answers().reserveBytes() / 2);
-                return keys * load.valueMaxBytes > wholeBytes;
+                return command.chars().filter(each -> each == ' ').count() * load.valueMaxBytes > wholeGetBytes();
             }
             boolean isKnown = UNAVAILABLE.matcher(error).matches()
                     || error.equals("busy, too many transactions are open")
@@ -220,10 +236,10 @@ public final class Answers {
         }
 
         /**
-         * A command may take two command timeouts. So may each key of a gat, or of a get in a transaction. A silent
-         * command before it adds one timeout.
+         * A command may take two command timeouts. So may each part of a large get, and each key of a gat or of a get
+         * in a transaction. A silent command before it adds one timeout.
          */
-        private boolean isLate(Asked asked, long askedMillis, long waitedMillis) {
+        private boolean isLate(Asked asked, String answer, long askedMillis, long waitedMillis) {
             boolean isHeld = TRANSACTION.matcher(asked.command).lookingAt() && scene.mayBeHeld.getAsBoolean();
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
@@ -237,7 +253,7 @@ public final class Answers {
             int commands =
                     isByKey ? asked.command.trim().split(" ").length - (asked.command.startsWith("gat") ? 2 : 1) : 1;
             return waitedMillis
-                            > (2L * Math.max(1, commands) + asked.silent)
+                            > (2 * Math.max(1 + answer.length() / wholeGetBytes(), commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
                     && scene.harmSince(askedMillis - UNREST_MILLIS).stream()
                             .noneMatch(each ->
