@@ -80,7 +80,9 @@ final class Plan {
         faultMillis = 1_000L * pick(random, 1, 2, 4) * tempo;
         faults = new Faults(random, faultMillis, tempo);
         downMeanMillis = pick(random, 50, 300, 1_500);
-        lasting = random.nextInt(8) > 0 ? Lasting.NEVER : pick(random, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING);
+        lasting = random.nextInt(5) > 0
+                ? Lasting.NEVER
+                : pick(random, Lasting.BEFORE_HEALING, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING);
         clocksApart = random.nextInt(4) == 0;
         drawCluster(random);
         drawLimits(random);

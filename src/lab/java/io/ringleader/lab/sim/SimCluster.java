@@ -213,18 +213,12 @@ public class SimCluster implements Target {
 
     /**
      * Cuts the power of the machine, like {@link #crash}. But other hosts get no resets and no refusals until the node
-     * starts again, or this time is over.
+     * starts again.
      */
-    public void crashSilently(int id, long millis) {
-        VirtualProcess ended = machines.get(id).process;
+    public void crashSilently(int id) {
         note("node " + id + " falls silent");
         world.setPowered(host(id), false);
         crash(id);
-        world.after(millis, () -> {
-            if (machines.get(id).process == ended) {
-                world.setPowered(host(id), true);
-            }
-        });
     }
 
     /** Cuts the power of the machine: unsynced bytes may be lost. */

@@ -9,7 +9,9 @@ import io.ringleader.lab.sim.check.Progress;
 import io.ringleader.lab.sim.check.SafetyChecks;
 import io.ringleader.lab.sim.check.Sight;
 import io.ringleader.lab.sim.check.SpecChecks;
+import io.ringleader.lab.sim.check.Stamps;
 import io.ringleader.lab.sim.check.ZoneWatch;
+import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.TimeFaults;
@@ -76,10 +78,14 @@ public final class Simulation {
     private Simulation(long seed, Ears ears, TraceRecorder recorder) {
         plan = new Plan(seed);
         sizes = new DrawnSizes(seed, plan.smallShare, coverage);
-        // With the limits of a real heap, logs are long, and the specification would compare them at each step.
-        cluster = plan.heapBytes > 0
-                ? new SimCluster(seed, plan.cluster, recorder, new SafetyChecks(coverage))
-                : new SimCluster(seed, plan.cluster, recorder, new SafetyChecks(coverage), spec);
+        List<NodeObserver> checks = new ArrayList<>(List.of(new SafetyChecks(coverage)));
+        if (plan.heapBytes == 0) { // with a real heap, logs are long, and the specification compares them at each step
+            checks.add(spec);
+        }
+        if (!plan.faults.has(Fault.Trait.FAST_CLOCK)) {
+            checks.add(new Stamps(this::nowMillis));
+        }
+        cluster = new SimCluster(seed, plan.cluster, recorder, checks.toArray(NodeObserver[]::new));
         scene = new Scene(cluster);
         random = new Random(cluster.world().random().nextLong());
         answers = new Answers(scene, plan.load, sizes::isSmall, plan.faults::commandSent);
@@ -290,6 +296,10 @@ public final class Simulation {
         clients.forEach(each -> cluster.nodes().forEach(each::verify));
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
+    }
+
+    private long nowMillis() {
+        return cluster.nowMillis();
     }
 
     private void start(int node) {

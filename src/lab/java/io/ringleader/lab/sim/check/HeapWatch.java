@@ -3,9 +3,6 @@ package io.ringleader.lab.sim.check;
 import io.ringleader.budget.Budget;
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.lab.sim.TextClient;
-import io.ringleader.node.status.NodeFacts;
-import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,9 +82,7 @@ public final class HeapWatch {
 
     /** Finds memory without a budget, even if the heap has room for it because there are few items or partitions. */
     private void requireCounted(int node, RetainedHeap heap, long uncountedMaxBytes) {
-        long countedBytes = cluster.node(node).ledger().budgets().stream()
-                .mapToLong(Budget::usedBytes)
-                .sum();
+        long countedBytes = budgetBytes(node);
         heap.byField().forEach((field, bytes) -> {
             if (bytes > HEAP_PER_COUNTED_BYTE * countedBytes + uncountedMaxBytes
                     && !OF_DATA.matcher(field).matches()
@@ -144,12 +139,10 @@ public final class HeapWatch {
     private Map<String, Size> measure() {
         Map<String, Size> sizes = new TreeMap<>();
         for (int id : cluster.nodes()) {
-            // A node reports its counts only if its loops run.
-            if (cluster.isAwake(id)
-                    && Stream.of("client", "raft", "store").noneMatch(loop -> cluster.isStalled(id, loop))) {
-                NodeFacts facts = cluster.facts(id);
-                long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id, facts);
-                long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id, facts);
+            // The queues of these two loops have no limit, because a node does nothing without them.
+            if (cluster.isAwake(id) && !cluster.isStalled(id, "client") && !cluster.isStalled(id, "raft")) {
+                long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id);
+                long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id);
                 RetainedHeap heap = cluster.heap(id);
                 sizes.put("node " + id, new Size(heap.bytes(), allBytes));
                 heap.byField()
@@ -161,8 +154,8 @@ public final class HeapWatch {
         return sizes;
     }
 
-    private long dataBytes(int id, NodeFacts facts) {
-        long bytes = bytesOf("items", facts);
+    private long dataBytes(int id) {
+        long bytes = cluster.node(id).storedBytes();
         // A log may grow for many minutes before a snapshot is due, at most to the size of the last snapshot.
         long logMaxBytes = cluster.disk(id).paths().stream()
                 .filter(path -> path.endsWith(".snap"))
@@ -174,39 +167,20 @@ public final class HeapWatch {
         return bytes;
     }
 
-    /** Returns the bytes of the entries and transactions that wait for other nodes. */
-    private long waitingBytes(int id, NodeFacts facts) {
-        long bytes = bytesOf("uncommitted", facts);
+    /** Returns the bytes in all budgets, and of the uncommitted entries that the budgets of leaders limit. */
+    private long waitingBytes(int id) {
+        long bytes = budgetBytes(id);
         for (Raft raft : cluster.rafts(id).values()) {
             for (long index = raft.commitIndex() + 1; !raft.isLeader() && index <= raft.lastIndex(); index++) {
                 bytes += raft.entry(index).sizeBytes();
             }
         }
-        return bytes + (facts.transactions().outcomes().get("failed") > 0 ? unfinishedBytes(id) : 0);
+        return bytes;
     }
 
-    private static long bytesOf(String queue, NodeFacts facts) {
-        return facts.queues().stream()
-                .filter(row -> row.name().equals(queue))
-                .mapToLong(NodeFacts.Queue::bytes)
+    private long budgetBytes(int id) {
+        return cluster.node(id).ledger().budgets().stream()
+                .mapToLong(Budget::usedBytes)
                 .sum();
-    }
-
-    /** Returns what the coordinator counts for transactions whose outcome some partitions do not know yet. */
-    private long unfinishedBytes(int id) {
-        TextClient client = cluster.client(id);
-        String stats = client.ask("stats transactions");
-        client.close();
-        long eachBytes = cluster.config().limits().clientQueueMaxBytes() / Coordinator.UNFINISHED_MAX;
-        return stat(stats, "bytes") + stat(stats, "unfinished") * eachBytes;
-    }
-
-    private static long stat(String stats, String name) {
-        String start = "STAT " + name + " ";
-        return stats.lines()
-                .filter(line -> line.startsWith(start))
-                .mapToLong(line -> Long.parseLong(line.substring(start.length())))
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -195,6 +195,10 @@ final class ReplicaChecks implements StepObserver {
                 () -> "node " + node + " goes from commit index " + commitIndex + " to " + raft.commitIndex() + ", of "
                         + ledger.committedIndex());
         commitIndex = raft.commitIndex();
+        ledger.require(
+                !raft.isLeader() || !raft.isCaughtUp() || log.term(raft.lastApplied()) == raft.term(),
+                "A leader that is caught up has applied all earlier terms",
+                () -> "node " + node + " has applied only " + raft.lastApplied() + " entries");
     }
 
     /** Checks that a read sees every entry that any node had committed when the read began (§8 of the Raft paper). */

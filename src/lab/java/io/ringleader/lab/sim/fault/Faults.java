@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>its moment: any time, directly after a client has sent a command, or when a node reaches a rare place,
- *   <li>its victims: one node, often a leader, or a zone, a random set, or all nodes,
+ *   <li>its victims: one node, often a leader, or all other nodes, a zone, a random set, or all nodes,
  *   <li>how long it lasts, from a moment to forever,
  *   <li>and whether it repeats, or another fault follows closely.
  * </ul>
@@ -211,16 +211,17 @@ public final class Faults {
     private List<Integer> victims(int node) {
         SimCluster cluster = scene.cluster();
         Optional<String> zone = cluster.member(node).zone();
-        IntPredicate joins = switch (scene.random().nextInt(10)) {
+        Predicate<Integer> isHit = switch (scene.random().nextInt(10)) {
             case 0 -> other -> true;
-            case 1 -> other -> scene.random().nextBoolean();
-            case 2 ->
-                other -> zone.isPresent() && zone.equals(cluster.member(other).zone());
-            default -> other -> false;
+            case 1 -> other -> other != node;
+            case 2 -> other -> other == node || scene.random().nextBoolean();
+            case 3 ->
+                other -> zone.isEmpty()
+                        ? other == node
+                        : zone.equals(cluster.member(other).zone());
+            default -> other -> other == node;
         };
-        return cluster.nodes().stream()
-                .filter(other -> other == node || joins.test(other))
-                .toList();
+        return cluster.nodes().stream().filter(isHit).toList();
     }
 
     private long duration() {

@@ -34,7 +34,7 @@ public final class NodeFaults {
             Fault.ofProcess("restart", NodeFaults::restart, MASKED),
             Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly),
             Fault.ofProcess("power loss", hit -> down(hit, hit.cluster()::crash), MASKED),
-            Fault.ofProcess("power loss without resets", NodeFaults::fallSilent, MASKED, LATE),
+            Fault.ofProcess("power loss without resets", hit -> down(hit, hit.cluster()::crashSilently), MASKED, LATE),
             Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange),
             Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL)
                     .onlyIf(hit -> !hit.others().isEmpty() && hit.cluster().leaderOf(hit.partition()) != 0),
@@ -56,10 +56,6 @@ public final class NodeFaults {
     private static void down(Hit hit, IntConsumer how) {
         how.accept(hit.node());
         hit.staysDown();
-    }
-
-    private static void fallSilent(Hit hit) {
-        down(hit, node -> hit.cluster().crashSilently(node, Hit.FOREVER));
     }
 
     static void restart(Hit hit) {

@@ -89,6 +89,8 @@ public final class Crowd extends PausingClients<SimCluster> {
     private final List<String> keys = new ArrayList<>();
     /** If this is not 0, all clients use this node while it is up. */
     private final int home;
+    /** Whether all sets have a short time to live, so that other commands often meet items that are due. */
+    private final boolean expires;
 
     private long trafficBytes;
     private int churned;
@@ -99,6 +101,7 @@ public final class Crowd extends PausingClients<SimCluster> {
         this.habits = habits;
         prefix = name + "k".repeat(habits.keyBytes);
         home = random.nextBoolean() ? cluster.anyNode(random) : 0;
+        expires = habits.fillPercent == 0 && random.nextBoolean();
         trafficBytes = habits.trafficBytes;
     }
 
@@ -270,7 +273,8 @@ public final class Crowd extends PausingClients<SimCluster> {
     }
 
     String set(String key, int seconds) {
-        return TextClient.set(key, seconds, "7".repeat(habits.valueBytes));
+        return TextClient.set(
+                key, seconds == 0 && expires ? 1 + random.nextInt(20) : seconds, "7".repeat(habits.valueBytes));
     }
 
     /** Returns a set with less than half of the usual value, or with a tiny value. */
