@@ -45,8 +45,6 @@ final class DirectoryTree {
     private final Map<String, SectorFile> durableFiles = new TreeMap<>();
     private final Set<String> durableDirectories = new TreeSet<>();
     private final List<Change> unsynced = new ArrayList<>();
-    /** The sum of the sizes of all files that have a name. */
-    private long usedBytes;
 
     // ---- queries
 
@@ -95,15 +93,9 @@ final class DirectoryTree {
         return content;
     }
 
+    /** Returns the sum of the sizes of all files. After a power loss, a file may have two names. It counts once. */
     long usedBytes() {
-        return usedBytes;
-    }
-
-    /** Adds the growth of a file to the used bytes. The growth is negative if the file became shorter. */
-    void grown(SectorFile content, long bytes) {
-        if (content.names > 0) {
-            usedBytes += bytes;
-        }
+        return files.values().stream().distinct().mapToLong(SectorFile::size).sum();
     }
 
     // ---- changes
@@ -125,29 +117,11 @@ final class DirectoryTree {
     }
 
     private void apply(Change change) {
-        unlink(files.get(change.from() == null ? "" : change.from()));
-        if (change.to() != null && !change.to().equals(change.from())) {
-            unlink(files.get(change.to()));
-        }
         change.applyTo(files, directories);
-        link(change.to(), change.content());
+        if (change.content() != null) {
+            change.content().path = change.to();
+        }
         unsynced.add(change);
-    }
-
-    private void link(String path, SectorFile content) {
-        if (content == null) {
-            return;
-        }
-        if (content.names++ == 0) {
-            usedBytes += content.size();
-        }
-        content.path = path;
-    }
-
-    private void unlink(SectorFile content) {
-        if (content != null && --content.names == 0) {
-            usedBytes -= content.size();
-        }
     }
 
     void sync(String directory) {
@@ -166,19 +140,9 @@ final class DirectoryTree {
 
     /** Removes the name durably, as if it had never existed. */
     void forget(String path) {
-        unlink(files.remove(path));
+        files.remove(path);
         durableFiles.remove(path);
         unsynced.removeIf(change -> path.equals(change.to()));
-    }
-
-    /** Removes all files. */
-    void wipe() {
-        files.clear();
-        directories.clear();
-        durableFiles.clear();
-        durableDirectories.clear();
-        unsynced.clear();
-        usedBytes = 0;
     }
 
     /**
@@ -194,12 +158,10 @@ final class DirectoryTree {
         durableFiles.keySet().removeIf(file -> !isReachable(file));
         for (SectorFile content : new LinkedHashSet<>(durableFiles.values())) {
             content.powerLoss(random);
-            content.names = 0;
         }
         files = new TreeMap<>(durableFiles);
         directories = new TreeSet<>(durableDirectories);
-        usedBytes = 0;
-        files.forEach(this::link);
+        files.forEach((path, content) -> content.path = path);
     }
 
     private List<Change> survivors(Random random) {
@@ -218,7 +180,7 @@ final class DirectoryTree {
     DirectoryTree copy() {
         DirectoryTree copy = new DirectoryTree();
         files.forEach((path, content) -> copy.files.put(path, content.copy()));
-        copy.files.forEach(copy::link);
+        copy.files.forEach((path, content) -> content.path = path);
         copy.durableFiles.putAll(copy.files);
         copy.directories.addAll(directories);
         copy.durableDirectories.addAll(directories);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,8 +26,6 @@ public final class DiskFaults {
      * repair all of them, and the fault would have no effect.
      */
     private static final int MIN_SECTORS_ONCE_FOLLOWED = 3;
-
-    private static final int BITS = 8;
 
     /** A range of bytes of a file that is being read or written. */
     public record Access(String path, long offset, long length) {}
@@ -46,6 +45,7 @@ public final class DiskFaults {
     private record Lie(Predicate<String> paths, Optional<Target> instead, boolean onceFollowed) {}
 
     private final Random random;
+    private final LongSupplier usedBytes;
     private Predicate<String> failingSyncs;
     private Predicate<Access> failingReads;
     private Predicate<Access> failingWrites;
@@ -58,8 +58,9 @@ public final class DiskFaults {
     private boolean descriptorsGone;
     private long hits;
 
-    DiskFaults(Random random) {
+    DiskFaults(Random random, LongSupplier usedBytes) {
         this.random = random;
+        this.usedBytes = usedBytes;
         clear();
     }
 
@@ -200,7 +201,7 @@ public final class DiskFaults {
             for (int tried = 0; tried < count && target.get(at) == 0; tried++) {
                 at = at + 1 < target.position() ? at + 1 : start;
             }
-            flip(target, at, random.nextInt(BITS));
+            flip(target, at, random.nextInt(Byte.SIZE));
         } else if (flippedOffset >= offset && flippedOffset < offset + count) {
             flip(target, start + (int) (flippedOffset - offset), flippedBit);
         }
@@ -212,18 +213,18 @@ public final class DiskFaults {
         hits++;
     }
 
-    void beforeWrite(Access access, long growthBytes, long usedBytes) throws IOException {
+    void beforeWrite(Access access, long growthBytes) throws IOException {
         if (failingWrites.test(access)) {
             throw error(access.path());
         }
-        if (growthBytes > 0 && usedBytes + growthBytes > capacityBytes) {
+        if (capacityBytes < Long.MAX_VALUE && growthBytes > usableBytes()) {
 
             throw new DiskFullException("No space left on device: " + access.path());
         }
     }
 
-    long usableBytes(long usedBytes) {
-        return Math.max(0, capacityBytes - usedBytes);
+    long usableBytes() {
+        return Math.max(0, capacityBytes - usedBytes.getAsLong());
     }
 
     void syncDirectory(String path) throws IOException {

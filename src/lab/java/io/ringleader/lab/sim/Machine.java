@@ -107,9 +107,7 @@ final class Machine {
             throws IOException {
         process = world.process(host, clock::trueNanosOf);
         process.setLookUpMillis(options.lookUpMillis);
-        process.waitForDisk(() -> disk.syncs() * syncNanos
-                + disk.readBytes() * options.readNanosPerByte
-                + disk.writtenBytes() * options.writeNanosPerByte);
+        process.waitForDisk(() -> disk.workNanos(syncNanos, options.readNanosPerByte, options.writeNanosPerByte));
         Limits limits = options.limits();
         Loop clientLoop = process.loop("client", THREAD_DELAY_NANOS);
         Loop raftLoop = options.loopThreads == 1 ? clientLoop : process.loop("raft", THREAD_DELAY_NANOS);

@@ -53,7 +53,7 @@ public final class MemoryDisk implements Disk {
     }
 
     private final Random random;
-    private final DirectoryTree tree;
+    private DirectoryTree tree;
     private final DiskFaults faults;
 
     private long changes;
@@ -79,7 +79,7 @@ public final class MemoryDisk implements Disk {
 
     private MemoryDisk(long seed, DirectoryTree tree) {
         random = new Random(seed);
-        faults = new DiskFaults(random);
+        faults = new DiskFaults(random, this::usedBytes);
         this.tree = tree;
     }
 
@@ -130,19 +130,9 @@ public final class MemoryDisk implements Disk {
         return changes;
     }
 
-    /** Returns how often a file was synced so far. */
-    long syncs() {
-        return syncs;
-    }
-
-    /** Returns how many bytes were read so far. */
-    long readBytes() {
-        return readBytes;
-    }
-
-    /** Returns how many bytes were written so far. */
-    long writtenBytes() {
-        return writtenBytes;
+    /** Returns how long all syncs, reads and writes so far would take at these speeds. */
+    long workNanos(long syncNanos, long readNanosPerByte, long writeNanosPerByte) {
+        return syncs * syncNanos + readBytes * readNanosPerByte + writtenBytes * writeNanosPerByte;
     }
 
     /** See {@link DiskFaults#failSyncs}. */
@@ -208,17 +198,12 @@ public final class MemoryDisk implements Disk {
 
     /** Changes durable bytes silently. */
     public void overwrite(String path, long offset, byte[] bytes) {
-        SectorFile content = contentOf(path);
-        long before = content.size();
-        content.damage(offset, bytes);
-        tree.grown(content, content.size() - before);
+        contentOf(path).damage(offset, bytes);
     }
 
     /** Cuts the file, or extends it with zeros, durably. */
     public void resize(String path, long size) {
-        SectorFile content = contentOf(path);
-        tree.grown(content, size - content.size());
-        content.resize(size);
+        contentOf(path).resize(size);
     }
 
     /** Removes the name, durably. */
@@ -229,7 +214,7 @@ public final class MemoryDisk implements Disk {
 
     /** Removes everything, as on a new device. Open files can no longer be used. */
     public void wipe() {
-        tree.wipe();
+        tree = new DirectoryTree();
         incarnation = 0;
         restart();
     }
@@ -353,7 +338,7 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public long usableBytes() {
-        return faults.usableBytes(tree.usedBytes());
+        return faults.usableBytes();
     }
 
     @Override
@@ -391,11 +376,9 @@ public final class MemoryDisk implements Disk {
         public void write(long position, ByteBuffer source) throws IOException {
             requireOpen();
             long growthBytes = Math.max(0, position + source.remaining() - content.size());
-            faults.beforeWrite(
-                    new DiskFaults.Access(content.path, position, source.remaining()), growthBytes, tree.usedBytes());
+            faults.beforeWrite(new DiskFaults.Access(content.path, position, source.remaining()), growthBytes);
             writtenBytes += source.remaining();
             content.put(position, source);
-            tree.grown(content, growthBytes);
             change();
         }
 
@@ -403,7 +386,6 @@ public final class MemoryDisk implements Disk {
         public void truncate(long size) throws IOException {
             requireOpen();
             if (size < content.size()) {
-                tree.grown(content, size - content.size());
                 content.cut(size);
             }
             change();

@@ -53,9 +53,6 @@ final class SectorFile {
     /** The largest size that the file has ever had. Sectors beyond it were never written. */
     private long largestSize;
 
-    /** The number of names that the file has. Only the {@link DirectoryTree} changes this field. */
-    int names;
-
     /** The newest name of the file. Only the {@link DirectoryTree} changes this field. */
     String path;
 
@@ -292,7 +289,6 @@ final class SectorFile {
     void resize(long newSize) {
         cut(newSize);
         sync();
-        durableSize = size;
     }
 
     /** Returns a copy with the same bytes. In the copy, all bytes are durable. */
