@@ -202,23 +202,9 @@ public final class ClusterOptions implements Cloneable {
      * the right address of this machine.
      */
     static ClusterConfig on(RingRecord.Member machine, ClusterConfig file) {
-        return new ClusterConfig(
-                file.name(),
-                file.partitions(),
-                file.replicas(),
-                file.peerSecret(),
-                file.previousPeerSecret(),
-                file.allowUnauthenticatedPeers(),
-                file.clientAccess(),
-                file.ringConfig(),
-                file.timeouts(),
-                file.reads(),
-                file.limits(),
-                file.cache(),
-                file.nodes().stream()
-                        .map(node -> node.id() == machine.id() ? nodeConfig(machine, node.leads()) : node)
-                        .toList(),
-                file.warnings());
+        return file.node(machine.id())
+                .map(node -> file.withNode(nodeConfig(machine, node.leads())))
+                .orElse(file);
     }
 
     private static NodeConfig nodeConfig(RingRecord.Member node, boolean leads) {

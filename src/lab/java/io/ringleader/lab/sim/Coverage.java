@@ -1,6 +1,5 @@
 package io.ringleader.lab.sim;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,9 +40,7 @@ public final class Coverage {
 
     /** Returns the expected situations that never occurred. */
     public List<String> missing(List<String> expected) {
-        List<String> missing = new ArrayList<>(expected);
-        missing.removeAll(counts.keySet());
-        return missing;
+        return expected.stream().filter(what -> !counts.containsKey(what)).toList();
     }
 
     /** Returns one line for each situation, with its count. */
