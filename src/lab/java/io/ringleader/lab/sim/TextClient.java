@@ -85,12 +85,25 @@ public final class TextClient implements ConnectionHandler {
 
     /** Returns a {@code set} command with its value. */
     public static String set(String key, int exptime, String value) {
-        return "set " + key + " 0 " + exptime + " " + value.length() + "\r\n" + value;
+        return store("set", key, exptime, value);
+    }
+
+    /** Returns a command such as {@code add} or {@code append} with its value. */
+    public static String store(String verb, String key, int exptime, String value) {
+        return verb + " " + key + " 0 " + exptime + " " + value.length() + "\r\n" + value;
+    }
+
+    /** Adds {@code noreply} to the first line of the command. */
+    public static String noreply(String command) {
+        int lineEnd = command.indexOf("\r\n");
+        return lineEnd < 0
+                ? command + " noreply"
+                : command.substring(0, lineEnd) + " noreply" + command.substring(lineEnd);
     }
 
     /** Returns the request for a transaction of these commands, which must each end with a line end. */
     public static String transaction(CharSequence commands) {
-        return "append ringleader:transaction 0 0 " + commands.length() + "\r\n" + commands;
+        return store("append", "ringleader:transaction", 0, commands.toString());
     }
 
     /** Returns whether a command with this answer may or may not have taken effect. */
@@ -243,7 +256,7 @@ public final class TextClient implements ConnectionHandler {
 
     /** Tells the node that the client sends nothing more. Answers may still arrive. */
     public void endOutput() {
-        VirtualWorld.endOutput(connection);
+        ((VirtualConnection) connection).endOutput();
     }
 
     public void close() {

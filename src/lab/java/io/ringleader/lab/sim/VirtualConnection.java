@@ -307,7 +307,7 @@ final class VirtualConnection implements Connection, Keeper {
         }
     }
 
-    /** Closes this end for writing only. */
+    /** Closes this end for writing only: the other end reads all written bytes, and can still answer. */
     void endOutput() {
         halfClosed = true;
         flushSoon();

@@ -2,7 +2,6 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
-import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.Network;
 import java.net.InetSocketAddress;
@@ -386,11 +385,6 @@ public final class VirtualWorld implements Clock, World {
         dialling.join(accepting);
         accepting.open();
         dialling.open();
-    }
-
-    /** Half-closes the connection: the other end reads all written bytes, and can still answer. */
-    public static void endOutput(Connection connection) {
-        ((VirtualConnection) connection).endOutput();
     }
 
     void opened(VirtualConnection connection) {

@@ -46,7 +46,7 @@ final class Append implements ConnectionHandler {
             SimCluster cluster, int node, Protocol protocol, String key, byte[] value, Consumer<String> answer) {
         String text = new String(value, ISO_8859_1);
         String request = switch (protocol) {
-            case TEXT -> "append " + key + " 0 0 " + value.length + "\r\n" + text + "\r\n";
+            case TEXT -> TextClient.store("append", key, 0, text) + "\r\n";
             case META -> "ms " + key + " " + value.length + " MA\r\n" + text + "\r\n";
             case BINARY -> header(key.length(), value.length) + key + text;
         };

@@ -94,9 +94,7 @@ public final class Operators {
         if (cluster.options().logsIn || cluster.options().maxConnections == Settings.FEW_CONNECTIONS) {
             String value = new String(order, StandardCharsets.ISO_8859_1);
             TextClient client = cluster.clientHost().unjudgedClient(node);
-            client.send(
-                    "append " + RingOrder.KEY + " 0 0 " + order.length + "\r\n" + value,
-                    answer.andThen(any -> client.close()));
+            client.send(TextClient.store("append", RingOrder.KEY, 0, value), answer.andThen(any -> client.close()));
             return;
         }
         Append.send(cluster, node, scene.oneOf(List.of(Append.Protocol.values())), RingOrder.KEY, order, answer);

@@ -206,7 +206,7 @@ final class Backups extends PausingClients<SimCluster> {
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             commands.append("delete ").append(cluster.keyOf(partition, 0)).append("\r\n");
         }
-        return "append ringleader:transaction 0 0 " + commands.length() + "\r\n" + commands;
+        return TextClient.transaction(commands);
     }
 
     private void tryTransaction(Hold hold) {

@@ -61,11 +61,6 @@ final class BinaryDialect implements Dialect {
     }
 
     @Override
-    public boolean isGoingOn(Piece piece, ClientRequest request) {
-        return false;
-    }
-
-    @Override
     public List<Heard> read(ClientRequest request, List<Piece> pieces) {
         return request.command() == null ? List.of() : List.of(read(request, pieces.get(0)));
     }

@@ -6,7 +6,6 @@ import io.ringleader.lab.sim.workload.ClientRequest.Form;
 import io.ringleader.lab.sim.workload.Key.Sequel;
 import io.ringleader.lab.sim.workload.Key.Use;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /** Creates requests of the binary protocol. */
 final class BinaryRequests {
@@ -15,12 +14,10 @@ final class BinaryRequests {
     private static final long MAKE_NOTHING = 0xffff_ffffL;
 
     private final Draw draw;
-    private final LongSupplier unixMillis;
     private int nextOpaque;
 
-    BinaryRequests(Draw draw, LongSupplier unixMillis) {
+    BinaryRequests(Draw draw) {
         this.draw = draw;
-        this.unixMillis = unixMillis;
     }
 
     /**
@@ -71,7 +68,7 @@ final class BinaryRequests {
     }
 
     private long exptime(Key key) {
-        return Math.max(0, draw.exptime(key, unixMillis.getAsLong()));
+        return Math.max(0, draw.exptime(key));
     }
 
     private ClientRequest packet(Opcodes opcodes, Key key, Command command, String extras, String value, long cas) {

@@ -113,7 +113,7 @@ public final class Caches extends PausingClients<SimCluster> {
         String head = version + " ";
         String value = head + "7".repeat(Math.max(0, bytes - head.length()));
         trafficBytes -= value.length() + ITEM_BYTES;
-        client.send(verb + TextClient.set(key, 0, value).substring("set".length()), answer -> {
+        client.send(TextClient.store(verb, key, 0, value), answer -> {
             if (answer.equals("STORED")) {
                 if (versions.put(key, version) == null) {
                     pages.add(key);

@@ -54,36 +54,30 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
         Consumer<Map<String, String>> setBoth = set.andThen(state -> state.put(other, word));
         String setsOfBoth = TextClient.set(key, SECONDS, word) + "\r\n" + TextClient.set(other, SECONDS, word) + "\r\n";
         return switch (kind) {
-            case SET -> store("set", key, 0, word, quiet, set, state -> "STORED");
-            case SET_TO_EXPIRE -> store("set", key, SECONDS, word, quiet, set, state -> "STORED");
+            case SET -> of(TextClient.set(key, 0, word), quiet, set, state -> "STORED");
+            case SET_TO_EXPIRE -> of(TextClient.set(key, SECONDS, word), quiet, set, state -> "STORED");
             case SET_TOO_LARGE -> {
                 boolean removes = options.clientAccess.refusedSetRemoves();
-                String value = "x".repeat((int) options.itemMaxBytes + 1);
-                yield store("set", key, 0, value, quiet, state -> state.remove(removes ? key : ""), state -> TOO_LARGE);
+                String command = TextClient.set(key, 0, "x".repeat((int) options.itemMaxBytes + 1));
+                yield of(command, quiet, state -> state.remove(removes ? key : ""), state -> TOO_LARGE);
             }
             case ADD ->
-                store(
-                        "add",
-                        key,
-                        SECONDS,
-                        word,
+                of(
+                        TextClient.store("add", key, SECONDS, word),
                         quiet,
                         state -> state.putIfAbsent(key, word),
                         by(key, "NOT_STORED", "STORED"));
             case APPEND -> {
                 Predicate<Map<String, String>> fits =
                         state -> state.containsKey(key) && (state.get(key) + word).length() <= options.itemMaxBytes;
-                yield store(
-                        "append",
-                        key,
-                        0,
-                        word,
+                yield of(
+                        TextClient.store("append", key, 0, word),
                         quiet,
                         state -> state.computeIfPresent(key, (any, old) -> fits.test(state) ? old + word : old),
                         state -> fits.test(state) ? "STORED" : "NOT_STORED");
             }
-            case DELETE -> line("delete " + key, quiet, state -> state.remove(key), by(key, "DELETED", "NOT_FOUND"));
-            case TOUCH -> line("touch " + key + " " + SECONDS, quiet, state -> {}, by(key, "TOUCHED", "NOT_FOUND"));
+            case DELETE -> of("delete " + key, quiet, state -> state.remove(key), by(key, "DELETED", "NOT_FOUND"));
+            case TOUCH -> of("touch " + key + " " + SECONDS, quiet, state -> {}, by(key, "TOUCHED", "NOT_FOUND"));
             case GET -> read("get", keys);
             case GET_AND_TOUCH -> read("gat " + SECONDS, keys.subList(0, 2));
             case META_SET ->
@@ -91,8 +85,7 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
                         List.of("ms " + key + " " + word.length() + " T" + SECONDS + "\r\n" + word),
                         set,
                         state -> "HD");
-            case TRANSACTION ->
-                store("append", "ringleader:transaction", 0, setsOfBoth, quiet, setBoth, state -> "STORED");
+            case TRANSACTION -> of(TextClient.transaction(setsOfBoth), quiet, setBoth, state -> "STORED");
             // A transaction that only sets keys has no conflict, even if other clients set the same key.
             case CONVERSATION ->
                 new Call(
@@ -123,24 +116,12 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
         return state -> state.containsKey(key) ? ifThere : ifMissing;
     }
 
-    private static Call line(
-            String line,
+    private static Call of(
+            String command,
             boolean quiet,
             Consumer<Map<String, String>> effect,
             Function<Map<String, String>, String> answer) {
-        return new Call(List.of(line + (quiet ? " noreply" : "")), effect, quiet ? null : answer);
-    }
-
-    private static Call store(
-            String verb,
-            String key,
-            int seconds,
-            String value,
-            boolean quiet,
-            Consumer<Map<String, String>> effect,
-            Function<Map<String, String>, String> answer) {
-        String line = verb + " " + key + " 0 " + seconds + " " + value.length() + (quiet ? " noreply" : "");
-        return new Call(List.of(line + "\r\n" + value), effect, quiet ? null : answer);
+        return new Call(List.of(quiet ? TextClient.noreply(command) : command), effect, quiet ? null : answer);
     }
 
     @Override

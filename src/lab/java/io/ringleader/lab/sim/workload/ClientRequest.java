@@ -32,13 +32,9 @@ record ClientRequest(
         PACKET
     }
 
-    static ClientRequest line(String kind, Key key, Command command, String bytes) {
-        return new ClientRequest(kind, List.of(key), command, bytes, Form.LINE, null, false);
-    }
-
     /** Returns how many operations the request adds to the history: one for each key, or one for a flush. */
     int operations() {
-        return command instanceof Command.FlushAll ? 1 : keys.size();
+        return isFlush() ? 1 : keys.size();
     }
 
     /** Returns the key of an operation; null for a flush. */

@@ -130,7 +130,7 @@ final class Conversation implements ConnectionHandler {
             throw new SimulationFailure("A client asks nothing and is answered \"" + piece.head() + "\".");
         }
         pieces.add(piece);
-        if (!dialect.isGoingOn(piece, head.request())) {
+        if (!piece.isValue()) {
             waiting.poll();
             List<Piece> whole = List.copyOf(pieces);
             pieces.clear();

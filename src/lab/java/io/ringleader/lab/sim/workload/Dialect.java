@@ -20,9 +20,6 @@ interface Dialect {
      */
     boolean answers(Piece piece, ClientRequest request);
 
-    /** Returns whether this piece is followed by more pieces of the same answer. */
-    boolean isGoingOn(Piece piece, ClientRequest request);
-
     /** Converts the pieces of an answer to the outcome of each operation of the request. */
     List<Heard> read(ClientRequest request, List<Piece> pieces);
 

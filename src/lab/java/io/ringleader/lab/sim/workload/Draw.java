@@ -1,8 +1,10 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Settings;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongSupplier;
 
 /** Chooses random values, times and numbers for the commands of a run. */
 final class Draw {
@@ -20,12 +22,14 @@ final class Draw {
 
     private final Random random;
     private final Mix mix;
+    private final LongSupplier unixMillis;
     private long nextValue;
     private long nextOpaque;
 
-    Draw(Random random, Mix mix) {
+    Draw(Random random, Mix mix, LongSupplier unixMillis) {
         this.random = random;
         this.mix = mix;
+        this.unixMillis = unixMillis;
     }
 
     int below(int bound) {
@@ -67,13 +71,9 @@ final class Draw {
 
     /** Returns a value of this length: first the text {@code begin}, then random bytes. */
     private String filled(String begin, int length) {
-        StringBuilder value = new StringBuilder(Math.max(length, begin.length())).append(begin);
         byte[] bytes = new byte[Math.max(0, length - begin.length())];
         random.nextBytes(bytes);
-        for (byte each : bytes) {
-            value.append((char) (each & 0xff));
-        }
-        return value.toString();
+        return begin + new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     private String number() {
@@ -97,11 +97,11 @@ final class Draw {
      * Returns a random exptime for a command: a time to live in seconds, a Unix time, or a time in the past. For a key
      * without expiry, returns 0.
      */
-    long exptime(Key key, long unixMillis) {
+    long exptime(Key key) {
         if (key.use != Key.Use.TIMED || oneIn(3)) {
             return 0;
         }
-        long nowSeconds = unixMillis / MILLIS_PER_SECOND;
+        long nowSeconds = unixMillis.getAsLong() / MILLIS_PER_SECOND;
         return switch (random.nextInt(10)) {
             case 0 -> -1;
             case 1 -> mix.usesUnixTimes() ? nowSeconds + 1 + random.nextInt(3) : 1;

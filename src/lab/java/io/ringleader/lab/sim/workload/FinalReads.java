@@ -3,7 +3,6 @@ package io.ringleader.lab.sim.workload;
 import io.ringleader.lab.linearizability.Command;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.workload.ClientRequest.Form;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -74,6 +73,6 @@ final class FinalReads implements Conversation.Listener {
             throw cluster.failure(
                     "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to " + sent);
         }
-        journal.hears(sent.request(), sent.operations(), new ArrayList<>(heard));
+        journal.hears(sent.request(), sent.operations(), heard);
     }
 }

@@ -32,7 +32,7 @@ final class Journal {
     private final Coverage coverage;
     private final Ears ears;
     private final HistoryRecorder recorder = new HistoryRecorder();
-    private Optional<FlushListener> flushListener = Optional.empty();
+    private Optional<WholeTransactions> flushListener = Optional.empty();
     private int operations;
 
     Journal(VirtualWorld world, Coverage coverage, Ears ears) {
@@ -41,7 +41,7 @@ final class Journal {
         this.ears = ears;
     }
 
-    void notifyOfFlushes(FlushListener listener) {
+    void notifyOfFlushes(WholeTransactions listener) {
         flushListener = Optional.of(listener);
     }
 
@@ -75,7 +75,7 @@ final class Journal {
      */
     int[] asks(int client, ClientRequest request) {
         if (request.isFlush()) {
-            flushListener.ifPresent(FlushListener::begun);
+            flushListener.ifPresent(WholeTransactions::flushBegun);
         }
         int[] numbers = new int[request.operations()];
         for (int i = 0; i < numbers.length; i++) {
@@ -101,7 +101,7 @@ final class Journal {
                 key.underWay--;
                 learn(key, request, heard);
             } else {
-                flushListener.ifPresent(listener -> listener.ended(heard.outcome()));
+                flushListener.ifPresent(listener -> listener.flushEnded(heard.outcome()));
             }
         }
     }

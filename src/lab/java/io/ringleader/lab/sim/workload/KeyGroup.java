@@ -2,7 +2,6 @@ package io.ringleader.lab.sim.workload;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -119,8 +118,7 @@ final class KeyGroup {
         return IntStream.rangeClosed(flushedFrom, flushedTo)
                 .flatMap(flushed -> IntStream.rangeClosed(Math.max(flushed, least), transactions.size())
                         .filter(count -> isSame(state(flushed, count), read, found)))
-                .boxed()
-                .min(Comparator.naturalOrder())
+                .min()
                 .orElse(-1);
     }
 

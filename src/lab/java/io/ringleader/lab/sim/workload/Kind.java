@@ -6,11 +6,11 @@ import java.util.Locale;
  * The types of commands. For each type, a run counts how often commands succeeded, failed, or had an unknown outcome.
  */
 enum Kind {
-    GET(true, false),
-    GETS(true, false),
+    GET,
+    GETS,
     GAT,
     GATS,
-    SET(false, true),
+    SET,
     ADD,
     REPLACE,
     CAS,
@@ -20,12 +20,12 @@ enum Kind {
     INCR,
     DECR,
     TOUCH,
-    FLUSH_ALL(false, true),
+    FLUSH_ALL,
     MG,
     MS,
     MD,
     MA,
-    BINARY_GET(true, false),
+    BINARY_GET,
     BINARY_GAT,
     BINARY_SET,
     BINARY_ADD,
@@ -37,25 +37,13 @@ enum Kind {
     BINARY_DECREMENT,
     BINARY_TOUCH;
 
-    private final boolean canFail;
-    private final boolean write;
-
-    Kind() {
-        this(true, true);
-    }
-
-    Kind(boolean canFail, boolean write) {
-        this.canFail = canFail;
-        this.write = write;
-    }
-
     /** Returns whether the command may find no item, or an item that does not allow the command. */
     boolean canFail() {
-        return canFail;
+        return this != SET && this != FLUSH_ALL;
     }
 
     boolean isWrite() {
-        return write;
+        return this != GET && this != GETS && this != BINARY_GET;
     }
 
     @Override

@@ -97,9 +97,6 @@ final class LibraryClient {
     }
 
     private void send(List<Call> pipeline) {
-        if (pipeline.isEmpty()) {
-            return;
-        }
         long idleMillis = cluster.options().clientAccess.idleMillis();
         boolean isStale = idleMillis > 0 && cluster.nowMillis() - activeMillis > idleMillis / 2;
         if (connection == null || connection.isClosed() || isStale) {

@@ -93,8 +93,7 @@ final class LockTurns extends PausingClients<Target> {
             requireLast(pair, answer.equals("END") ? 0 : Integer.parseInt(TextClient.valueOf(answer)));
             coverage.saw(Workload.TURN);
             pair.version++;
-            String value = Integer.toString(pair.version);
-            write = "set " + pair.data + " 0 0 " + value.length() + " noreply\r\n" + value + "\r\n";
+            write = TextClient.noreply(TextClient.set(pair.data, 0, Integer.toString(pair.version))) + "\r\n";
         }
         client.sendOnly(write + "delete " + pair.lock + " noreply\r\n");
     }

@@ -6,7 +6,6 @@ import io.ringleader.lab.sim.workload.ClientRequest.Form;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * Creates random meta commands. Each command contains an opaque, a number that the node returns with the answer. So the
@@ -17,11 +16,9 @@ final class MetaRequests {
     private static final int BASE64_MAX_BYTES = 180;
 
     private final Draw draw;
-    private final LongSupplier unixMillis;
 
-    MetaRequests(Draw draw, LongSupplier unixMillis) {
+    MetaRequests(Draw draw) {
         this.draw = draw;
-        this.unixMillis = unixMillis;
     }
 
     /** Collects the flags of one command. */
@@ -88,12 +85,8 @@ final class MetaRequests {
         };
     }
 
-    private Long exptime(Key key) {
-        return draw.exptime(key, unixMillis.getAsLong());
-    }
-
     private Long maybeExptime(Key key, int oneIn) {
-        return draw.oneIn(oneIn) ? exptime(key) : null;
+        return draw.oneIn(oneIn) ? Long.valueOf(draw.exptime(key)) : null;
     }
 
     private Long maybeCas(Key key, int oneIn) {
@@ -127,7 +120,7 @@ final class MetaRequests {
         Long compare = mode == Mode.SET || extending ? maybeCas(key, 2) : null;
         boolean invalidate = compare != null && draw.oneIn(2);
         Long vivify = extending && compare == null ? maybeExptime(key, 2) : null;
-        long exptime = extending ? 0 : exptime(key);
+        long exptime = extending ? 0 : draw.exptime(key);
         Line line = new Line(Kind.MS, key).flag("M" + letter(mode)).unsigned('C', compare);
         line.flag(invalidate ? "I" : "").flag('N', vivify).flag("F" + Integer.toUnsignedString(clientFlags));
         line.flag(exptime == 0 ? "" : "T" + exptime).maybe("c").maybeQuiet();

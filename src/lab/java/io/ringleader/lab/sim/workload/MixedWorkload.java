@@ -54,20 +54,16 @@ public final class MixedWorkload implements Clients {
         this.mix = mix;
         this.coverage = coverage;
         random = new Random(cluster.world().random().nextLong());
-        draw = new Draw(random, mix);
+        draw = new Draw(random, mix, () -> MachineClock.WALL_ORIGIN_MILLIS + cluster.nowMillis());
         keys = new Keys(random, cluster.config().ring(), cluster.config().partitions(), mix.keys());
-        requests = new Requests(draw, keys, this::unixMillis);
-        binary = new BinaryRequests(draw, this::unixMillis);
+        requests = new Requests(draw, keys);
+        binary = new BinaryRequests(draw);
         journal = new Journal(cluster.world(), coverage, ears);
         judgement = new Judgement(cluster, mix, coverage);
         for (int i = 0; i < mix.clients(); i++) {
             int home = random.nextBoolean() ? cluster.anyNode(random) : 0;
             clients.add(new Client(this, i, home, draw.oneIn(BINARY_CLIENT_ONE_IN) ? Dialect.BINARY : Dialect.TEXT));
         }
-    }
-
-    private long unixMillis() {
-        return MachineClock.WALL_ORIGIN_MILLIS + cluster.nowMillis();
     }
 
     WholeTransactions notifyOfFlushes(WholeTransactions listener) {

@@ -85,7 +85,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         for (int rounds = 1 + random.nextInt(ROUNDS_MAX); rounds > 0; rounds--) {
             row.rounds++;
             for (int place = 0; place < KEYS; place++) {
-                burst.append(change(place)).append("\r\n");
+                burst.append(TextClient.noreply(change(place))).append("\r\n");
             }
         }
         writer.sendOnly(burst.toString());
@@ -100,10 +100,10 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         String key = row.key(place);
         String rounds = Integer.toString(row.rounds);
         return switch (place) {
-            case 0, 2 -> "set " + key + " 0 0 " + rounds.length() + " noreply\r\n" + rounds;
-            case 1 -> "append " + key + " 0 0 1 noreply\r\nx";
-            case 3 -> "replace " + key + " 0 0 " + rounds.length() + " noreply\r\n" + rounds;
-            case 4 -> "incr " + key + " 1 noreply";
+            case 0, 2 -> TextClient.set(key, 0, rounds);
+            case 1 -> TextClient.store("append", key, 0, "x");
+            case 3 -> TextClient.store("replace", key, 0, rounds);
+            case 4 -> "incr " + key + " 1";
             default -> transaction(key, rounds);
         };
     }
@@ -114,7 +114,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
      */
     private String transaction(String key, String rounds) {
         String value = TextClient.set(key, 0, rounds) + "\r\n" + TextClient.set(row.key(KEYS), 0, rounds) + "\r\n";
-        return TextClient.transaction(value).replaceFirst("\r\n", " noreply\r\n");
+        return TextClient.transaction(value);
     }
 
     // ---- the reader

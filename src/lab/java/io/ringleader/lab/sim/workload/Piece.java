@@ -14,6 +14,7 @@ record Piece(String opaque, String head, String data) {
         return head.equals("MN");
     }
 
+    /** Returns whether this is an item in the answer to a get. Only such a piece is not the end of its answer. */
     boolean isValue() {
         return head.startsWith("VALUE ");
     }

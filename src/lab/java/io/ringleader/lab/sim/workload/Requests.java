@@ -2,12 +2,11 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.linearizability.Command;
 import io.ringleader.lab.linearizability.Command.Mode;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.ClientRequest.Form;
 import io.ringleader.lab.sim.workload.Key.Sequel;
 import io.ringleader.lab.sim.workload.Key.Use;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -15,19 +14,16 @@ import java.util.stream.Collectors;
  * the binary protocol come from {@link BinaryRequests}.
  */
 final class Requests {
-    private static final String NOREPLY = " noreply";
     private static final int KEYS_MORE_MAX = 5;
 
     private final Draw draw;
     private final Keys keys;
-    private final LongSupplier unixMillis;
     private final MetaRequests meta;
 
-    Requests(Draw draw, Keys keys, LongSupplier unixMillis) {
+    Requests(Draw draw, Keys keys) {
         this.draw = draw;
         this.keys = keys;
-        this.unixMillis = unixMillis;
-        meta = new MetaRequests(draw, unixMillis);
+        meta = new MetaRequests(draw);
     }
 
     /** Returns a random command for the key. Some commands are for other keys, too. */
@@ -48,7 +44,7 @@ final class Requests {
             case 8 -> store(key, draw.oneOf(Mode.ADD, Mode.REPLACE));
             case 9 -> extend(key, draw.value());
             case 10, 11 -> cas(key);
-            case 12 -> maybeSilent(line(Kind.DELETE, key, Command.delete(), "delete " + key));
+            case 12 -> line(Kind.DELETE, key, Command.delete(), "delete " + key);
             case 13, 14 -> count(key);
             default -> touch(key);
         };
@@ -68,23 +64,15 @@ final class Requests {
             case 0 -> store(key, Mode.ADD, "0", 0, 0);
             case 1 -> meta.increment(key);
             case 2, 3, 4 -> read(key);
-            default -> maybeSilent(line(Kind.INCR, key, Command.incr(1), "incr " + key + " 1"));
+            default -> line(Kind.INCR, key, Command.incr(1), "incr " + key + " 1");
         };
     }
 
-    private static ClientRequest line(Kind kind, Key key, Command command, String line) {
-        return ClientRequest.line(kind.toString(), key, command, line + "\r\n");
-    }
-
-    private ClientRequest maybeSilent(ClientRequest request) {
-        if (!draw.oneIn(25)) {
-            return request;
-        }
-        int lineEnd = request.bytes().indexOf("\r\n");
-        String bytes = request.bytes().substring(0, lineEnd)
-                + NOREPLY
-                + request.bytes().substring(lineEnd);
-        return new ClientRequest(request.kind(), request.keys(), request.command(), bytes, Form.NEVER, null, false);
+    /** Returns a request whose answer is one line. Sometimes the request has {@code noreply}, and gets no answer. */
+    private ClientRequest line(Kind kind, Key key, Command command, String text) {
+        Form form = draw.oneIn(25) ? Form.NEVER : Form.LINE;
+        String bytes = (form == Form.NEVER ? TextClient.noreply(text) : text) + "\r\n";
+        return new ClientRequest(kind.toString(), List.of(key), command, bytes, form, null, false);
     }
 
     private ClientRequest read(Key key) {
@@ -94,7 +82,7 @@ final class Requests {
 
     private ClientRequest readAndTouch(Key key) {
         boolean withCas = draw.oneIn(2);
-        long exptime = exptime(key);
+        long exptime = draw.exptime(key);
         String verb = (withCas ? "gats " : "gat ") + exptime;
         return values(withCas ? Kind.GATS : Kind.GAT, verb, key, Command.getAndTouch(exptime));
     }
@@ -106,18 +94,17 @@ final class Requests {
     }
 
     private ClientRequest store(Key key, Mode mode) {
-        return store(key, mode, draw.value(), draw.clientFlags(), exptime(key));
+        return store(key, mode, draw.value(), draw.clientFlags(), draw.exptime(key));
     }
 
     private ClientRequest store(Key key, Mode mode, String value, int clientFlags, long exptime) {
         Command command = Command.store(mode, value, clientFlags, exptime);
-        String verb = mode.name().toLowerCase(Locale.ROOT);
-        return maybeSilent(line(
-                Kind.valueOf(mode.name()),
-                key,
-                command,
-                verb + " " + key + " " + Integer.toUnsignedString(clientFlags) + " " + exptime + " " + value.length()
-                        + "\r\n" + value));
+        Kind kind = Kind.valueOf(mode.name());
+        return line(kind, key, command, head(kind, key, clientFlags, exptime, value) + "\r\n" + value);
+    }
+
+    private static String head(Kind kind, Key key, int clientFlags, long exptime, String value) {
+        return kind + " " + key + " " + Integer.toUnsignedString(clientFlags) + " " + exptime + " " + value.length();
     }
 
     private ClientRequest extend(Key key, String value) {
@@ -127,31 +114,22 @@ final class Requests {
     private ClientRequest cas(Key key) {
         String value = draw.value();
         int clientFlags = draw.clientFlags();
-        long exptime = exptime(key);
+        long exptime = draw.exptime(key);
         long cas = draw.cas(key);
-        return maybeSilent(line(
-                Kind.CAS,
-                key,
-                Command.cas(value, clientFlags, exptime, cas),
-                "cas " + key + " " + Integer.toUnsignedString(clientFlags) + " " + exptime + " " + value.length() + " "
-                        + Long.toUnsignedString(cas) + "\r\n" + value));
+        String head = head(Kind.CAS, key, clientFlags, exptime, value) + " " + Long.toUnsignedString(cas);
+        return line(Kind.CAS, key, Command.cas(value, clientFlags, exptime, cas), head + "\r\n" + value);
     }
 
     private ClientRequest count(Key key) {
         boolean down = draw.oneIn(2);
         long delta = draw.delta();
         String line = (down ? "decr " : "incr ") + key + " " + Long.toUnsignedString(delta);
-        return maybeSilent(
-                line(down ? Kind.DECR : Kind.INCR, key, down ? Command.decr(delta) : Command.incr(delta), line));
+        return line(down ? Kind.DECR : Kind.INCR, key, down ? Command.decr(delta) : Command.incr(delta), line);
     }
 
     private ClientRequest touch(Key key) {
-        long exptime = exptime(key);
-        return maybeSilent(line(Kind.TOUCH, key, Command.touch(exptime), "touch " + key + " " + exptime));
-    }
-
-    private long exptime(Key key) {
-        return draw.exptime(key, unixMillis.getAsLong());
+        long exptime = draw.exptime(key);
+        return line(Kind.TOUCH, key, Command.touch(exptime), "touch " + key + " " + exptime);
     }
 
     ClientRequest flush() {

@@ -87,8 +87,7 @@ final class SharedLists extends PausingClients<SimCluster> {
             return;
         }
         String text = "," + append(wish, key);
-        clients[client].send(
-                "append " + key + " 0 0 " + text.length() + "\r\n" + text, answer -> end(client, wish, answer));
+        clients[client].send(TextClient.store("append", key, 0, text), answer -> end(client, wish, answer));
     }
 
     private void oneRequest(int client, Wish wish) {

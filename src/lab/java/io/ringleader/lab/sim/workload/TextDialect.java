@@ -63,11 +63,6 @@ final class TextDialect implements Dialect {
     }
 
     @Override
-    public boolean isGoingOn(Piece piece, ClientRequest request) {
-        return piece.isValue();
-    }
-
-    @Override
     public List<Heard> read(ClientRequest request, List<Piece> pieces) {
         return switch (request.form()) {
             case LINE -> List.of(line(request, pieces.get(0)));

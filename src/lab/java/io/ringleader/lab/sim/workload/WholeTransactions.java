@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  *
  * <p>Other clients may flush all keys meanwhile. Such a flush must remove all changes of a transaction or none.
  */
-final class WholeTransactions extends PausingClients<Target> implements FlushListener, Backups.Witness {
+final class WholeTransactions extends PausingClients<Target> implements Backups.Witness {
     private static final int WRITERS = 2;
     private static final int READERS = 3;
 
@@ -275,8 +275,8 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
 
     // ---- flushes of all keys
 
-    @Override
-    public void begun() {
+    /** Called when a client of {@link MixedWorkload} sends a {@code flush_all}. */
+    void flushBegun() {
         if (flushesUnderWay == 0) {
             leastBeforeFlush.clear();
             for (KeyGroup group : groups) {
@@ -287,8 +287,8 @@ final class WholeTransactions extends PausingClients<Target> implements FlushLis
         flushesUnderWay++;
     }
 
-    @Override
-    public void ended(Outcome outcome) {
+    /** Called when the flush was answered, or when it is certain that no answer will come. */
+    void flushEnded(Outcome outcome) {
         flushesUnderWay--;
         if (outcome == Outcome.NOT_APPLIED) {
             return;
