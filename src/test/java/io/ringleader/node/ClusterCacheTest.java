@@ -104,7 +104,7 @@ class ClusterCacheTest {
 
     /** Node 1 leads a partition without pages, and all pages are in a partition of node 2. */
     @Test
-    void aWriteDoesNotWaitForALeaderThatItsOwnLeaderCannotReach() {
+    void aWriteDoesNotWaitForEvictionsThatCannotReachItsLeader() {
         start(3, "");
         cluster.runUntil(() -> !cluster.ledBy(1).isEmpty() && !cluster.ledBy(2).isEmpty(), 20_000, "both lead");
         int withPages = cluster.ledBy(2).get(0);
@@ -113,6 +113,7 @@ class ClusterCacheTest {
         cluster.runMillis(5_000);
 
         String set = TextClient.set(cluster.keyOf(cluster.ledBy(1).get(0), 1), 0, "x".repeat(16_000));
+
         assertThat(cluster.client(1).ask(set)).isEqualTo(FULL);
 
         cluster.heal();
@@ -120,26 +121,42 @@ class ClusterCacheTest {
         assertThat(cluster.client(1).ask(set)).isEqualTo("STORED");
     }
 
-    @Test
-    void aWriteDoesNotWaitForALeaderThatCanCommitNoEvictions() {
-        partitions = 16;
+    /** Fills a partition that shares only one of five nodes with partition 0. Returns its other two nodes. */
+    private List<Integer> fillDistantPartition() {
+        partitions = 32;
         start(5, "");
+        cluster.runMillis(20_000); // now the preferred nodes lead
         Ring ring = cluster.config().ring();
-        int withPages = IntStream.range(1, ring.partitions())
-                .filter(each -> ring.replicas(each).stream()
-                                .filter(ring.replicas(0)::contains)
-                                .count()
-                        == 1)
+        List<Integer> near = ring.replicas(0);
+        int distant = IntStream.range(1, ring.partitions())
+                .filter(each ->
+                        ring.replicas(each).stream().filter(near::contains).count() == 1)
+                .filter(each -> !near.contains(cluster.leaderOf(each))
+                        && !ring.replicas(each).contains(cluster.leaderOf(0)))
                 .findFirst()
                 .orElseThrow();
-        store(1, 150, i -> cluster.keyOf(withPages, i));
-        ring.replicas(withPages).stream()
-                .filter(node -> !ring.replicas(0).contains(node))
-                .forEach(node -> cluster.stallDisk(node, 60_000));
-        cluster.runMillis(10_000);
+        store(1, 150, i -> cluster.keyOf(distant, i));
+        return ring.replicas(distant).stream()
+                .filter(node -> !near.contains(node))
+                .toList();
+    }
 
-        String set = TextClient.set(cluster.keyOf(0, 1), 0, "x".repeat(16_000));
-        assertThat(cluster.client(cluster.leaderOf(0)).ask(set)).isEqualTo(FULL);
+    private String setLargeValueInPartition0() {
+        return cluster.client(cluster.leaderOf(0)).ask(TextClient.set(cluster.keyOf(0, 1), 0, "x".repeat(16_000)));
+    }
+
+    @Test
+    void aWriteGetsRoomFromALeaderThatOnlyASharedFollowerReaches() {
+        fillDistantPartition().forEach(node -> cluster.world().cutBetween("node" + node, "node" + cluster.leaderOf(0)));
+        cluster.runMillis(5_000);
+        assertThat(setLargeValueInPartition0()).isEqualTo("STORED");
+    }
+
+    @Test
+    void aWriteDoesNotWaitForALeaderThatCanCommitNoEvictions() {
+        fillDistantPartition().forEach(node -> cluster.stallDisk(node, 60_000));
+        cluster.runMillis(10_000);
+        assertThat(setLargeValueInPartition0()).isEqualTo(FULL);
     }
 
     @Test

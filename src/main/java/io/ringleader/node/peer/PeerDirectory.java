@@ -71,6 +71,7 @@ public final class PeerDirectory {
     private Peers peers;
     private Outbox outbox;
     private VersionAgreement versions;
+    SizeRelay sizes;
     private final CacheAgreement caches;
     private Evictions evictions;
     /** Null until {@link #start}. */
@@ -206,6 +207,7 @@ public final class PeerDirectory {
         outbox = toOthers;
         replicas = ofThisNode;
         versions = new VersionAgreement(self, entry, peers, outbox, replicas);
+        sizes = new SizeRelay(peers, outbox, replicas);
         memory.forEach(replicas.shares::remember);
         tick();
     }
@@ -243,6 +245,7 @@ public final class PeerDirectory {
     void onCache(int from, CacheMessage message) {
         if (message instanceof CacheMessage.Usage usage) {
             evictions.onUsage(usage);
+            sizes.onReport(from, usage.partition(), out -> CacheCodec.write(out, usage));
         } else if (message instanceof CacheMessage.Uses uses) {
             evictions.onUsesElsewhere(uses);
         } else if (message instanceof CacheMessage.Prefixes file && caches.learn(file, file.node() == from)) {
@@ -297,6 +300,7 @@ public final class PeerDirectory {
         List.copyOf(peers.nodes()).forEach(outbox::sendMark);
         outbox.broadcast(this::describeMachine);
         outbox.announce(ownPrefixes());
+        sizes.ask(needed);
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = LOOK_NANOS - Math.floorMod(env.clock().monotonicNanos(), LOOK_NANOS);
         env.raftLoop().schedule(untilNextNanos, this::tick);

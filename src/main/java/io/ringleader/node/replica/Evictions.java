@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * So replicas stay equal, although each of them knows other accesses.
  *
  * <p>A write waits only for evictions that can happen. A leader reports the {@link Usage} of its partition while it can
- * commit, and all items of a partition without recent reports count as durable. Suppose two leaders share a full
- * follower, and cannot reach each other: without this rule, each leader would wait for the evictions of the other leader.
+ * commit, and all items of a partition without recent reports count as durable. Suppose all cached items are in
+ * a partition without a majority: without this rule, the writes of all other partitions would wait for it.
  *
  * <p>Only the raft loop uses this class, except where a method says otherwise.
  */
@@ -145,7 +145,11 @@ public final class Evictions implements StoreCache.Listener {
     /** Called when the leader of a partition has sent its usage. */
     public void onUsage(Usage usage) {
         ofLeaders.put(usage.partition(), usage);
-        reportedSecond.put(usage.partition(), seconds);
+        // Suppose the report has come through another node: then the evictions do not reach the replica of this node.
+        PartitionGroup group = host.group(usage.partition());
+        if (group == null || group.leader() != Servers.NO_NODE) {
+            reportedSecond.put(usage.partition(), seconds);
+        }
     }
 
     /** Sends the uses to all voters, because each of them may be the next leader. */

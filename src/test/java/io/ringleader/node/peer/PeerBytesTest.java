@@ -94,6 +94,7 @@ class PeerBytesTest {
                 out -> PeerCodec.write(
                         out, 4, new AddressBook.Entry(60, InetSocketAddress.createUnresolved("node4", 12_211))));
         messages.put("Size", out -> PeerCodec.writeSize(out, 1, 40));
+        messages.put("Unreached", out -> PeerCodec.writeUnreached(out, List.of(2, 4)));
         messages.put("Versions", out -> PeerCodec.write(out, new VersionAgreement.Report(8, 9)));
         messages.put("LogMark", out -> PeerCodec.write(out, new LogMark(1, 2, 3, 4)));
         CachePrefixes prefixes = new CachePrefixes(List.of("a:", "b"));
@@ -137,6 +138,7 @@ class PeerBytesTest {
         Versions            390809
         LogMark             3a0000000000000001000000000000000200000000000000030000000000000004
         CachePrefixes       4100000004000000000000003c0000000200000002613a0000000162
+        Unreached           3c000000020000000200000004
         CacheUsage          420000000100000000000000280000000000000029
         CacheUses           4300000001000000080102030405060708
         """;

@@ -134,6 +134,11 @@ public class PeerCodecBenchmark {
         }
 
         @Override
+        public void onUnreached(int node, List<Integer> unreached) {
+            throw new IllegalStateException("All nodes are reached.");
+        }
+
+        @Override
         public void onCache(int node, CacheMessage message) {}
 
         @Override

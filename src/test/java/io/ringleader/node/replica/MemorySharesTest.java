@@ -88,6 +88,19 @@ class MemorySharesTest {
     }
 
     @Test
+    void leadersThatCannotReachEachOtherDoNotOverfillTheirFollower() {
+        OneThreadCluster cut = OneThreadCluster.running(2, options -> options.memoryBytes = LITTLE);
+        cut.runMillis(20_000); // now each node leads a partition
+        cut.world().cutBetween("node1", "node2");
+        cut.runMillis(2_000);
+        TextClient client = cut.client(3);
+        for (int i = 0; i < 300; i++) {
+            client.ask(TextClient.set("key" + i, 0, "v".repeat(10_000)));
+        }
+        assertThat(cut.node(3).storedBytes()).isBetween(LITTLE * 9 / 10, LITTLE * 11 / 10);
+    }
+
+    @Test
     void aNodeMayReturnWithMoreMemory() {
         cluster.configure(3, cluster.options().changed(options -> options.memoryBytes = LITTLE));
         cluster.start().awaitLeaders();
