@@ -66,6 +66,20 @@ class LocalReadsTest {
         return cluster.millisOfSet(writer, "key", "value");
     }
 
+    /** The new leader would wait for the dead voter, which may hold a lease. */
+    @Test
+    void thePreferredLeaderGetsItsPartitionBackOnlyWhenAllVotersWork() {
+        start(options -> {});
+        int other = cluster.otherThan(leader, holder);
+        cluster.kill(holder);
+        cluster.node(leader).transferLeadership(0, other);
+        cluster.runMillis(30_000);
+        assertThat(cluster.leaderOf(0)).isEqualTo(other);
+
+        cluster.start(holder);
+        cluster.runUntil(() -> cluster.leaderOf(0) == leader, 5_000, "the preferred node leads");
+    }
+
     @Test
     void aNodeWithoutReadersHoldsNoLease() {
         start(options -> {});

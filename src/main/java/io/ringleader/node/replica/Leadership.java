@@ -209,7 +209,7 @@ final class Leadership {
         if (raft.isTransferring()
                 || (serves && !group.knowsTime()) // a new leader cannot append a proof yet
                 || backoff.sinceAttemptNanos(nowNanos) < pauseNanos
-                || (own.fitness() == Fitness.SOUND && !isDue)
+                || (own.fitness() == Fitness.SOUND && (!isDue || group.leases.wouldDelayNewLeader(nowNanos)))
                 || (own.fitness() == Fitness.SLOW_DISK && !areOthersMajority(Health::hasFastDisk, 0, nowNanos))
                 || (own.fitness() == Fitness.NO_DISK && !areOthersMajority(Health::hasDisk, 0, nowNanos))) {
             proofIndex = 0;
