@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.mark.Marks;
+
 /**
  * Limits how much memory the prepared transactions of a partition take: the parts of transactions, and the old versions
  * of items that runs save. All replicas must decide alike, so the limit depends only on the entries of the log. For
@@ -15,7 +17,7 @@ final class PreparedLimit {
      */
     static final int SHARE = 16;
 
-    private static final long LEAST_BYTES = 256 << 10;
+    private static final int LEAST_BYTES = 256 << 10;
 
     private final Items items;
     private byte rules = CommandBatch.RULES;
@@ -40,7 +42,8 @@ final class PreparedLimit {
     }
 
     long limitBytes() {
-        return rules == 0 ? FIXED_BYTES : Math.max(LEAST_BYTES, items.usedBytes() / SHARE);
+        long leastBytes = Marks.size("bytes of prepared transactions", 2 << 10, LEAST_BYTES);
+        return rules == 0 ? FIXED_BYTES : Math.max(leastBytes, items.usedBytes() / SHARE);
     }
 
     /**

@@ -83,7 +83,7 @@ public final class Simulation {
             checks.add(spec);
         }
         if (!plan.faults.has(Fault.Trait.FAST_CLOCK)) {
-            checks.add(new Stamps(this::nowMillis));
+            checks.add(new Stamps(this::nowMillis, plan.faults.has(Fault.Trait.LATE)));
         }
         cluster = new SimCluster(seed, plan.cluster, recorder, checks.toArray(NodeObserver[]::new));
         scene = new Scene(cluster);

@@ -1,8 +1,11 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.config.Limits;
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.mark.Marks;
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +48,7 @@ public final class HeapWatch {
     private record Size(long bytes, long counted) {}
 
     private final SimCluster cluster;
+    private long mostStoredBytes;
 
     public HeapWatch(SimCluster cluster) {
         this.cluster = cluster;
@@ -53,12 +57,25 @@ public final class HeapWatch {
     /** From now on, requires that no budget of a node exceeds its limit. A process may end before the cluster rests. */
     public void keepBudgets() {
         for (int node : cluster.nodes()) {
-            String exceeded = cluster.isUp(node) ? cluster.node(node).ledger().exceeded() : "";
+            String exceeded = cluster.isUp(node) ? cluster.node(node).ledger().exceeded() + exceededByStores(node) : "";
             if (!exceeded.isEmpty()) {
                 throw cluster.failure("A budget is exceeded: node " + node + " has " + exceeded);
             }
         }
         cluster.world().after(BUDGETS_MILLIS, this::keepBudgets);
+    }
+
+    /** Checks the rows of docs/configuration.md that are no budgets. The entries under way may exceed these limits. */
+    private String exceededByStores(int node) {
+        Limits limits = cluster.config().limits();
+        StoreHost.Memory memory = cluster.node(node).storeHost.facts().memory();
+        mostStoredBytes = Math.max(mostStoredBytes, cluster.node(node).storedBytes());
+        long eachBytes = Marks.size("bytes of prepared transactions", 2 << 10, 256 << 10) + limits.batchMaxBytes();
+        long preparedMaxBytes = mostStoredBytes / 16 + cluster.config().partitions() * eachBytes;
+        long keptMaxBytes =
+                limits.itemHeapBytes() * 9 / 8 - cluster.node(node).storedBytes() + 4 * limits.uncommittedMaxBytes();
+        boolean keepsTooMuch = limits.itemHeapBytes() > 0 && memory.keptBytes() > keptMaxBytes;
+        return keepsTooMuch || memory.preparedBytes() > preparedMaxBytes ? memory.toString() : "";
     }
 
     /** From now on, measures each node again and again, more often while much data moves. */

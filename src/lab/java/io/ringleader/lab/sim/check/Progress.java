@@ -40,6 +40,7 @@ public final class Progress {
     /** The cluster has settled when all is well for this long. */
     private static final long SETTLED_MILLIS = 2_000;
 
+    private static final int PROMISED_TIMEOUTS = 10;
     private static final long PAUSE_MILLIS = 400;
     /** If the disks of the core are fast and all links work, no client waits this long in a settled cluster. */
     private static final long WAIT_MAX_MILLIS = 500;
@@ -117,7 +118,11 @@ public final class Progress {
                 cluster.world().runUntil(() -> lagging().isEmpty(), boundMillis); // the probes are load, too
                 changedMillis = cluster.nowMillis();
             }
-            wellMillis = wrong.isEmpty() ? wellMillis : cluster.nowMillis();
+            // A leader outside the core may serve for a while before it steps down, for example with a hanging disk.
+            boolean mayStepDown = askedMillis - changedMillis
+                            < PROMISED_TIMEOUTS * cluster.options().electionTimeoutMillis
+                    && !IntStream.range(0, terms.size()).map(cluster::leaderOf).allMatch(core::contains);
+            wellMillis = wrong.isEmpty() && !mayStepDown ? wellMillis : cluster.nowMillis();
         }
         answers.promise(core);
     }

@@ -7,6 +7,7 @@ import io.ringleader.raft.Durable;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Raft;
+import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.raft.StepObserver;
 import io.ringleader.store.CommandBatch;
 import java.util.HashMap;
@@ -14,12 +15,16 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Requires that the time stamps in a log never advance faster than the true time, counted from any earlier command. So
- * the check finds a jump of the time even if no item or hold happens to end early. All monotonic clocks must be right.
+ * Requires that the time stamps in a log never advance faster than the true time, counted from any earlier command, and
+ * that a leader loses no time except for the delays of entries. So the check finds a wrong time even if no item or hold
+ * happens to end meanwhile. All monotonic clocks must be right.
  */
 public final class Stamps implements NodeObserver {
     /** Each leader may gain a millisecond by rounding. */
     private static final long ROUNDING_MILLIS = 20;
+
+    /** The store of a new replica may begin to count this much later than its Raft. */
+    private static final long START_MILLIS = 150;
 
     private record Position(int partition, long index, long term) {}
 
@@ -29,40 +34,58 @@ public final class Stamps implements NodeObserver {
     }
 
     private final LongSupplier trueMillis;
+    private final boolean mayPause;
     private final Map<Position, Time> times = new HashMap<>();
 
-    public Stamps(LongSupplier trueMillis) {
+    /** @param mayPause whether nodes may stand still, and lose this time */
+    public Stamps(LongSupplier trueMillis, boolean mayPause) {
+        this.mayPause = mayPause;
         this.trueMillis = trueMillis;
     }
 
     @Override
     public StepObserver of(int node, int partition) {
         return new StepObserver() {
+            /** The least lead of all times that this replica has learned. */
+            private long leastMillis = PartitionTimes.BEGIN_MILLIS - trueMillis.getAsLong();
+
             @Override
             public void effectsTaken(Raft raft, Effects effects) {
                 for (Durable durable : effects.durables()) {
                     if (durable instanceof Entry entry && raft.isLeader() && entry.term() == raft.term()) {
-                        long index = entry.index() - 1;
-                        long term = index == raft.logBase().index()
-                                ? raft.logBase().term()
-                                : raft.entry(index).term();
-                        Time before = times.getOrDefault(new Position(partition, index, term), Time.NONE);
-                        Position position = new Position(partition, entry.index(), entry.term());
-                        times.put(position, PartitionTimes.hasStamp(entry) ? check(position, entry, before) : before);
+                        onAppended(partition, raft, entry, leastMillis);
+                    }
+                    if (durable instanceof Entry entry && PartitionTimes.hasStamp(entry)) {
+                        leastMillis = Math.min(leastMillis, stampOf(entry) - trueMillis.getAsLong());
+                    } else if (durable instanceof SnapshotPoint || mayPause) {
+                        leastMillis = Long.MIN_VALUE;
                     }
                 }
             }
         };
     }
 
-    private Time check(Position position, Entry entry, Time before) {
-        long stampMillis = Math.max(before.stampMillis, CommandBatch.timeMillis(entry.bytes(), entry.offset()));
-        long leadMillis = stampMillis - trueMillis.getAsLong();
-        if (leadMillis - ROUNDING_MILLIS > before.leadMillis) {
-            throw new SimulationFailure(
-                    "The time jumps ahead: by " + (leadMillis - before.leadMillis) + " ms at " + position);
+    private void onAppended(int partition, Raft raft, Entry entry, long leastMillis) {
+        long index = entry.index() - 1;
+        SnapshotPoint base = raft.logBase();
+        long term = index == base.index() ? base.term() : raft.entry(index).term();
+        Time time = times.getOrDefault(new Position(partition, index, term), Time.NONE);
+        if (PartitionTimes.hasStamp(entry)) {
+            long stampMillis = Math.max(time.stampMillis, stampOf(entry));
+            long leadMillis = stampMillis - trueMillis.getAsLong();
+            boolean hasCommands = CommandBatch.commandCount(entry.bytes(), entry.offset()) > 0;
+            String place = " ms at " + entry + " of partition " + partition;
+            if (leadMillis - ROUNDING_MILLIS > time.leadMillis) {
+                throw new SimulationFailure("The time jumps ahead: " + (leadMillis - time.leadMillis) + place);
+            } else if (hasCommands && leadMillis + START_MILLIS < leastMillis) {
+                throw new SimulationFailure("A leader loses time: " + (leastMillis - leadMillis) + place);
+            }
+            time = new Time(stampMillis, hasCommands ? Math.min(leadMillis, time.leadMillis) : time.leadMillis);
         }
-        boolean hasCommands = CommandBatch.commandCount(entry.bytes(), entry.offset()) > 0;
-        return new Time(stampMillis, hasCommands ? Math.min(leadMillis, before.leadMillis) : before.leadMillis);
+        times.put(new Position(partition, entry.index(), entry.term()), time);
+    }
+
+    private static long stampOf(Entry entry) {
+        return CommandBatch.timeMillis(entry.bytes(), entry.offset());
     }
 }

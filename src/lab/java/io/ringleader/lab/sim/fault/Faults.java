@@ -42,10 +42,11 @@ public final class Faults {
             .flatMap(List::stream)
             .toList();
 
-    /** These kinds are the most common in production, so more runs have them. */
+    /** These kinds are common in production, or fill queues, so more runs have them. */
     private static final List<Fault> COMMON = List.of(
             NodeFaults.KILLED,
             NodeFaults.PAUSED,
+            NodeFaults.STORE_HANGS,
             LinkFaults.CUT,
             LinkFaults.ONE_WAY_CUT,
             StorageFaults.HANGING,

@@ -22,14 +22,15 @@ public final class NodeFaults {
     public static final Fault PAUSED =
             Fault.ofProcess("pause that begins at the client loop", NodeFaults::pauseSlowly, LATE);
 
+    static final Fault STORE_HANGS = Fault.ofProcess("store loop stands still", hit -> stall(hit, "store"), LATE);
+
     static final List<Fault> ALL = List.of(
             KILLED,
             PAUSED,
             Fault.ofProcess("pause", hit -> pause(hit, hit.cluster()::pause), LATE),
+            STORE_HANGS,
             Fault.ofProcess(
-                    "one loop stands still",
-                    hit -> stall(hit, pick(hit.random(), "store", "raft", "snapshot", "read")),
-                    LATE),
+                    "one loop stands still", hit -> stall(hit, pick(hit.random(), "raft", "snapshot", "read")), LATE),
             Fault.ofProcess("stop in good order", hit -> down(hit, hit.cluster()::stop), MASKED),
             Fault.ofProcess("restart", NodeFaults::restart, MASKED),
             Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly),

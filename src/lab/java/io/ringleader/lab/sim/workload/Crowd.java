@@ -53,10 +53,11 @@ public final class Crowd extends PausingClients<SimCluster> {
             boolean isRude,
             long trafficBytes,
             List<Act> acts) {
-        /** Draws a few clients that can go on for minutes without needing more memory. */
+        /** Draws a few clients that can go on for minutes without needing more memory. Some crowds only read. */
         public static Habits steady(Random random) {
+            List<Act> acts = random.nextInt(4) == 0 ? List.of(Act.GET, Act.GET_SEVERAL) : acts(random);
             return new Habits(
-                    6, pick(random, 2, 24, 96), pick(random, 1, 230), 15, 40, 0, false, Long.MAX_VALUE, acts(random));
+                    6, pick(random, 1, 2, 24, 96), pick(random, 1, 230), 15, 40, 0, false, Long.MAX_VALUE, acts);
         }
 
         /** Draws clients that take as much as they can get. */
@@ -141,7 +142,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     cluster.nodes().contains(home) && cluster.isUp(home) ? home : cluster.anyNode(random));
         }
         TextClient asking = clients[client];
-        if (isRude(client)) {
+        if (isRude(client) && oneIn(3)) { // so the clients become rude at different times
             beRude(asking);
             retire();
             return;
