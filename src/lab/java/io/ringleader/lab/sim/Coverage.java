@@ -21,6 +21,10 @@ public final class Coverage {
         listener = newListener;
     }
 
+    public void saw(Sight what) {
+        saw(what.toString());
+    }
+
     public void saw(String what) {
         saw(what, 1);
     }

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.lab.sim.check.LogTerms;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
@@ -35,7 +36,7 @@ final class LeaseHolders {
             @Override
             public void took(Raft raft, Step step, Effects pending) {
                 if (raft.commitIndex() > group.committed.index()) {
-                    group.committed = new SnapshotPoint(raft.commitIndex(), termAt(raft, raft.commitIndex()));
+                    group.committed = new SnapshotPoint(raft.commitIndex(), LogTerms.at(raft, raft.commitIndex()));
                 }
                 group.replicas.values().forEach(replica -> check(replica, partition, group.committed));
             }
@@ -46,7 +47,7 @@ final class LeaseHolders {
         Machine machine = replica.machine();
         Raft raft = replica.raft();
         boolean hasEntry = committed.index() <= raft.commitIndex()
-                || (committed.index() <= raft.lastIndex() && termAt(raft, committed.index()) == committed.term());
+                || (committed.index() <= raft.lastIndex() && LogTerms.at(raft, committed.index()) == committed.term());
         if (!hasEntry
                 && replica.process().isAlive()
                 && machine.node != null
@@ -54,11 +55,5 @@ final class LeaseHolders {
             throw new SimulationFailure("Read leases are broken in partition " + partition + ": entry "
                     + committed.index() + " is committed, but the holder on node " + machine.id + " does not have it");
         }
-    }
-
-    private static long termAt(Raft raft, long index) {
-        return index > raft.logBase().index()
-                ? raft.entry(index).term()
-                : raft.logBase().term();
     }
 }

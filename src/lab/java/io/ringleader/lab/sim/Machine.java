@@ -174,7 +174,7 @@ final class Machine {
      * checks, such a replica is lost with its disk. So they fail if another replica receives a new message from it.
      */
     StepObserver unlessReverted(int partition, List<StepObserver> observers) {
-        return new StepObservers(observers, raft -> {
+        return new StepObservers(partition, observers, raft -> {
             Server server = new Server(partition, raft.id());
             everStarted.add(server);
             return !reverted.contains(server);

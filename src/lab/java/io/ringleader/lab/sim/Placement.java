@@ -8,7 +8,6 @@ import io.ringleader.ring.Ring;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Checks whether every replica is on a node where the ring in force wants it. */
 record Placement(SimCluster cluster) {
@@ -57,8 +56,6 @@ record Placement(SimCluster cluster) {
     }
 
     private static Set<Integer> nodes(Configuration configuration) {
-        Set<Integer> nodes = new TreeSet<>();
-        configuration.voters().forEach(server -> nodes.add(Servers.nodeOf(server)));
-        return nodes;
+        return Set.copyOf(configuration.voters().stream().map(Servers::nodeOf).toList());
     }
 }

@@ -7,7 +7,6 @@ import io.ringleader.lab.sim.check.FlippedBit;
 import io.ringleader.lab.sim.check.HeapWatch;
 import io.ringleader.lab.sim.check.Progress;
 import io.ringleader.lab.sim.check.SafetyChecks;
-import io.ringleader.lab.sim.check.Sight;
 import io.ringleader.lab.sim.check.SpecChecks;
 import io.ringleader.lab.sim.check.Stamps;
 import io.ringleader.lab.sim.check.ZoneWatch;
@@ -57,7 +56,6 @@ public final class Simulation {
     private static final int TRANSFERS_MAX = 3;
     private static final Pattern DIFFERENCE = Pattern.compile("differences [1-9]");
     private static final long CONNECTED_MILLIS = 1_000;
-    private static final String ANOTHER_RING = "another ring in force, and all replicas where it wants them";
 
     private final Plan plan;
     private final Coverage coverage = new Coverage();
@@ -123,8 +121,7 @@ public final class Simulation {
                         Sight.all(),
                         Faults.expectedCoverage(),
                         SpecChecks.expectedCoverage(),
-                        Workload.expectedCoverage(),
-                        List.of(ANOTHER_RING, FlippedBit.REPAIRED))
+                        MixedWorkload.expectedCoverage())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -242,7 +239,7 @@ public final class Simulation {
         }
         cluster.awaitLeaders().awaitPlacement();
         if (cluster.ring().version() > 1) {
-            coverage.saw(ANOTHER_RING);
+            coverage.saw(Sight.ANOTHER_RING);
         }
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
@@ -258,7 +255,7 @@ public final class Simulation {
             scene.disturb("flipped bit");
             zones.stop();
             if (FlippedBit.requireRepair(cluster, random)) {
-                coverage.saw(FlippedBit.REPAIRED);
+                coverage.saw(Sight.FLIPPED_BIT_REPAIRED);
             }
         }
     }

@@ -11,7 +11,6 @@ import java.util.Random;
 
 /** Flips a bit in the memory of one replica of a cluster at rest. The other replicas must notice it, and replace it. */
 public final class FlippedBit {
-    public static final String REPAIRED = "a replica with a flipped bit was replaced";
 
     private static final long LOOK_MILLIS = 1_000;
     private static final long BOUND_MILLIS = 60_000;

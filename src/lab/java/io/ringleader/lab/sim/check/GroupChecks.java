@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Raft;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class GroupChecks {
                             + ledger.knownInTerm(index));
         }
         if (leaderOfTerm.size() > 1) {
-            coverage.saw(Sight.LEADER_CHANGE.toString());
+            coverage.saw(Sight.LEADER_CHANGE);
         }
         lookForFigure8(raft, log);
     }
@@ -60,7 +61,7 @@ final class GroupChecks {
     private void lookForFigure8(Raft raft, LogTerms log) {
         long index = ledger.committedIndex() + 1;
         if (index <= log.last() && log.term(index) < raft.term() && isOnMajority(index, log.term(index), raft)) {
-            coverage.saw(Sight.FIGURE_8.toString());
+            coverage.saw(Sight.FIGURE_8);
         }
     }
 

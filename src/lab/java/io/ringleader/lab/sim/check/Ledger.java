@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -128,7 +129,7 @@ final class Ledger {
                 CommandBatch.sessionIncarnation(entry.bytes(), entry.offset()),
                 CommandBatch.sessionSequence(entry.bytes(), entry.offset()));
         if (batch.equals(lastBatches.put(CommandBatch.sessionNode(entry.bytes(), entry.offset()), batch))) {
-            coverage.saw(Sight.BATCH_REPEATED.toString());
+            coverage.saw(Sight.BATCH_REPEATED);
         }
     }
 

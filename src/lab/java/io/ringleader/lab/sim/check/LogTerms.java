@@ -1,9 +1,11 @@
 package io.ringleader.lab.sim.check;
 
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.SnapshotPoint;
 import java.util.Arrays;
 
 /** The terms of all entries of a log from index 1 on, including the compacted entries. */
-final class LogTerms {
+public final class LogTerms {
     private long[] terms = new long[64];
     private int last;
 
@@ -33,5 +35,11 @@ final class LogTerms {
         copy.terms = terms.clone();
         copy.last = last;
         return copy;
+    }
+
+    /** Returns the term of an entry in the log of this replica, or of the entry before its log. */
+    public static long at(Raft raft, long index) {
+        SnapshotPoint base = raft.logBase();
+        return index > base.index() ? raft.entry(index).term() : base.term();
     }
 }

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.HardState;
@@ -66,15 +67,13 @@ final class Promises {
                     NO_ACK_BEFORE_FSYNC,
                     () -> "server " + server + " says that " + durable + " is durable before " + first);
             apply(durable);
-            reached.merge(hardState.term(), log.last(), Math::max);
-            if (hardState.votedFor() != HardState.NOBODY) {
-                vote(hardState);
-            }
+            recordDurable(hardState);
         }
     }
 
-    private void vote(HardState state) {
-        Long before = votes.putIfAbsent(state.term(), state.votedFor());
+    private void recordDurable(HardState state) {
+        reached.merge(state.term(), log.last(), Math::max);
+        Long before = state.votedFor() == HardState.NOBODY ? null : votes.putIfAbsent(state.term(), state.votedFor());
         ledger.require(
                 before == null || before == state.votedFor(),
                 "One vote per term",
@@ -99,7 +98,7 @@ final class Promises {
      * or all, of the writes that were not yet reported as durable. From now on, the found state counts as durable.
      */
     void recovered(Raft raft) {
-        int survived = 0;
+
         String expected = describe();
         while (!matches(raft)) {
             ledger.require(
@@ -108,21 +107,13 @@ final class Promises {
                     () -> "server " + server + " recovered " + describe(raft) + ", but durable was " + expected
                             + ", and with what was written after it " + describe());
             apply(handed.poll());
-            survived++;
+            coverage.saw(Sight.UNSYNCED_SURVIVED);
         }
-        for (int i = 0; i < survived; i++) {
-            coverage.saw(Sight.UNSYNCED_SURVIVED.toString());
-        }
-        for (int i = 0; i < handed.size(); i++) {
-            coverage.saw(Sight.UNSYNCED_LOST.toString());
-        }
+        handed.forEach(lost -> coverage.saw(Sight.UNSYNCED_LOST));
         handed.clear();
         ledger.require(library.recovers(raft), RECOVERY, () -> "LogRecords does not find " + describe(raft));
         ledger.install(log, raft.snapshot());
-        reached.merge(hardState.term(), log.last(), Math::max);
-        if (hardState.votedFor() != HardState.NOBODY) {
-            vote(hardState);
-        }
+        recordDurable(hardState);
     }
 
     private boolean matches(Raft raft) {
@@ -153,11 +144,9 @@ final class Promises {
     }
 
     private static String describe(Raft raft) {
-        long lastTerm = raft.lastIndex() == raft.logBase().index()
-                ? raft.logBase().term()
-                : raft.entry(raft.lastIndex()).term();
+
         return new HardState(raft.term(), raft.votedFor()) + ", a snapshot at " + raft.snapshot() + " and a log to "
-                + raft.lastIndex() + "@" + lastTerm;
+                + raft.lastIndex() + "@" + LogTerms.at(raft, raft.lastIndex());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
@@ -73,18 +74,18 @@ final class ReplicaChecks implements StepObserver {
         if (step instanceof Step.Received received) {
             group.promises(received.message().from()).said(received.message());
             if (received.message() instanceof RequestVote request && request.transfer()) {
-                coverage.saw(Sight.TRANSFER.toString());
+                coverage.saw(Sight.TRANSFER);
             }
         } else if (step instanceof Step.ReadAsked asked) {
             readMustSee.put(asked.readId(), ledger.committedIndex());
         } else if (step instanceof Step.SnapshotLoaded) {
-            coverage.saw(Sight.SNAPSHOT_INSTALLED.toString());
+            coverage.saw(Sight.SNAPSHOT_INSTALLED);
         } else if (step instanceof Step.SnapshotTaken) {
-            coverage.saw(Sight.SNAPSHOT_TAKEN.toString());
+            coverage.saw(Sight.SNAPSHOT_TAKEN);
         }
         if (isLearner && raft.isVoter()) {
             isLearner = false;
-            coverage.saw(Sight.LEARNER_VOTES.toString());
+            coverage.saw(Sight.LEARNER_VOTES);
         }
         durables(raft, pending.durables());
         role(raft, pending);
@@ -92,7 +93,7 @@ final class ReplicaChecks implements StepObserver {
         if (step instanceof Step.ReadAsked
                 && raft.isLeader()
                 && readsSeen < pending.reads().size()) {
-            coverage.saw(Sight.READ_BY_LEASE.toString());
+            coverage.saw(Sight.READ_BY_LEASE);
         }
         reads(raft, pending);
     }
@@ -139,7 +140,7 @@ final class ReplicaChecks implements StepObserver {
                     "State Machine Safety",
                     () -> "node " + node + " has committed up to " + commitIndex + " and replaces its entry "
                             + entry.index());
-            coverage.saw(Sight.CONFLICT_TRUNCATED.toString());
+            coverage.saw(Sight.CONFLICT_TRUNCATED);
             log.truncateFrom(entry.index());
         }
         ledger.require(
@@ -169,9 +170,7 @@ final class ReplicaChecks implements StepObserver {
         for (; rolesSeen < pending.roleChanges().size(); rolesSeen++) {
             String reason = pending.roleChanges().get(rolesSeen).reason();
             if (reason.startsWith("lost contact")) {
-                coverage.saw(Sight.STEP_DOWN_LOST_QUORUM.toString());
-            } else if (reason.startsWith("its own disk")) {
-                coverage.saw(Sight.STEP_DOWN_STALLED_DISK.toString());
+                coverage.saw(Sight.STEP_DOWN_LOST_QUORUM);
             }
         }
     }
@@ -215,12 +214,12 @@ final class ReplicaChecks implements StepObserver {
                     "Linearizable reads",
                     () -> "node " + node + " serves " + read + ", but has committed up to " + raft.commitIndex());
             if (!raft.isLeader()) {
-                coverage.saw(Sight.READ_AT_FOLLOWER.toString());
+                coverage.saw(Sight.READ_AT_FOLLOWER);
             }
         }
         for (; refusedSeen < pending.refusedReads().size(); refusedSeen++) {
             readMustSee.remove(pending.refusedReads().get(refusedSeen));
-            coverage.saw(Sight.READ_REFUSED.toString());
+            coverage.saw(Sight.READ_REFUSED);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.NodeObserver;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.raft.StepObserver;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ public final class SafetyChecks implements NodeObserver {
 
     @Override
     public void damageSetAside() {
-        coverage.saw(Sight.DAMAGE_SET_ASIDE.toString());
+        coverage.saw(Sight.DAMAGE_SET_ASIDE);
     }
 
     @Override

@@ -2,13 +2,7 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.NodeObserver;
-import io.ringleader.lab.sim.SimulationFailure;
-import io.ringleader.lab.spec.SpecViolation;
 import io.ringleader.lab.spec.TraceValidator;
-import io.ringleader.raft.Durable;
-import io.ringleader.raft.Effects;
-import io.ringleader.raft.Raft;
-import io.ringleader.raft.Step;
 import io.ringleader.raft.StepObserver;
 import java.util.List;
 import java.util.Map;
@@ -78,41 +72,6 @@ public final class SpecChecks implements NodeObserver {
 
     @Override
     public StepObserver of(int node, int partition) {
-        return new Held(partition, validators.computeIfAbsent(partition, id -> new TraceValidator()));
-    }
-
-    private static void held(int partition, Runnable step) {
-        try {
-            step.run();
-        } catch (SpecViolation e) {
-            throw new SimulationFailure(
-                    "The specification is not followed in partition " + partition + ": " + e.getMessage());
-        }
-    }
-
-    /**
-     * Passes the steps of one replica to the validator of its group. Adds the number of the partition to the message of
-     * a failure.
-     */
-    private record Held(int partition, TraceValidator validator) implements StepObserver {
-        @Override
-        public void started(Raft raft, Effects pending) {
-            held(partition, () -> validator.started(raft, pending));
-        }
-
-        @Override
-        public void took(Raft raft, Step step, Effects pending) {
-            held(partition, () -> validator.took(raft, step, pending));
-        }
-
-        @Override
-        public void effectsTaken(Raft raft, Effects effects) {
-            held(partition, () -> validator.effectsTaken(raft, effects));
-        }
-
-        @Override
-        public void persisted(Raft raft, List<Durable> durables) {
-            held(partition, () -> validator.persisted(raft, durables));
-        }
+        return validators.computeIfAbsent(partition, id -> new TraceValidator());
     }
 }

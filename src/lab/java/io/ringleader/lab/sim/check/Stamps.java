@@ -67,9 +67,7 @@ public final class Stamps implements NodeObserver {
 
     private void onAppended(int partition, Raft raft, Entry entry, long leastMillis) {
         long index = entry.index() - 1;
-        SnapshotPoint base = raft.logBase();
-        long term = index == base.index() ? base.term() : raft.entry(index).term();
-        Time time = times.getOrDefault(new Position(partition, index, term), Time.NONE);
+        Time time = times.getOrDefault(new Position(partition, index, LogTerms.at(raft, index)), Time.NONE);
         if (PartitionTimes.hasStamp(entry)) {
             long stampMillis = Math.max(time.stampMillis, stampOf(entry));
             long leadMillis = stampMillis - trueMillis.getAsLong();

@@ -47,10 +47,7 @@ public final class ZoneWatch {
         for (int partition = 0; partition < record.partitions(); partition++) {
             int leader = cluster.leaderOf(partition);
             if (leader != 0 && version > 1) {
-                Configuration configuration =
-                        cluster.rafts(leader).get(partition).configuration();
-                require(partition, configuration.voters());
-                require(partition, configuration.nextVoters());
+                require(partition, cluster.rafts(leader).get(partition).configuration());
             }
         }
         if (!dispensable.isEmpty()) {
@@ -58,21 +55,19 @@ public final class ZoneWatch {
         }
     }
 
-    private void require(int partition, List<Long> voters) {
-        List<Integer> nodes = voters.stream().map(Servers::nodeOf).toList();
+    private void require(int partition, Configuration voters) {
         for (String zone : dispensable) {
-            if (!nodes.isEmpty() && needs(nodes, zone)) {
-                throw cluster.failure("A partition depends on one zone: partition " + partition + " has the voters "
-                        + nodes + ", and needs " + zone);
+            if (!voters.isMajority(voter -> !isIn(Servers.nodeOf(voter), zone))) {
+                throw cluster.failure("A partition depends on one zone: " + partition + " needs " + zone);
             }
         }
     }
 
     private boolean needs(List<Integer> nodes, String zone) {
-        return 2
-                        * nodes.stream()
-                                .filter(node -> cluster.member(node).zone().equals(Optional.of(zone)))
-                                .count()
-                >= nodes.size();
+        return 2 * nodes.stream().filter(node -> isIn(node, zone)).count() >= nodes.size();
+    }
+
+    private boolean isIn(int node, String zone) {
+        return cluster.member(node).zone().equals(Optional.of(zone));
     }
 }

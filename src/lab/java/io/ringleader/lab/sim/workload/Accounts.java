@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
@@ -123,9 +124,9 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         }
         send(client, commands, answer -> {
             if (answer.equals("STORED")) {
-                coverage.saw(Workload.TRANSFER);
+                coverage.saw(Sight.BANK_TRANSFER);
             } else if (answer.contains("out of memory")) {
-                coverage.saw(Workload.NO_ROOM);
+                coverage.saw(Sight.BANK_FULL);
             }
         });
     }
@@ -136,7 +137,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         int least = paid;
         send(client, commands, answer -> {
             if (answer.equals("STORED")) {
-                coverage.saw(Workload.AUDIT);
+                coverage.saw(Sight.BANK_AUDIT);
                 requireSum(accounts.stream().mapToInt(Account::balance).sum(), least, "An audit finds ");
             }
         });

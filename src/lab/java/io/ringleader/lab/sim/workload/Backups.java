@@ -8,6 +8,7 @@ import io.ringleader.cli.backup.RunningCluster;
 import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
@@ -101,7 +102,7 @@ final class Backups extends PausingClients<SimCluster> {
             try {
                 backup = backUp(new Terminal(cluster, pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000)));
                 judge(backup, judges);
-                coverage.saw(Workload.BACKUP);
+                coverage.saw(Sight.BACKUP);
             } catch (Terminal.Killed e) {
                 cluster.note("a backup is killed");
             } catch (IOException | InterruptedException | CommandFailedException e) {
@@ -151,7 +152,7 @@ final class Backups extends PausingClients<SimCluster> {
             new StoppedCluster(names, 0, copy).backUp(file, new PrintWriter(warnings));
             if (!warnings.toString().matches("(?s).*(all items are|writes may be) missing.*")) {
                 judge(file.toByteArray(), judges(false));
-                coverage.saw(Workload.BACKUP_OF_DISKS);
+                coverage.saw(Sight.BACKUP_OF_DISKS);
             }
         } catch (IOException e) {
             throw cluster.failure("The disks give no backup: " + e);
@@ -237,7 +238,7 @@ final class Backups extends PausingClients<SimCluster> {
         }
         if (backup != null && backup.length < 1 << 20 && random.nextBoolean()) {
             new Restore(random.nextLong(), cluster.options(), backup).run();
-            coverage.saw(Workload.RESTORE);
+            coverage.saw(Sight.RESTORE);
         }
         backup = null;
     }

@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Hit;
@@ -19,8 +20,6 @@ import java.util.Random;
  */
 public final class Caches extends PausingClients<SimCluster> {
     public static final String PREFIX = "cache:";
-
-    static final String EVICTED = "caches: a page was evicted";
 
     private static final List<String> NEAR_MISSES = List.of("cache", "cache;", "Cache:", "a-cache:");
     private static final int DURABLE_MAX = 40;
@@ -139,7 +138,7 @@ public final class Caches extends PausingClients<SimCluster> {
 
     private void check(String key, int version, String value) {
         if (value == null && overfills && key.startsWith(PREFIX)) {
-            coverage.saw(EVICTED);
+            coverage.saw(Sight.EVICTED);
         } else if (value == null) {
             throw cluster.failure("An item is missing that must not be evicted: " + key);
         } else if (Integer.parseInt(value.substring(0, value.indexOf(' '))) < version && !mayOutliveRefusal(key)) {

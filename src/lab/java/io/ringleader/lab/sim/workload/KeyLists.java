@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Scene;
@@ -80,7 +81,7 @@ final class KeyLists extends PausingClients<SimCluster> {
                         "A list of keys is wrong: node " + node + " lists " + keys + ", and lacks " + missing);
             }
             if (isExact) {
-                coverage.saw(Workload.LISTED);
+                coverage.saw(Sight.KEYS_LISTED);
             }
             clients[client].close();
             rest(client);

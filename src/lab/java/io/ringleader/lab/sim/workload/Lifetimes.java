@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.PartitionAges.Age;
@@ -134,7 +135,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
             if (life.age.most() < toldMillis) {
                 throw cluster.failure(life + " ended early, after " + (long) life.age.most() + " ms at most");
             }
-            coverage.saw(Workload.ENDED);
+            coverage.saw(Sight.ITEM_EXPIRED);
             lives.remove(life);
             ages.end(life.age);
         } else if (answer.startsWith("VALUE ") && least > toldMillis + ages.lateMillis()) {

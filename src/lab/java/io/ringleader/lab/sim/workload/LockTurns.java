@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ final class LockTurns extends PausingClients<Target> {
         String write = "";
         if (answer.equals("END") || answer.startsWith("VALUE ")) {
             requireLast(pair, answer.equals("END") ? 0 : Integer.parseInt(TextClient.valueOf(answer)));
-            coverage.saw(Workload.TURN);
+            coverage.saw(Sight.LOCK_TURN);
             pair.version++;
             write = TextClient.noreply(TextClient.set(pair.data, 0, Integer.toString(pair.version))) + "\r\n";
         }

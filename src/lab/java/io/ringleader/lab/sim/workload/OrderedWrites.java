@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
@@ -131,7 +132,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         readers[reader].send("get " + of.key(place), answer -> {
             if (answer.startsWith("VALUE ")) {
                 if (place == 0) {
-                    coverage.saw(Workload.ROW);
+                    coverage.saw(Sight.ROW_READ);
                 }
                 read(of, place - 1, requireAtLeast(least, of, place, TextClient.valueOf(answer)));
             } else {

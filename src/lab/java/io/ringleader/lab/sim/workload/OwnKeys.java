@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.NodeFaults;
@@ -91,7 +92,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
         TextClient client = cluster.reader(node);
         for (Overwritten each :
                 overwritten.stream().filter(this::hadOnlyLongPause).toList()) {
-            coverage.saw(Workload.OVERWRITTEN);
+            coverage.saw(Sight.OVERWRITTEN);
             for (String key : each.keys) {
                 if (!each.value.equals(client.value(key))) {
                     throw cluster.failure("An old command of a paused node has taken effect: " + each + ", but " + key

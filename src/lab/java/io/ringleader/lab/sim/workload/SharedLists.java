@@ -4,6 +4,7 @@ import io.ringleader.lab.linearizability.ListTransaction;
 import io.ringleader.lab.linearizability.StrictSerializability;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ final class SharedLists extends PausingClients<SimCluster> {
         clients[client].send(request, answer -> {
             if (!TextClient.isUnknown(answer) || isStopped()) {
                 if (times > 0 && answer.equals("STORED")) {
-                    coverage.saw(Workload.SENT_AGAIN);
+                    coverage.saw(Sight.TRANSACTION_SENT_AGAIN);
                 }
                 // An error such as "not applied" is only about this attempt. An earlier attempt may have taken effect,
                 // or may still do so.
@@ -160,12 +161,12 @@ final class SharedLists extends PausingClients<SimCluster> {
         boolean stored = answer.equals("STORED") || answer.equals("COMMITTED");
         if (stored) {
             done.add(new ListTransaction(wish.invoked, now(), wish.reads, wish.appends));
-            coverage.saw(wish.reads.size() > 1 ? Workload.TRANSACTION : Workload.BESIDE);
+            coverage.saw(wish.reads.size() > 1 ? Sight.TRANSACTION_DONE : Sight.BESIDE_TRANSACTION);
         } else if (TextClient.isUnknown(answer)) {
             done.add(new ListTransaction(wish.invoked, ListTransaction.NEVER, Map.of(), wish.appends));
-            coverage.saw(Workload.UNKNOWN);
+            coverage.saw(Sight.TRANSACTION_UNKNOWN);
         } else {
-            coverage.saw(Workload.REFUSED);
+            coverage.saw(Sight.TRANSACTION_REFUSED);
         }
         rest(client);
     }

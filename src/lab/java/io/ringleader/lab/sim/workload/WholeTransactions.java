@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import io.ringleader.lab.linearizability.Operation.Outcome;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
@@ -152,7 +153,7 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
                     throw cluster.failure("The answer is " + answer + " to " + request);
                 }
                 group.end(!isRefused);
-                coverage.saw(isRefused ? Workload.REFUSED : Workload.TRANSACTION);
+                coverage.saw(isRefused ? Sight.TRANSACTION_REFUSED : Sight.TRANSACTION_DONE);
                 rest(client);
             } else if (isFirst && !TextClient.isUnknown(answer)) {
                 group.end(false);
@@ -217,7 +218,8 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
         clients[client].send("get " + String.join(" ", keys), answer -> {
             if (answer.endsWith("END") && !isUnclear && !isFlushing && flushes == flushesBefore) {
                 require(group, least, keys, answer);
-                coverage.saw(group.size() > least && keys.size() > 1 ? Workload.SEEN_BESIDE : Workload.SEEN);
+                coverage.saw(
+                        group.size() > least && keys.size() > 1 ? Sight.WHOLE_GET_BESIDE_TRANSACTION : Sight.WHOLE_GET);
             }
             rest(client);
         });

@@ -23,49 +23,6 @@ public enum Workload {
     ORDERED_WRITES,
     OWN_KEYS;
 
-    static final String TURN = "pipelines: the holder of a lock found what the one before had written";
-    static final String ROW = "pipelines: a row of changes was read from its end";
-    static final String TRANSACTION = "transactions: one over several keys was done";
-    static final String BESIDE = "transactions: something on one of their keys was done beside them";
-    static final String REFUSED = "transactions: one was refused";
-    static final String UNKNOWN = "transactions: one had an unknown outcome";
-    static final String SENT_AGAIN = "transactions: one was sent again and found done, or was done then";
-    static final String TRANSFER = "bank: a transfer was done";
-    static final String AUDIT = "bank: all accounts were seen at one moment";
-    static final String NO_ROOM = "bank: there was no room for what went with a transfer";
-    static final String SEEN = "transactions: several keys were read at one moment";
-    static final String SEEN_BESIDE = "transactions: several keys were read at one moment while one changed them";
-    static final String ENDED = "times to live: an item ended when it should";
-    static final String BACKUP = "backup: one was made while the cluster served";
-    static final String BACKUP_OF_DISKS = "backup: one was made from the disks";
-    static final String RESTORE = "backup: one was restored in a new cluster";
-    static final String LISTED = "lists of keys: one was complete";
-    static final String OVERWRITTEN = "own keys: a client gave up a paused node, and overwrote its keys elsewhere";
-
-    /** Returns the situations that must occur at least once in a suite of runs. */
-    public static List<String> expectedCoverage() {
-        List<String> expected = MixedWorkload.expectedCoverage();
-        expected.addAll(List.of(
-                TURN,
-                ROW,
-                TRANSACTION,
-                BESIDE,
-                REFUSED,
-                UNKNOWN,
-                SENT_AGAIN,
-                TRANSFER,
-                AUDIT,
-                SEEN,
-                SEEN_BESIDE,
-                ENDED,
-                BACKUP,
-                BACKUP_OF_DISKS,
-                RESTORE,
-                Caches.EVICTED,
-                LISTED));
-        return expected;
-    }
-
     /** Returns whether the checks of these clients hold if other clients flush all keys. */
     public boolean bearsFlushes() {
         return this == HISTORY || this == WHOLE_TRANSACTIONS || this == QUIET_READS;

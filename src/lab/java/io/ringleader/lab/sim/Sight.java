@@ -1,0 +1,61 @@
+package io.ringleader.lab.sim;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The situations that a suite of runs should reach: first those of Raft, and then those of clients. */
+public enum Sight {
+    LEADER_CHANGE("another leader"),
+    STEP_DOWN_LOST_QUORUM("a leader steps down because it lost its majority"),
+
+    TRANSFER("a leadership handed over"),
+    CONFLICT_TRUNCATED("a conflicting end of a log truncated"),
+    FIGURE_8("an entry of an old term on a majority, and not committed"),
+    SNAPSHOT_TAKEN("a snapshot taken"),
+    SNAPSHOT_INSTALLED("a snapshot received and installed"),
+    READ_REFUSED("a read refused because its node leads no more, or is behind"),
+    READ_BY_LEASE("a read served at once by a lease"),
+    READ_AT_FOLLOWER("a read served by a follower"),
+    BATCH_REPEATED("a batch committed twice and answered from its session"),
+    DAMAGE_SET_ASIDE("a node finds its files damaged and is filled by the others"),
+    LEARNER_VOTES("a learner becomes a voter"),
+    UNSYNCED_SURVIVED("a record recovered that was written and not yet known to be durable"),
+    UNSYNCED_LOST("a record lost that was written and not yet known to be durable"),
+
+    LOCK_TURN("pipelines: the holder of a lock found what the one before had written"),
+    ROW_READ("pipelines: a row of changes was read from its end"),
+    TRANSACTION_DONE("transactions: one over several keys was done"),
+    BESIDE_TRANSACTION("transactions: something on one of their keys was done beside them"),
+    TRANSACTION_REFUSED("transactions: one was refused"),
+    TRANSACTION_UNKNOWN("transactions: one had an unknown outcome"),
+    TRANSACTION_SENT_AGAIN("transactions: one was sent again and found done, or was done then"),
+    BANK_TRANSFER("bank: a transfer was done"),
+    BANK_AUDIT("bank: all accounts were seen at one moment"),
+    BANK_FULL("bank: there was no room for what went with a transfer"),
+    WHOLE_GET("transactions: several keys were read at one moment"),
+    WHOLE_GET_BESIDE_TRANSACTION("transactions: several keys were read at one moment while one changed them"),
+    ITEM_EXPIRED("times to live: an item ended when it should"),
+    BACKUP("backup: one was made while the cluster served"),
+    BACKUP_OF_DISKS("backup: one was made from the disks"),
+    RESTORE("backup: one was restored in a new cluster"),
+    KEYS_LISTED("lists of keys: one was complete"),
+    OVERWRITTEN("own keys: a client gave up a paused node, and overwrote its keys elsewhere"),
+    EVICTED("caches: a page was evicted"),
+    ANOTHER_RING("another ring in force, and all replicas where it wants them"),
+    FLIPPED_BIT_REPAIRED("a replica with a flipped bit was replaced");
+
+    private final String text;
+
+    Sight(String text) {
+        this.text = text;
+    }
+
+    static List<String> all() {
+        return Stream.of(values()).map(Sight::toString).toList();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}
