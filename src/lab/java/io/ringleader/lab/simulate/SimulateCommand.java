@@ -22,7 +22,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /**
- * {@code ringleader simulate}: simulates whole clusters. Simulation a given number of simulations one after the other, or
+ * {@code ringleader simulate}: simulates whole clusters. Runs a given number of simulations one after the other, or
  * runs simulations on all cores for a given time.
  */
 @Command(

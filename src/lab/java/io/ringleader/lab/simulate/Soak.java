@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Simulation simulations on several threads, prints the progress, and reports every seed that fails. */
+/** Runs simulations on several threads, prints the progress, and reports every seed that fails. */
 final class Soak {
     private static final long REPORT_MILLIS = 10_000;
 
