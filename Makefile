@@ -122,8 +122,9 @@ format: ## Format the sources
 	$(MVN) spotless:apply
 
 MINUTES ?= 10
+# The collector of bin/ringleader keeps pauses short, which a simulation does not need.
 soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
-	@bin/ringleader simulate --minutes $(MINUTES)
+	@java -XX:+UseParallelGC -XX:MaxRAMPercentage=50 -jar $(JAR) simulate --minutes $(MINUTES)
 
 sim-coverage: build ## Show which branches and marks of the product random seeds do not reach (MINUTES=10)
 	@src/lab/bin/sim-coverage.sh $(MINUTES) $(ARGS)
