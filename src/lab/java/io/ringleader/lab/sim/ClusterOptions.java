@@ -64,8 +64,8 @@ public final class ClusterOptions implements Cloneable {
     public long memoryBytes = 64L << 20;
     /** How much heap the items may take, with their holes and old versions; 0 for no limit. */
     public long itemHeapBytes;
-    /** Whether clients can fill the heap, so that a node with more replicas would end. */
-    public boolean hasSmallHeap;
+    /** The size of the heap if clients can fill it, so that a node with more replicas would end; otherwise 0. */
+    public long smallHeapBytes;
 
     public long maxConnections = 1_000;
     public long itemMaxBytes = 16 << 10;

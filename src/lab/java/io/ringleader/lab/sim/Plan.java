@@ -88,7 +88,7 @@ final class Plan {
         drawLimits(random);
         boolean isFast = drawSpeed(random);
         steady = lasting != Lasting.NEVER || random.nextInt(4) == 0 ? Crowd.Habits.steady(random) : null;
-        boolean isSmallHeap = mayFill && heapBytes > 0;
+        boolean isSmallHeap = cluster.smallHeapBytes > 0;
         long trafficBytes = isSmallHeap ? heapBytes : Math.max(MIB / 2, 12 * cluster.itemMaxBytes);
         greedy = isSmallHeap || random.nextInt(mayFill ? 2 : 4) == 0
                 ? Crowd.Habits.greedy(
@@ -124,12 +124,12 @@ final class Plan {
 
     private void drawLimits(Random random) {
         int dice = random.nextInt(40);
-        if (dice < 5) {
-            mayFill = dice == 0;
+        if (dice < 6) {
+            mayFill = dice < 2;
             heapBytes = (mayFill ? pick(random, 64, 64, 128) : 2_048) * MIB;
             if (mayFill) { // all simulated heaps must fit into the real one
                 cluster.nodes = Math.min(cluster.nodes, heapBytes > 64 * MIB ? 1 : 3);
-                cluster.hasSmallHeap = true;
+                cluster.smallHeapBytes = heapBytes;
                 cluster.spares = 0;
                 cluster.layout = Layout.SPREAD;
                 cluster.partitions = pick(random, 1, 4, 8, 16);
@@ -137,7 +137,7 @@ final class Plan {
             cluster.useDefaults(heapBytes);
             return;
         }
-        int itemBytes = dice < 7 ? pick(random, 128 << 10, 128 << 10, 1 << 20) : pick(random, 2 << 10, 8 << 10);
+        int itemBytes = dice < 8 ? pick(random, 128 << 10, 128 << 10, 1 << 20) : pick(random, 2 << 10, 8 << 10);
         boolean isLarge = itemBytes > 8 << 10;
         mayFill = random.nextInt(isLarge ? 2 : 6) == 0;
         cluster.itemMaxBytes = itemBytes;

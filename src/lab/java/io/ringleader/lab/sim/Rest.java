@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.node.status.NodeFacts;
+import io.ringleader.node.status.NodeFacts.Queue;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Waits until a cluster without faults and clients has come to rest. Fails the run if this takes too long. */
@@ -42,19 +43,20 @@ record Rest(SimCluster cluster) {
     }
 
     private String unfinished() {
+        long heapBytes = cluster.options().smallHeapBytes;
         for (int id : cluster.nodes()) {
             String left = cluster.isUp(id) ? cluster.node(id).unfinished() : "";
             if (!left.isEmpty()) {
                 return "Node " + id + " still holds " + left;
-            } else if (cluster.isAwake(id)
-                    && cluster.facts(id).queues().stream().anyMatch(Rest::isPrepared)) {
-                return "Node " + id + " still counts memory for prepared transactions";
+            }
+
+            for (Queue row : cluster.isAwake(id) ? cluster.facts(id).queues() : List.<Queue>of()) {
+                boolean isTooHigh = heapBytes > 0 && row.limitBytes() > heapBytes;
+                if (isTooHigh || (row.name().equals("transactions") && row.bytes() != 0)) {
+                    return "Node " + id + " still counts memory, or has a limit above its heap: " + row;
+                }
             }
         }
         return "";
-    }
-
-    private static boolean isPrepared(NodeFacts.Queue row) {
-        return row.name().equals("transactions") && row.bytes() != 0;
     }
 }

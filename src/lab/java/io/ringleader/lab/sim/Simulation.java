@@ -186,7 +186,7 @@ public final class Simulation {
 
     private void injectFaults() {
         setSyncs(plan.syncMillis);
-        if (plan.heapBytes > 0 && plan.load.mayFill()) {
+        if (plan.cluster.smallHeapBytes > 0) {
             heaps.keepWithin(plan.heapBytes);
         }
         scene.watchNodes(plan.downMeanMillis);

@@ -26,6 +26,7 @@ public final class Answers {
     private static final Pattern UNTIMED =
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
 
+    private static final Pattern SILENT = Pattern.compile(" (noreply|q)\r\n");
     private static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
 
     /** A trouble is a reason for errors until this long after its end. */
@@ -147,7 +148,7 @@ public final class Answers {
 
         @Override
         public void sent(String text, boolean isAnswered) {
-            silent += count(text, " noreply\r\n") + count(text, " q\r\n");
+            silent += (int) SILENT.matcher(text).results().count();
             mayBeClosed |= silent > 0;
             hasBegunTransaction |= text.startsWith("begin");
             sentMillis = waiting.isEmpty() ? cluster.nowMillis() : sentMillis;
@@ -195,7 +196,7 @@ public final class Answers {
                 }
             }
             // Transactions that wait for each other's memory give up only after a fifth of the timeout.
-            long memoryMillis = cluster.options().hasSmallHeap ? cluster.options().commandTimeoutMillis / 5 : 0;
+            long memoryMillis = cluster.options().smallHeapBytes > 0 ? cluster.options().commandTimeoutMillis / 5 : 0;
             if (waitedMillis >= HEALTHY_WAIT_MAX_MILLIS + memoryMillis + asked.silent * COMMIT_MILLIS
                     && isTimed
                     && isLate(asked, answer, askedMillis, waitedMillis)) {
@@ -264,14 +265,6 @@ public final class Answers {
             return cluster.failure(check + ": node " + node + " answers \"" + brief(answer) + "\" to \""
                     + brief(asked.command) + "\". Recent troubles: " + scene.harmSince(sentMillis - UNREST_MILLIS));
         }
-    }
-
-    private static int count(String text, String part) {
-        int count = 0;
-        for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
-            count++;
-        }
-        return count;
     }
 
     private static String brief(String text) {

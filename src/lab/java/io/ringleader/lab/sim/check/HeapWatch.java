@@ -135,7 +135,7 @@ public final class HeapWatch {
             Map<String, Size> now = measure();
             growing.keySet().retainAll(now.keySet());
             growing.forEach((part, sizes) -> sizes.add(now.get(part)));
-            growing.values().removeIf(sizes -> lastGrowth(sizes) < GROWTH_BYTES);
+            growing.values().removeIf(sizes -> !mayLeak(sizes));
         }
         if (!growing.isEmpty()) {
             Stream<String> largest = cluster.nodes().stream()
@@ -145,11 +145,14 @@ public final class HeapWatch {
         }
     }
 
-    /** Returns the growth that the counts do not explain. If only the counts shrink, nothing has grown. */
-    private static long lastGrowth(List<Size> sizes) {
-        Size now = sizes.get(sizes.size() - 1);
-        Size before = sizes.get(sizes.size() - 2);
-        return now.bytes - before.bytes - Math.max(0, now.counted - before.counted);
+    /** The counts rise and fall with the log, so they must explain the growth of all steps, and not of a single step. */
+    private static boolean mayLeak(List<Size> sizes) {
+        int steps = sizes.size() - 1;
+        Size now = sizes.get(steps);
+        long uncountedBytes = now.bytes - sizes.get(0).bytes - Math.max(0, now.counted - sizes.get(0).counted);
+        return now.bytes - sizes.get(steps - 1).bytes >= GROWTH_BYTES
+                && (steps < STEPS || uncountedBytes >= steps * GROWTH_BYTES)
+                && (steps < STEPS_MAX || now.bytes > now.counted);
     }
 
     /** Returns the bytes of each node and of each of its fields, with the memory that the node counts for them. */

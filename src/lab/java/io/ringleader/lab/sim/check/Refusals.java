@@ -62,7 +62,8 @@ final class Refusals {
         return !hasCaches()
                 || hasAwaitedNewNode
                 || mayLackLeader(recent)
-                || (cluster.options().hasSmallHeap && mostDurableBytes.length == 1) // a snapshot may keep all items
+                || (cluster.options().smallHeapBytes > 0
+                        && mostDurableBytes.length == 1) // a snapshot may keep all items
                 || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes;
     }
 

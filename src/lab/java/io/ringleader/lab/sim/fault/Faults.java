@@ -79,7 +79,10 @@ public final class Faults {
     public Faults(Random random, long millis, int tempo) {
         int count = pick(random, 0, 1, 1, 2, 2, 3, 3, 5, 5, 8, 16, ALL.size());
         List<Fault> kinds = new ArrayList<>(Settings.some(random, ALL, count));
-        kinds.addAll(Settings.some(random, COMMON, count == 0 ? 0 : random.nextInt(3)));
+        // Other faults would excuse the errors that a harmless fault causes, so some runs have only harmless faults.
+        List<Fault> harmless =
+                ALL.stream().filter(kind -> kind.is(Fault.Trait.HARMLESS)).toList();
+        kinds.addAll(Settings.some(random, count == 0 ? harmless : COMMON, random.nextInt(count == 0 ? 5 : 3)));
         double expected = 0;
         for (Fault kind : kinds) {
             double rarity = StrictMath.pow((double) SELDOM_MILLIS / OFTEN_MILLIS, random.nextDouble());

@@ -66,7 +66,7 @@ public final class Operators {
     private boolean overfills(RingRecord next) {
         Ring first = cluster.config().ring();
         int most = first.nodes().stream().mapToInt(first::replicaCount).max().orElseThrow();
-        return cluster.options().hasSmallHeap
+        return cluster.options().smallHeapBytes > 0
                 && next.nodeIds().stream().anyMatch(node -> next.ring().replicaCount(node) > most);
     }
 
