@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.replica.MemoryShares;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,6 +184,7 @@ public final class HeapWatch {
                 .reduce(Math.max(bytes, cluster.config().limits().snapshotLogBytes()), Math::max);
         for (Raft raft : cluster.rafts(id).values()) {
             bytes += Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
+            bytes += (raft.lastIndex() - raft.logBase().index()) * MemoryShares.INDEX_ENTRY_BYTES;
         }
         return bytes;
     }

@@ -66,21 +66,22 @@ public final class Stamps implements NodeObserver {
     }
 
     private void onAppended(int partition, Raft raft, Entry entry, long leastMillis) {
+        Position at = new Position(partition, entry.index(), entry.term());
         long index = entry.index() - 1;
         Time time = times.getOrDefault(new Position(partition, index, LogTerms.at(raft, index)), Time.NONE);
         if (PartitionTimes.hasStamp(entry)) {
             long stampMillis = Math.max(time.stampMillis, stampOf(entry));
             long leadMillis = stampMillis - trueMillis.getAsLong();
             boolean hasCommands = CommandBatch.commandCount(entry.bytes(), entry.offset()) > 0;
-            String place = " ms at " + entry + " of partition " + partition;
+
             if (leadMillis - ROUNDING_MILLIS > time.leadMillis) {
-                throw new SimulationFailure("The time jumps ahead: " + (leadMillis - time.leadMillis) + place);
+                throw new SimulationFailure("The time jumps ahead: " + (leadMillis - time.leadMillis) + " ms at " + at);
             } else if (hasCommands && leadMillis + START_MILLIS < leastMillis) {
-                throw new SimulationFailure("A leader loses time: " + (leastMillis - leadMillis) + place);
+                throw new SimulationFailure("A leader loses time: " + (leastMillis - leadMillis) + " ms at " + at);
             }
             time = new Time(stampMillis, hasCommands ? Math.min(leadMillis, time.leadMillis) : time.leadMillis);
         }
-        times.put(new Position(partition, entry.index(), entry.term()), time);
+        times.put(at, time);
     }
 
     private static long stampOf(Entry entry) {
