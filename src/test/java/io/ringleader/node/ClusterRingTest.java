@@ -414,4 +414,30 @@ class ClusterRingTest {
         return leader.followers().stream().anyMatch(follower -> Servers.nodeOf(follower.server()) == node)
                 && leader.configuration().voters().stream().noneMatch(voter -> Servers.nodeOf(voter) == node);
     }
+
+    /** Raft counts a voter as alive for an election timeout after its last answer. */
+    @Test
+    void aGroupDoesNotShrinkToVotersWhoseProcessesHaveJustEnded() {
+        int tried = 0;
+        for (int millis = 0; millis < 1_000; millis += 100) {
+            OneThreadCluster five = OneThreadCluster.running(1, options -> {
+                options.nodes = 5;
+                options.replicas = 5;
+                options.partitions = 1;
+            });
+            five.runMillis(10_000 + millis);
+            five.apply(3, 1, 2, 3, 4, 5);
+            int leader = five.leaderOf(0);
+            if (five.raft(leader).configuration().lastVoters().size() == 5) {
+                tried++;
+                five.ring().ring().replicas(0).stream()
+                        .filter(node -> node != leader)
+                        .limit(2)
+                        .forEach(five::kill);
+                five.runMillis(3_000);
+                five.set(leader, "key", "value");
+            }
+        }
+        assertThat(tried).isGreaterThan(5);
+    }
 }

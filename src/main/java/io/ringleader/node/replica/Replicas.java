@@ -228,7 +228,9 @@ public final class Replicas {
         if (next.equals(voters) && !isChanging) {
             return false;
         }
-        boolean begun = group.raft.changeVoters(new Configuration(0, next), nowNanos);
+        Configuration wanted = new Configuration(0, next);
+        boolean isSafe = next.equals(voters) || wanted.isMajority(server -> works(group.raft, server, nowNanos));
+        boolean begun = isSafe && group.raft.changeVoters(wanted, nowNanos);
         host.touch(group);
         if (begun && !isChanging) {
             log.info(
@@ -238,6 +240,15 @@ public final class Replicas {
                     nodes(next));
         }
         return begun && !isChanging;
+    }
+
+    /**
+     * Also looks at the connection, because Raft counts a voter as alive for an election timeout after its last answer.
+     * Suppose five voters shrink to three, two of which have just ended: the group would lose its majority.
+     */
+    private boolean works(Raft raft, long server, long nowNanos) {
+        boolean isLearner = !raft.configuration().names(server);
+        return host.health.isConnected(Servers.nodeOf(server)) && (isLearner || raft.storesEntries(server, nowNanos));
     }
 
     /** Whether the voters are exactly on the nodes that the ring assigns to the partition. */
