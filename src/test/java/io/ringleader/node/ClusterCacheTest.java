@@ -153,8 +153,20 @@ class ClusterCacheTest {
     }
 
     @Test
+    void aWriteThatHasWaitedForALateElectionIsNotRefused() {
+        start(3, "");
+        store(1, 150, "page:");
+        cluster.nodes().forEach(cluster::isolate);
+        cluster.runMillis(10_000);
+        cluster.heal();
+        assertThat(cluster.client(1).ask(TextClient.set("large", 0, "x".repeat(16_000))))
+                .isEqualTo("STORED");
+    }
+
+    @Test
     void aWriteDoesNotWaitForALeaderThatCanCommitNoEvictions() {
         fillDistantPartition().forEach(node -> cluster.stallDisk(node, 60_000));
+        setLargeValueInPartition0(); // a node notices a hanging disk only when it writes
         cluster.runMillis(10_000);
         assertThat(setLargeValueInPartition0()).isEqualTo(FULL);
     }

@@ -71,7 +71,7 @@ public final class Evictions implements StoreCache.Listener {
     private final Map<Integer, Underway> underway = new TreeMap<>();
     private final Map<Integer, Long> reportedSecond = new TreeMap<>();
 
-    /** For how long the prefixes have been in use. A pause of this process does not count. */
+    /** For how long this node has been able to evict. So after an outage, the other leaders get time to report. */
     private long seconds;
 
     private final AtomicLong usesBytes = new AtomicLong();
@@ -123,7 +123,7 @@ public final class Evictions implements StoreCache.Listener {
     // ---- news
 
     private boolean age() {
-        seconds++;
+        seconds += host.led().stream().anyMatch(this::canEvict) ? 1 : 0;
         look();
         return !prefixes.isEmpty();
     }
@@ -214,22 +214,31 @@ public final class Evictions implements StoreCache.Listener {
             for (int node : group.voters()) {
                 group.mostFreeBytes = Math.min(group.mostFreeBytes, mostFree.getOrDefault(node, Long.MAX_VALUE));
             }
+            // If a write is committed, its own partition can evict again, even if the partition was silent until now.
+            group.mostFreeBytes +=
+                    isSilent(group.partition) ? asReported(group.partition).cachedBytes() : 0;
             releaseWrites(group);
         }
         shortages.values().forEach(this::choose);
     }
 
+    private boolean isSilent(int partition) {
+        return seconds - reportedSecond.getOrDefault(partition, 0L) > validSeconds && !canEvict(partition);
+    }
+
     private Shortage.Partition describe(int partition) {
-        long bytes = host.shares.assumedSize(partition);
-        if (!canEvict(partition) && seconds - reportedSecond.getOrDefault(partition, 0L) > validSeconds) {
-            return new Shortage.Partition(partition, false, bytes, bytes, 0);
-        }
+        Shortage.Partition reported = asReported(partition);
+        long bytes = reported.bytes();
+        return isSilent(partition) ? new Shortage.Partition(partition, false, bytes, bytes, 0) : reported;
+    }
+
+    private Shortage.Partition asReported(int partition) {
         Usage usage = ofLeaders.getOrDefault(partition, own.get(partition));
         Underway entry = underway.get(partition);
         return new Shortage.Partition(
                 partition,
                 leads(partition),
-                bytes - (entry == null ? 0 : entry.itemBytes),
+                host.shares.assumedSize(partition) - (entry == null ? 0 : entry.itemBytes),
                 usage == null ? CachedItems.UNKNOWN : usage.durableBytes(),
                 usage == null ? 0 : usage.wantedBytes());
     }
