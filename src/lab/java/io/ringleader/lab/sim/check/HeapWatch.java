@@ -58,7 +58,7 @@ public final class HeapWatch {
     /** From now on, requires that no budget of a node exceeds its limit. A process may end before the cluster rests. */
     public void keepBudgets() {
         for (int node : cluster.nodes()) {
-            String exceeded = cluster.isUp(node) ? cluster.node(node).ledger().exceeded() + exceededByStores(node) : "";
+            String exceeded = cluster.isUp(node) ? exceeded(node) : "";
             if (!exceeded.isEmpty()) {
                 throw cluster.failure("A budget is exceeded: node " + node + " has " + exceeded);
             }
@@ -66,17 +66,18 @@ public final class HeapWatch {
         cluster.world().after(BUDGETS_MILLIS, this::keepBudgets);
     }
 
-    /** Checks the rows of docs/configuration.md that are no budgets. The entries under way may exceed these limits. */
-    private String exceededByStores(int node) {
+    /** Checks the limits in docs/configuration.md. Entries under way may exceed the limits that are no budgets. */
+    private String exceeded(int node) {
         Limits limits = cluster.config().limits();
         StoreHost.Memory memory = cluster.node(node).storeHost.facts().memory();
-        mostStoredBytes = Math.max(mostStoredBytes, cluster.node(node).storedBytes());
+        long storedBytes = cluster.node(node).storedBytes();
+        mostStoredBytes = Math.max(mostStoredBytes, storedBytes);
         long eachBytes = Marks.size("bytes of prepared transactions", 2 << 10, 256 << 10) + limits.batchMaxBytes();
         long preparedMaxBytes = mostStoredBytes / 16 + cluster.config().partitions() * eachBytes;
-        long keptMaxBytes =
-                limits.itemHeapBytes() * 9 / 8 - cluster.node(node).storedBytes() + 4 * limits.uncommittedMaxBytes();
+        long keptMaxBytes = limits.itemHeapBytes() * 9 / 8 - storedBytes + 4 * limits.uncommittedMaxBytes();
         boolean keepsTooMuch = limits.itemHeapBytes() > 0 && memory.keptBytes() > keptMaxBytes;
-        return keepsTooMuch || memory.preparedBytes() > preparedMaxBytes ? memory.toString() : "";
+        String budgets = cluster.node(node).ledger().exceeded();
+        return keepsTooMuch || memory.preparedBytes() > preparedMaxBytes ? memory.toString() : budgets;
     }
 
     /** From now on, measures each node again and again, more often while much data moves. */
@@ -150,7 +151,8 @@ public final class HeapWatch {
     private static boolean mayLeak(List<Size> sizes) {
         int steps = sizes.size() - 1;
         Size now = sizes.get(steps);
-        long uncountedBytes = now.bytes - sizes.get(0).bytes - Math.max(0, now.counted - sizes.get(0).counted);
+        long leastCounted = sizes.stream().mapToLong(Size::counted).min().orElseThrow();
+        long uncountedBytes = now.bytes - sizes.get(0).bytes - (now.counted - leastCounted);
         return now.bytes - sizes.get(steps - 1).bytes >= GROWTH_BYTES
                 && (steps < STEPS || uncountedBytes >= steps * GROWTH_BYTES)
                 && (steps < STEPS_MAX || now.bytes > now.counted);
