@@ -93,12 +93,14 @@ class OneMachineTest {
         String others = key(cluster, replicas -> replicas.contains(1) && replicas.contains(5) && !replicas.contains(2));
         cluster.stallDisk(2, 60_000);
         TextClient client = cluster.client(1);
+        // The other client begins later, so the first write waits for a whole period of collecting.
+        assertThat(cluster.millisOfSet(client, stalled, "v")).isGreaterThanOrEqualTo(5);
         keepSetting(cluster.client(1), others);
         int slow = 0;
         for (int i = 0; i < 500; i++) {
             slow += cluster.millisOfSet(client, stalled, "v") >= SLOW_MILLIS ? 1 : 0;
         }
-        assertThat(slow).isBetween(1, 16);
+        assertThat(slow).isLessThanOrEqualTo(15);
     }
 
     private static void keepSetting(TextClient client, String key) {

@@ -167,7 +167,7 @@ class MemorySharesTest {
         assertThat(shares.fittingBytes()).isEqualTo(MUCH / 2);
     }
 
-    /** A value of 1 MiB takes 2 MiB, and so does its old version while a snapshot is written. */
+    /** A value of 1 MiB takes 2 MiB. While a snapshot is written, its old version may take another 2 MiB. */
     @Test
     void aNodeReservesHeapForTheOldVersionsOfLargeValues() {
         Ring ring = Ring.build(List.of(1, 2, 3), 1, 3, 16, 1.25);
