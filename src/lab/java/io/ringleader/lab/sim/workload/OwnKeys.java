@@ -116,15 +116,16 @@ final class OwnKeys extends PausingClients<SimCluster> {
         return troubles.stream()
                 .filter(pause -> pause.hit.fault() == NodeFaults.PAUSED
                         && pause.hit.node() == write.node
-                        && pause.endedMillis() > write.nowMillis
-                        && pause.endedMillis() - pause.beganMillis >= longMillis)
+                        && pause.endedMillis() > write.nowMillis)
                 .anyMatch(pause -> {
                     boolean isUnread = pause.beganMillis + IN_FLIGHT_MILLIS < write.sentMillis;
-                    return (isUnread || cluster.options().loopThreads > 1)
+                    return pause.endedMillis() - pause.beganMillis >= (isUnread ? patienceMillis() : longMillis)
+                            && (isUnread || cluster.options().loopThreads > 1)
                             && troubles.stream()
                                     .filter(each ->
                                             !isUnread || each.nodes.isEmpty() || each.nodes.contains(write.node))
-                                    .allMatch(each -> each.hit == pause.hit);
+                                    .allMatch(each ->
+                                            each.hit.fault() == NodeFaults.PAUSED && each.hit.node() == write.node);
                 });
     }
 }
