@@ -149,7 +149,7 @@ class DiskFaultsTest {
         write(follower, 5);
         cluster.mayFail(leader);
         int[] failures = new int[1];
-        cluster.disk(leader).failSyncs(path -> path.endsWith(".log") && failures[0]++ == 0);
+        cluster.disk(leader).faults().failSyncs(path -> path.endsWith(".log") && failures[0]++ == 0);
         write(follower, 5, 6);
         cluster.runMillis(500);
         assertThat(cluster.isUp(leader)).isFalse();
@@ -168,7 +168,7 @@ class DiskFaultsTest {
     void aSnapshotThatCannotBeWrittenStopsTheNode() {
         start(46);
         cluster.mayFail(leader);
-        cluster.disk(leader).failSyncs(path -> path.contains(".snap"));
+        cluster.disk(leader).faults().failSyncs(path -> path.contains(".snap"));
         write(follower, 60);
         cluster.runMillis(500);
         assertThat(cluster.isUp(leader)).isFalse();

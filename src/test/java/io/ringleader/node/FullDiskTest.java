@@ -36,7 +36,7 @@ class FullDiskTest {
 
     private static void fill(OneThreadCluster cluster, int... nodes) {
         for (int node : nodes) {
-            cluster.disk(node).setCapacityBytes(cluster.disk(node).usedBytes());
+            cluster.disk(node).faults().setCapacityBytes(cluster.disk(node).usedBytes());
         }
     }
 
@@ -67,7 +67,7 @@ class FullDiskTest {
         int full = cluster.leaderOf(0);
         fill(cluster, full);
         writeUntilItLeadsNothing(cluster, full, 0);
-        cluster.disk(full).setCapacityBytes(Long.MAX_VALUE);
+        cluster.disk(full).faults().setCapacityBytes(Long.MAX_VALUE);
         cluster.runUntil(() -> !cluster.ledBy(full).isEmpty(), 20_000, "node " + full + " leads again");
         cluster.awaitEqualReplicas();
     }
@@ -92,10 +92,10 @@ class FullDiskTest {
             }
         }
         assertThat(terms(cluster)).as("no elections").isEqualTo(terms);
-        cluster.disk(2).setCapacityBytes(Long.MAX_VALUE);
+        cluster.disk(2).faults().setCapacityBytes(Long.MAX_VALUE);
         cluster.runMillis(2_500);
         assertThat(client.ask(TextClient.set(kept, 0, "new"))).isEqualTo(OK);
-        cluster.disk(1).setCapacityBytes(Long.MAX_VALUE);
+        cluster.disk(1).faults().setCapacityBytes(Long.MAX_VALUE);
         cluster.awaitEqualReplicas();
     }
 

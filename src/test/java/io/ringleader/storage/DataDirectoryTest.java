@@ -112,7 +112,7 @@ class DataDirectoryTest {
         for (int change = 1; !written; change++) {
             MemoryDisk disk = new MemoryDisk(change);
             old.write(disk, "identity");
-            disk.setCapacityBytes(disk.usedBytes());
+            disk.faults().setCapacityBytes(disk.usedBytes());
             disk.losePowerAfter(change);
             written = !losesPower(() -> next.write(disk, "identity"));
             disk.powerLoss();
@@ -127,7 +127,7 @@ class DataDirectoryTest {
         String cluster = "\u96c6".repeat(200);
         Identity old = new Identity(cluster, 1, 10);
         old.write(disk, "identity");
-        disk.setCapacityBytes(disk.usedBytes());
+        disk.faults().setCapacityBytes(disk.usedBytes());
         assertThatThrownBy(() -> new Identity(cluster, 1, 11).write(disk, "identity"))
                 .isInstanceOf(DiskFullException.class);
         assertThat(Identity.read(disk, "identity")).contains(old);

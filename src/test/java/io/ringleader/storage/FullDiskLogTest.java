@@ -116,9 +116,9 @@ class FullDiskLogTest {
             WriteAheadLog log = withASpareOnAFullDisk(failing);
             persist(log, 1, new SnapshotPoint(2, 1));
             log.append(1, new Entry(3, 1, EntryType.COMMANDS, new byte[40_000]));
-            failing.failSyncs("wal.newest"::equals);
+            failing.faults().failSyncs("wal.newest"::equals);
             assertThatThrownBy(log::sync).hasMessageContaining("has to stop");
-            failing.failSyncs(path -> false);
+            failing.faults().failSyncs(path -> false);
             failing.killProcess();
             assertThat(open(failing).log().deleteObsoleteSegments()).isPositive();
             failing.powerLoss();
@@ -131,7 +131,7 @@ class FullDiskLogTest {
         WriteAheadLog log = restarted(disk, 1 << 20);
         persist(log, 1, new Entry(2, 1, EntryType.COMMANDS, new byte[40_000]));
         log.prepareSpare(OPTIONS.segmentBytes());
-        disk.setCapacityBytes(0);
+        disk.faults().setCapacityBytes(0);
         return log;
     }
 
@@ -151,7 +151,7 @@ class FullDiskLogTest {
     /** Cuts the power, and opens the log again on a disk with this much free room. */
     private static WriteAheadLog restarted(MemoryDisk disk, long freeBytes) throws IOException {
         disk.powerLoss();
-        disk.setCapacityBytes(disk.usedBytes() + freeBytes);
+        disk.faults().setCapacityBytes(disk.usedBytes() + freeBytes);
         return open(disk).log();
     }
 

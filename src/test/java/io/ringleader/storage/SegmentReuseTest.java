@@ -94,7 +94,7 @@ class SegmentReuseTest {
         log.sync();
         log.deleteObsoleteSegments();
         assertThat(disk.list("wal")).anyMatch(name -> name.endsWith(".log.tmp"));
-        memory.setCapacityBytes(6 * SEGMENT_BYTES);
+        memory.faults().setCapacityBytes(6 * SEGMENT_BYTES);
         log.deleteObsoleteSegments();
         assertThat(disk.list("wal")).noneMatch(name -> name.endsWith(".log.tmp"));
     }

@@ -182,12 +182,12 @@ class SnapshotFilesTest {
     @Test
     void aFailedFsyncMeansNoSnapshot() throws IOException {
         write(files, OLD, payload(1000));
-        disk.failSyncs(path -> path.endsWith(".tmp"));
+        disk.faults().failSyncs(path -> path.endsWith(".tmp"));
         SnapshotWriter writer = files.create(NEW, VOTERS);
         writer.write(payload(5000), 0, 5000);
         assertThatThrownBy(writer::commit).isInstanceOf(IOException.class);
         writer.abort();
-        disk.failSyncs(path -> false);
+        disk.faults().failSyncs(path -> false);
         assertThat(files.recover()).containsExactly(OLD);
     }
 

@@ -99,14 +99,14 @@ class WriteAheadLogCrashTest {
         try {
             for (int step = 0; step < 200; step++) {
                 if (step == failAt) {
-                    disk.failSyncs(path -> true);
+                    disk.faults().failSyncs(path -> true);
                 }
                 history.step(log);
             }
         } catch (IOException expected) {
             assertThatThrownBy(log::sync).hasMessageContaining("is not used any more");
         }
-        disk.failSyncs(path -> false);
+        disk.faults().failSyncs(path -> false);
         disk.killProcess();
         Map<Integer, PersistentState> found = open(disk, seed + 3).groups();
         assertThat(history.possible()).contains(found);

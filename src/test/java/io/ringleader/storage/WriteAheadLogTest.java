@@ -179,9 +179,9 @@ class WriteAheadLogTest {
         WriteAheadLog log = withReplicas(1);
         appendAndSync(log, 1, "1@1");
         append(log, 1, "2@1");
-        disk.failSyncs(path -> true);
+        disk.faults().failSyncs(path -> true);
         assertThatThrownBy(log::sync).hasMessageContaining("has to stop");
-        disk.failSyncs(path -> false);
+        disk.faults().failSyncs(path -> false);
         assertThatThrownBy(log::sync).hasMessageContaining("is not used any more");
         assertThatThrownBy(log::deleteObsoleteSegments).hasMessageContaining("is not used any more");
         assertThatThrownBy(() -> append(log, 1, "3@1")).isInstanceOf(IllegalStateException.class);
@@ -192,7 +192,7 @@ class WriteAheadLogTest {
     void theBufferIsWrittenOnceAFullDiskHasRoom() throws IOException {
         WriteAheadLog log = withReplicas(1);
         appendAndSync(log, 1, "1@1");
-        disk.setCapacityBytes(log.totalBytes() + 1000);
+        disk.faults().setCapacityBytes(log.totalBytes() + 1000);
         log.append(1, new Entry(2, 1, EntryType.COMMANDS, new byte[6000]));
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThatThrownBy(log::sync).isInstanceOf(DiskFullException.class);
@@ -201,7 +201,7 @@ class WriteAheadLogTest {
         assertThat(disk.paths())
                 .as("nothing is left of the attempts")
                 .containsExactly("wal.newest", "wal/0000000000000001.log");
-        disk.setCapacityBytes(Long.MAX_VALUE);
+        disk.faults().setCapacityBytes(Long.MAX_VALUE);
         log.sync();
         assertThat(restarted().groups().get(1).entries()).hasSize(5);
     }
@@ -209,13 +209,13 @@ class WriteAheadLogTest {
     @Test
     void aFullDiskWhenASegmentBeginsIsNotFinal() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        disk.setCapacityBytes(8 * 1024 + 50);
+        disk.faults().setCapacityBytes(8 * 1024 + 50);
         append(log, 1, "1@1");
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThatThrownBy(log::sync).isInstanceOf(DiskFullException.class);
         }
         assertThat(disk.exists("wal.newest")).isFalse();
-        disk.setCapacityBytes(8 * 1024 + 1000);
+        disk.faults().setCapacityBytes(8 * 1024 + 1000);
         log.sync();
         assertThat(restarted().groups().get(1).entries()).hasSize(1);
     }
@@ -223,7 +223,7 @@ class WriteAheadLogTest {
     @Test
     void aSegmentIsNotFilledIfTheDiskHasTooLittleRoom() throws IOException {
         WriteAheadLog log = withReplicas(1);
-        disk.setCapacityBytes(8 * 1024 - 1);
+        disk.faults().setCapacityBytes(8 * 1024 - 1);
         disk.faults().failWrites(access -> true);
         assertThatThrownBy(log::sync).as("nothing is written").isInstanceOf(DiskFullException.class);
     }
@@ -256,10 +256,10 @@ class WriteAheadLogTest {
             log.prepareSpare(1000);
         }
         assertThat(disk.content("wal/spare.tmp")).hasSize(8 * 1024);
-        disk.setCapacityBytes(2 * 8 * 1024 + 1000);
+        disk.faults().setCapacityBytes(2 * 8 * 1024 + 1000);
         persist(log, 1, new Entry(2, 1, EntryType.COMMANDS, new byte[3000]));
         assertThat(disk.paths()).containsExactly("wal.newest", "wal/0000000000000001.log", "wal/0000000000000002.log");
-        disk.setCapacityBytes(1);
+        disk.faults().setCapacityBytes(1);
         log.prepareSpare(1000);
         appendAndSync(log, 1, "3@1");
         assertThat(restarted().groups().get(1).entries()).hasSize(3);

@@ -135,16 +135,6 @@ public final class MemoryDisk implements Disk {
         return syncs * syncNanos + readBytes * readNanosPerByte + writtenBytes * writeNanosPerByte;
     }
 
-    /** See {@link DiskFaults#failSyncs}. */
-    public void failSyncs(Predicate<String> paths) {
-        faults.failSyncs(paths);
-    }
-
-    /** See {@link DiskFaults#setCapacityBytes}. */
-    public void setCapacityBytes(long bytes) {
-        faults.setCapacityBytes(bytes);
-    }
-
     public void flipBit(String path, long offset, int bit) {
         byte[] one = {content(path, offset, 1)[0]};
         one[0] ^= (byte) (1 << bit);

@@ -101,10 +101,10 @@ class MemoryDiskTest {
     @Test
     void theSyncAfterAFailedOneWritesNothing() throws IOException {
         DiskFile file = disk.open(FILE);
-        disk.failSyncs(FILE::equals);
+        disk.faults().failSyncs(FILE::equals);
         file.write(0, filled(8 * SECTOR, 9));
         assertFails(file::sync, IOException.class, FILE);
-        disk.failSyncs(path -> false);
+        disk.faults().failSyncs(path -> false);
         file.sync();
         assertThat(disk.content(FILE)).as("what is read is new").containsOnly(9);
         disk.powerLoss();

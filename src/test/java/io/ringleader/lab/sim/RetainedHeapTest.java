@@ -30,7 +30,7 @@ class RetainedHeapTest {
     void theHeapOfANodeDoesNotContainTheSimulator() {
         SimCluster cluster = new SimCluster(1, new ClusterOptions()).start().awaitLeaders();
         long before = cluster.heap(1).bytes();
-        cluster.disk(2).setCapacityBytes(0);
+        cluster.disk(2).faults().setCapacityBytes(0);
         byte[] large = new byte[10 << 20];
         cluster.world().after(1, () -> large[0]++);
         assertThat(cluster.heap(1).bytes()).isEqualTo(before);

@@ -109,7 +109,7 @@ class LogWriterTest {
 
     @Test
     void waitingRecordsAreWrittenOnceAFullDiskHasRoom() throws IOException {
-        disk.setCapacityBytes(0);
+        disk.faults().setCapacityBytes(0);
         for (int i = 0; i < 10; i++) {
             append(entry(20_000));
             world.runMillis(100);
@@ -120,7 +120,7 @@ class LogWriterTest {
                 .isLessThan(events.indexOf("waits"));
         world.runMillis(5_000);
         assertThat(events).endsWith("waits");
-        disk.setCapacityBytes(Long.MAX_VALUE);
+        disk.faults().setCapacityBytes(Long.MAX_VALUE);
         world.runMillis(600);
         assertThat(events.subList(events.indexOf("waits"), events.size()))
                 .contains("durable 11")
@@ -130,14 +130,14 @@ class LogWriterTest {
 
     @Test
     void aDiskIsNotFullWhileTheLogCanDeleteEntriesOfLaggingFollowers() {
-        disk.setCapacityBytes(150_000); // no room for a spare segment
+        disk.faults().setCapacityBytes(150_000); // no room for a spare segment
         write(entry(20_000), entry(20_000), entry(20_000));
         write(entry(26_000));
         loop.execute(() ->
                 writer.append(nextToken++, List.of(new LogWriter.Append(3, List.of(new SnapshotPoint(4, 1)), 0))));
         world.runMillis(1);
         assertThat(segments()).as("the snapshot contains all their entries").isEqualTo(2);
-        disk.setCapacityBytes(200 << 10);
+        disk.faults().setCapacityBytes(200 << 10);
         write(entry(3_000));
         assertThat(segments()).isEqualTo(1);
         loop.execute(writer::look);
@@ -155,10 +155,10 @@ class LogWriterTest {
     void aFailedSyncIsFinal() {
         List<Throwable> failures = new ArrayList<>();
         process.onLoopFailure((name, cause) -> failures.add(cause));
-        disk.failSyncs(path -> true);
+        disk.faults().failSyncs(path -> true);
         write(entry(10));
         assertThat(failures).singleElement().isInstanceOf(UncheckedIOException.class);
-        disk.failSyncs(path -> false);
+        disk.faults().failSyncs(path -> false);
         loop.execute(() -> assertThatThrownBy(() ->
                         writer.append(9, List.of(new LogWriter.Append(3, List.of(entry(10)), Long.MAX_VALUE))))
                 .hasMessageContaining("failed"));

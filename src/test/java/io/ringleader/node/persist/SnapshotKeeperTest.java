@@ -159,10 +159,10 @@ class SnapshotKeeperTest {
     void aReceiverWithAFullDiskStartsTheTransferAgain() {
         writeSource();
         target.receive(3, chunk(0));
-        disk.setCapacityBytes(CHUNK_BYTES);
+        disk.faults().setCapacityBytes(CHUNK_BYTES);
         assertThat(target.receive(3, chunk(CHUNK_BYTES))).isEmpty();
         assertThat(files()).isEmpty();
-        disk.setCapacityBytes(Long.MAX_VALUE);
+        disk.faults().setCapacityBytes(Long.MAX_VALUE);
         assertThat(target.receive(3, chunk(CHUNK_BYTES)).orElseThrow().nextOffset())
                 .isZero();
         receiveFrom(0);

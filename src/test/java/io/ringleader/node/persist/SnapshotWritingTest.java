@@ -88,7 +88,7 @@ class SnapshotWritingTest {
     @Test
     void anUnfinishedSnapshotGivesItsRoomBack() {
         begin();
-        disk.setCapacityBytes(disk.usedBytes());
+        disk.faults().setCapacityBytes(disk.usedBytes());
         assertThat(keeper.writePiece(snapshot)).isEmpty();
         assertThat(files()).isEmpty();
     }

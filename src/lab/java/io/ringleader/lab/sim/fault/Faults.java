@@ -50,6 +50,7 @@ public final class Faults {
             LinkFaults.CUT,
             LinkFaults.ONE_WAY_CUT,
             StorageFaults.HANGING,
+            StorageFaults.FULL,
             RingChanges.NODES_ADDED);
 
     private record Planned(Fault fault, long meanMillis) {
@@ -82,7 +83,7 @@ public final class Faults {
         // Other faults would excuse the errors that a harmless fault causes, so some runs have only harmless faults.
         List<Fault> harmless =
                 ALL.stream().filter(kind -> kind.is(Fault.Trait.HARMLESS)).toList();
-        kinds.addAll(Settings.some(random, count == 0 ? harmless : COMMON, random.nextInt(count == 0 ? 5 : 3)));
+        kinds.addAll(Settings.some(random, count == 0 ? harmless : COMMON, random.nextInt(count == 0 ? 5 : 4)));
         double expected = 0;
         for (Fault kind : kinds) {
             double rarity = StrictMath.pow((double) SELDOM_MILLIS / OFTEN_MILLIS, random.nextDouble());

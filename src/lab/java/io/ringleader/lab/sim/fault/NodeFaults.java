@@ -39,8 +39,7 @@ public final class NodeFaults {
             Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange),
             Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL)
                     .onlyIf(hit -> !hit.others().isEmpty() && hit.cluster().leaderOf(hit.partition()) != 0),
-            Fault.ofProcess(
-                    "snapshot now", hit -> hit.cluster().node(hit.node()).takeSnapshot(hit.partition()), HARMLESS),
+            Fault.ofProcess("snapshot now", NodeFaults::takeSnapshots, HARMLESS),
             Fault.ofProcess(
                     "replicas compared", hit -> hit.cluster().node(hit.node()).compareReplicas(), HARMLESS),
             Fault.ofProcess("second process with the same id", NodeFaults::startTwin, HARMLESS, ALONE, GLOBAL)
@@ -67,6 +66,10 @@ public final class NodeFaults {
     private static void restartSlowly(Hit hit) {
         restart(hit);
         stall(hit, pick(hit.random(), "read", "read", "store"));
+    }
+
+    private static void takeSnapshots(Hit hit) {
+        hit.cluster().rafts(hit.node()).keySet().forEach(hit.cluster().node(hit.node())::takeSnapshot);
     }
 
     private static void stall(Hit hit, String loop) {

@@ -13,11 +13,12 @@ final class StorageFaults {
     /** Tasks that need the disk must wait, and all other work of the node must continue. */
     static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang);
 
+    static final Fault FULL = Fault.of("full disk", StorageFaults::fill);
     static final List<Fault> ALL = List.of(
             HANGING,
             Fault.of("slow syncs", StorageFaults::slowSyncs),
             Fault.of("disk with delays", StorageFaults::delay),
-            Fault.of("full disk", StorageFaults::fill),
+            FULL,
             Fault.of("no file descriptors", StorageFaults::useUpDescriptors),
             Fault.of("failed sync", StorageFaults::failSync),
             Fault.of("failed read", StorageFaults::failRead),
@@ -55,8 +56,8 @@ final class StorageFaults {
     }
 
     private static void fill(Hit hit) {
-        hit.disk().setCapacityBytes(0);
-        hit.lasts("disk full", () -> hit.disk().setCapacityBytes(Long.MAX_VALUE));
+        hit.disk().faults().setCapacityBytes(0);
+        hit.lasts("disk full", () -> hit.disk().faults().setCapacityBytes(Long.MAX_VALUE));
     }
 
     private static void useUpDescriptors(Hit hit) {
@@ -70,7 +71,7 @@ final class StorageFaults {
      */
     private static void failSync(Hit hit) {
         String where = pick(hit.random(), "snapshots", "wal", "wal", "");
-        hit.disk().failSyncs(DiskFaults.once(path -> path.startsWith(where)));
+        hit.disk().faults().failSyncs(DiskFaults.once(path -> path.startsWith(where)));
         awaitsAccess(hit, "a failed sync of " + where);
     }
 

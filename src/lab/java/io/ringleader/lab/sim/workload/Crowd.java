@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Hit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,6 +32,8 @@ public final class Crowd extends PausingClients<SimCluster> {
     private static final int ITEM_BYTES = 100;
     private static final int FILLING_KEYS_MAX = 4_000;
     private static final long EXPIRED_MILLIS = 15_000;
+    /** With the connections of more backups, nodes could have too many clients. */
+    private static final int BACKUPS_MAX = 4;
 
     /**
      * How the clients behave.
@@ -60,11 +63,13 @@ public final class Crowd extends PausingClients<SimCluster> {
                     6, pick(random, 1, 2, 24, 96), pick(random, 1, 230), 15, 40, 0, false, Long.MAX_VALUE, acts);
         }
 
-        /** Draws clients that take as much as they can get. */
+        /** Draws clients that take as much as they can get. Most crowds that fill the memory also overwrite it. */
         public static Habits greedy(Random random, int itemMaxBytes, int fillPercent, long trafficBytes) {
             int valueBytes = fillPercent > 0 && trafficBytes > 16 << 20
                     ? Math.min(itemMaxBytes, pick(random, 30_000, 100_000, 300_000, 1_000_000, itemMaxBytes))
                     : Settings.nearBoundary(random, pick(random, 100, itemMaxBytes, itemMaxBytes));
+            List<Act> acts = acts(random);
+            acts.addAll(Collections.nCopies(fillPercent > 0 ? pick(random, 0, 1, 4) * acts.size() : 0, Act.SET));
             return new Habits(
                     pick(random, 2, 6, 30, 30, 250),
                     pick(random, 2, 4, 30, 200),
@@ -74,7 +79,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     fillPercent,
                     random.nextInt(fillPercent > 0 ? 2 : 3) == 0,
                     trafficBytes,
-                    acts(random));
+                    acts);
         }
 
         private static List<Act> acts(Random random) {
@@ -88,6 +93,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private final Habits habits;
     private final String prefix;
     private final List<String> keys = new ArrayList<>();
+    private final List<TextClient> rude = new ArrayList<>();
     /** If this is not 0, all clients use this node while it is up. */
     private final int home;
     /** Whether all sets have a short time to live, so that other commands often meet items that are due. */
@@ -95,6 +101,7 @@ public final class Crowd extends PausingClients<SimCluster> {
 
     private long trafficBytes;
     private int churned;
+    private int backups;
     private boolean isEmptied;
 
     public Crowd(SimCluster cluster, Random random, String name, Habits habits) {
@@ -142,7 +149,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     cluster.nodes().contains(home) && cluster.isUp(home) ? home : cluster.anyNode(random));
         }
         TextClient asking = clients[client];
-        if (isRude(client) && oneIn(3)) { // so the clients become rude at different times
+        if (habits.isRude && client % 3 == 1 && oneIn(3)) { // so the clients become rude at different times
             beRude(asking);
             retire();
             return;
@@ -165,10 +172,6 @@ public final class Crowd extends PausingClients<SimCluster> {
         }
     }
 
-    private boolean isRude(int client) {
-        return habits.isRude && client % 3 == 1;
-    }
-
     private void blunder(int client, String text) {
         trafficBytes -= text.length() + habits.valueBytes;
         TextClient careless = cluster.clientHost().unjudgedClient(cluster.anyNode(random), !oneIn(4));
@@ -184,27 +187,42 @@ public final class Crowd extends PausingClients<SimCluster> {
      * Leaves a transaction open, or asks for much and reads nothing: many values, a backup, or the list of all keys.
      */
     private void beRude(TextClient client) {
+        rude.add(client);
         if (oneIn(3)) {
             Stream.of(conversation().split(THEN)).forEach(command -> client.send(command, answer -> {}));
             return;
         }
-        int holder = 1 + random.nextInt(1_000);
-        String backup = "backup " + random.nextInt(cluster.config().partitions()) + " " + holder
-                + pick(random, " cas", " keys");
+        if (oneIn(2) && backups++ < BACKUPS_MAX) {
+            int holder = 1 + random.nextInt(1_000);
+            client.send("backup hold " + holder + " 300", answer -> hangBackup(holder));
+            return;
+        }
         String command = pick(
                 random,
                 Act.GET_SEVERAL.command.apply(this),
                 Act.GET_AND_TOUCH.command.apply(this),
-                backup,
-                backup,
                 "lru_crawler metadump all",
                 "watch fetchers mutations",
                 "watch raft",
                 "config get cluster");
-        client.send(command.equals(backup) ? "backup hold " + holder + " 300" : "version", answer -> {
+        askWithoutReading(client, (command + "\r\n").repeat(command.startsWith("g") ? 4 : 1));
+    }
+
+    /** Asks for all partitions at once, as the real command does. */
+    private void hangBackup(int holder) {
+        int node = cluster.anyNode(random);
+        for (int partition = 0; partition < cluster.config().partitions() && !isStopped(); partition++) {
+            String command = "backup " + partition + " " + holder + pick(random, " cas", " cas", " keys");
+            askWithoutReading(cluster.client(node), command + "\r\n");
+        }
+    }
+
+    private void askWithoutReading(TextClient client, String commands) {
+        rude.add(client);
+        client.send("version", answer -> {
             if (!client.isClosed()) {
                 client.setReading(false);
-                client.sendOnly((command + "\r\n").repeat(command.startsWith("g") ? 4 : 1));
+                client.sendOnly(commands);
             }
         });
     }
@@ -212,11 +230,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     @Override
     public void stop() {
         super.stop();
-        for (int client = 0; client < clients.length; client++) {
-            if (clients[client] != null && isRude(client)) {
-                clients[client].close();
-            }
-        }
+        rude.forEach(TextClient::close);
     }
 
     // ---- parts of commands
