@@ -81,9 +81,6 @@ final class Tracing {
     // ---- nodes and links
 
     void life(int node, Phase phase, String detail) {
-        if (!isOn()) {
-            return;
-        }
         forgetLater(event -> event instanceof TraceEvent.Life resume && resume.node() == node);
         record(new TraceEvent.Life(nowNanos(), node, phase, detail));
         if (phase != Phase.START) {
@@ -92,9 +89,6 @@ final class Tracing {
     }
 
     void paused(int node, long nanos) {
-        if (!isOn()) {
-            return;
-        }
         forgetLater(event -> event instanceof TraceEvent.Life resume && resume.node() == node);
         if (nanos > 0) {
             record(new TraceEvent.Life(nowNanos(), node, Phase.PAUSE, "for " + nanos / 1_000_000 + " ms"));
@@ -103,15 +97,11 @@ final class Tracing {
     }
 
     void clockSkewed(int node, long millis) {
-        if (isOn()) {
-            record(new TraceEvent.ClockSkewed(nowNanos(), node, millis, ""));
-        }
+        record(new TraceEvent.ClockSkewed(nowNanos(), node, millis, ""));
     }
 
     void diskFault(int node, String fault) {
-        if (isOn()) {
-            record(new TraceEvent.DiskFault(nowNanos(), node, fault));
-        }
+        record(new TraceEvent.DiskFault(nowNanos(), node, fault));
     }
 
     private void linkChanged(String fromHost, String toHost, LinkState state, long untilNanos) {
@@ -134,14 +124,12 @@ final class Tracing {
     }
 
     void note(String text) {
-        if (isOn()) {
-            record(new TraceEvent.Note(nowNanos(), 0, text));
-        }
+        record(new TraceEvent.Note(nowNanos(), 0, text));
     }
 
     /** Records the first failure, and ignores later ones. */
     void failed(String what) {
-        if (isOn() && !failed) {
+        if (!failed) {
             failed = true;
             record(new TraceEvent.Failed(nowNanos(), what));
         }

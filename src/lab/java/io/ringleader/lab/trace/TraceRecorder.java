@@ -1,8 +1,8 @@
 package io.ringleader.lab.trace;
 
 /**
- * Receives the events of a simulated run. The caller asks {@link #isOn} before it creates an event. So a run without a
- * trace creates no events.
+ * Receives the events of a simulated run. For frequent events, the caller first asks {@link #isOn}, so that a run
+ * without a trace does not create them.
  */
 public interface TraceRecorder {
     /** A recorder that ignores all events. */
