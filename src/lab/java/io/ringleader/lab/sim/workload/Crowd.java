@@ -102,7 +102,6 @@ public final class Crowd extends PausingClients<SimCluster> {
     private long trafficBytes;
     private int churned;
     private int backups;
-    private boolean isEmptied;
 
     public Crowd(SimCluster cluster, Random random, String name, Habits habits) {
         super(cluster, random, habits.clients);
@@ -191,8 +190,7 @@ public final class Crowd extends PausingClients<SimCluster> {
         if (oneIn(3)) {
             Stream.of(conversation().split(THEN)).forEach(command -> client.send(command, answer -> {}));
             return;
-        }
-        if (oneIn(2) && backups++ < BACKUPS_MAX) {
+        } else if (oneIn(2) && backups++ < BACKUPS_MAX) {
             int holder = 1 + random.nextInt(1_000);
             client.send("backup hold " + holder + " 300", answer -> hangBackup(holder));
             return;
@@ -343,10 +341,12 @@ public final class Crowd extends PausingClients<SimCluster> {
     /** Lets the items that have filled the memory expire. They must make room although no client touches them again. */
     @Override
     public void verify(int node) {
-        if (habits.fillPercent == 0 || isEmptied) {
+        if (node != cluster.nodes().get(0)) {
+            return;
+        } else if (habits.fillPercent == 0) {
+            sendForAll(node, "touch %s 0"); // otherwise these items could expire while the next crowd measures
             return;
         }
-        isEmptied = true;
         Map<String, Integer> touched = sendForAll(node, "touch %s 1");
         cluster.runMillis(EXPIRED_MILLIS);
         long before = storedBytes();
