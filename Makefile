@@ -115,16 +115,15 @@ test: ## Build, run the main tests, and check the format: five minutes
 # and with the collector and page size that need the least processor time.
 test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
 	@$(MVN) -DskipTests package
-	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=-XX:+UseParallelGC -XX:+UseTransparentHugePages" surefire:test & \
+	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=-XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages" surefire:test & \
 		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real'
 
 format: ## Format the sources
 	$(MVN) spotless:apply
 
 MINUTES ?= 10
-# The collector of bin/ringleader keeps pauses short, which a simulation does not need.
 soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
-	@java -XX:+UseParallelGC -XX:MaxRAMPercentage=50 -jar $(JAR) simulate --minutes $(MINUTES)
+	@java @src/lab/simulator.options -jar $(JAR) simulate --minutes $(MINUTES)
 
 sim-coverage: build ## Show which branches and marks of the product random seeds do not reach (MINUTES=10)
 	@src/lab/bin/sim-coverage.sh $(MINUTES) $(ARGS)

@@ -15,7 +15,7 @@ for artifact in "agent:$version:jar:runtime" "cli:$version:jar:nodeps"; do
 done
 
 status=0
-java -XX:+UseParallelGC -XX:MaxRAMPercentage=50 \
+java @src/lab/simulator.options \
     "-javaagent:$agent=destfile=$out/jacoco.exec,append=false,includes=io.ringleader.*,excludes=*.lab.*" \
     -jar target/ringleader.jar simulate --minutes "$minutes" "$@" > $out/runs.txt || status=$?
 grep -E '^[0-9]+ s: ' $out/runs.txt | tail -n 1

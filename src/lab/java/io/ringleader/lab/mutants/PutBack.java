@@ -95,8 +95,7 @@ final class PutBack implements Callable<Integer> {
         Weaver.weaveFaults(faults, ChangedClasses.CLASS_PATH, classes);
         List<String> java = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:MaxRAMPercentage=50",
-                "-XX:+UseParallelGC",
+                "@src/lab/simulator.options",
                 "-Dlogback.configurationFile=target/classes/logback.xml",
                 "-cp",
                 classes + File.pathSeparator + ChangedClasses.CLASS_PATH,
