@@ -49,6 +49,9 @@ final class LibraryClient {
     /** When the client has last sent a pipeline or got an answer. */
     private long activeMillis;
 
+    /** Whether the node stood still when the client sent its last pipeline, and has answered nothing since. */
+    private boolean isUnread;
+
     private boolean isRecovering;
 
     LibraryClient(SimCluster cluster, OwnKeys plan) {
@@ -104,6 +107,7 @@ final class LibraryClient {
         }
 
         activeMillis = cluster.nowMillis();
+        isUnread = cluster.isStalled(node, "client");
         open.addAll(pipeline);
         TextClient used = connection;
         for (Call call : pipeline) {
@@ -158,7 +162,7 @@ final class LibraryClient {
                         .replace("\r\n", " "));
             }
             call.effect().accept(state);
-
+            isUnread = false;
             activeMillis = cluster.nowMillis();
             awaitAnswer(used);
         }
@@ -190,8 +194,8 @@ final class LibraryClient {
                     .collect(Collectors.joining());
             ask(TextClient.transaction(sets), stored -> {
                 if (stored.equals("STORED")) {
-                    plan.overwritten.add(
-                            new OwnKeys.Overwritten(abandoned, word, abandonedNode, activeMillis, cluster.nowMillis()));
+                    plan.overwritten.add(new OwnKeys.Overwritten(
+                            abandoned, word, abandonedNode, isUnread, activeMillis, cluster.nowMillis()));
                 }
                 keys = values.newKeys(KEYS);
                 state.clear();

@@ -7,12 +7,14 @@ import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.NodeFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /**
  * Clients that each have keys of their own, so they know each answer in advance, see {@link LibraryClient}. Other
@@ -23,11 +25,9 @@ import java.util.Random;
  */
 final class OwnKeys extends PausingClients<SimCluster> {
     private static final long UNREST_MILLIS = 2_000;
-    /** An answer may reach a client this long after the node has begun to stand still. */
-    private static final long IN_FLIGHT_MILLIS = 10;
 
     /** A client has given up a node, and has then set its keys to this value at another node. */
-    record Overwritten(List<String> keys, String value, int node, long sentMillis, long nowMillis) {}
+    record Overwritten(List<String> keys, String value, int node, boolean isUnread, long sentMillis, long nowMillis) {}
 
     final Values values;
     /** The kinds of commands that the clients use. */
@@ -112,20 +112,16 @@ final class OwnKeys extends PausingClients<SimCluster> {
         List<Trouble> troubles = scene.harmSince(write.sentMillis - UNREST_MILLIS).stream()
                 .filter(each -> each.beganMillis <= write.nowMillis)
                 .toList();
-        long longMillis = 2 * cluster.options().commandTimeoutMillis + 3_000;
-        return troubles.stream()
-                .filter(pause -> pause.hit.fault() == NodeFaults.PAUSED
-                        && pause.hit.node() == write.node
-                        && pause.endedMillis() > write.nowMillis)
-                .anyMatch(pause -> {
-                    boolean isUnread = pause.beganMillis + IN_FLIGHT_MILLIS < write.sentMillis;
-                    return pause.endedMillis() - pause.beganMillis >= (isUnread ? patienceMillis() : longMillis)
-                            && (isUnread || cluster.options().loopThreads > 1)
-                            && troubles.stream()
-                                    .filter(each ->
-                                            !isUnread || each.nodes.isEmpty() || each.nodes.contains(write.node))
-                                    .allMatch(each ->
-                                            each.hit.fault() == NodeFaults.PAUSED && each.hit.node() == write.node);
-                });
+        long longMillis = write.isUnread ? patienceMillis() : 2 * cluster.options().commandTimeoutMillis + 3_000;
+        Predicate<Trouble> isPause = each -> each.hit.fault() == NodeFaults.PAUSED && each.hit.node() == write.node;
+        Predicate<Trouble> mayDelay = each -> !write.isUnread
+                || (each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(write.node)));
+        return (write.isUnread || cluster.options().loopThreads > 1)
+                && troubles.stream().filter(mayDelay).allMatch(isPause)
+                && troubles.stream()
+                        .filter(isPause)
+                        .filter(pause -> !write.isUnread || pause.beganMillis <= write.sentMillis)
+                        .anyMatch(pause ->
+                                pause.endedMillis() > Math.max(write.nowMillis, pause.beganMillis + longMillis - 1));
     }
 }
