@@ -42,7 +42,7 @@ public final class Faults {
             .flatMap(List::stream)
             .toList();
 
-    /** These kinds are common in production, or fill queues, so more runs have them. */
+    /** These kinds are common in production, fill queues, or seldom hit anything, so more runs have them. */
     private static final List<Fault> COMMON = List.of(
             NodeFaults.KILLED,
             NodeFaults.PAUSED,
@@ -51,6 +51,7 @@ public final class Faults {
             LinkFaults.ONE_WAY_CUT,
             StorageFaults.HANGING,
             StorageFaults.FULL,
+            StorageFaults.FAILED_READ,
             RingChanges.NODES_ADDED);
 
     private record Planned(Fault fault, long meanMillis) {

@@ -14,6 +14,7 @@ final class StorageFaults {
     static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang);
 
     static final Fault FULL = Fault.of("full disk", StorageFaults::fill);
+    static final Fault FAILED_READ = Fault.of("failed read", StorageFaults::failRead);
     static final List<Fault> ALL = List.of(
             HANGING,
             Fault.of("slow syncs", StorageFaults::slowSyncs),
@@ -21,7 +22,7 @@ final class StorageFaults {
             FULL,
             Fault.of("no file descriptors", StorageFaults::useUpDescriptors),
             Fault.of("failed sync", StorageFaults::failSync),
-            Fault.of("failed read", StorageFaults::failRead),
+            FAILED_READ,
             Fault.of("failed write", hit -> strike(hit, DiskFault.FAILED_WRITE)),
             Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ)),
             Fault.of("damage of what is durable", StorageFaults::damage).onlyIf(StorageFaults::mayLoseData),

@@ -153,6 +153,10 @@ public final class Crowd extends PausingClients<SimCluster> {
             retire();
             return;
         }
+        if (habits.isRude && oneIn(2 * clients.length) && backups++ < BACKUPS_MAX) {
+            int holder = 1 + random.nextInt(1_000);
+            asking.send("backup hold " + holder + " 300", answer -> hangBackup(holder));
+        }
         Act act = habits.acts.get(random.nextInt(habits.acts.size()));
         if (act == Act.BLUNDER) {
             blunder(client, act.command.apply(this));
@@ -182,17 +186,11 @@ public final class Crowd extends PausingClients<SimCluster> {
         });
     }
 
-    /**
-     * Leaves a transaction open, or asks for much and reads nothing: many values, a backup, or the list of all keys.
-     */
+    /** Leaves a transaction open, or asks for much and reads nothing. */
     private void beRude(TextClient client) {
         rude.add(client);
         if (oneIn(3)) {
             Stream.of(conversation().split(THEN)).forEach(command -> client.send(command, answer -> {}));
-            return;
-        } else if (oneIn(2) && backups++ < BACKUPS_MAX) {
-            int holder = 1 + random.nextInt(1_000);
-            client.send("backup hold " + holder + " 300", answer -> hangBackup(holder));
             return;
         }
         String command = pick(
