@@ -44,9 +44,7 @@ final class PutBack implements Callable<Integer> {
             "reads-fill-the-memory-of-a-new-leader",
             "most disks must begin to hang between an election and its first commit, and hang for minutes",
             "reads-of-expired-items-fill-the-memory-of-a-leader-without-followers",
-            "most disks must hang for minutes, and the reads must be larger than the entries that they cause",
-            "hanging-backup-fills-the-memory",
-            "several backups must hang in a small heap while clients overwrite most items");
+            "most disks must hang for minutes, and the reads must be larger than the entries that they cause");
 
     /** These faults change the number of events of many runs, even where they do no harm. */
     private static final Set<String> DISTURBING = Set.of(

@@ -145,16 +145,19 @@ final class LibraryClient {
         if (used != connection || isRecovering) {
             return;
         }
-        if (answer.equals(TextClient.LOST) || (answer.contains("SERVER_ERROR") && !answer.contains("too large"))) {
+        boolean failed =
+                answer.equals(TextClient.LOST) || (answer.contains("SERVER_ERROR") && !answer.contains("too large"));
+        // If a silent command fails, the node closes the connection. So even a failed read shows that none has failed.
+        while ((failed ? answer.contains("not read") : isLast) && open.peek() != call) {
+            open.poll().effect().accept(state);
+        }
+        if (failed) {
             if (isLast && answer.startsWith("SERVER_ERROR not applied")) {
                 open.removeIf(each -> each == call);
             }
             abandon(call + " is answered " + answer);
         } else if (isLast) {
-            // If a command without an answer fails, the node closes the connection. So all of them have succeeded.
-            while (open.peek() != call) {
-                open.poll().effect().accept(state);
-            }
+
             String right = open.poll().answer().apply(state);
             if (!answer.equals(right)) {
                 throw cluster.failure(("A client gets a wrong answer for its own keys: " + call + " is answered "
