@@ -112,10 +112,10 @@ test: ## Build, run the main tests, and check the format: five minutes
 	@src/lab/bin/tests.sh $(MVN) verify
 
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
-# and with the collector and page size that need the least processor time.
+# and with the Java options that need the least processor time.
 test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
 	@$(MVN) -DskipTests package
-	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=-XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages" surefire:test & \
+	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test & \
 		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real'
 
 format: ## Format the sources

@@ -46,8 +46,8 @@
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
-    <!-- most tests end before the optimising compiler pays off -->
-    <argLine>-XX:TieredStopAtLevel=1</argLine>
+    <!-- most tests end before the optimising compiler pays off. Only Linux has huge pages -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
   </properties>
 
   <dependencyManagement>
