@@ -39,6 +39,8 @@ final class PutBack implements Callable<Integer> {
             "the clock of a coordinator must stop while it withdraws, until others have committed and forgotten",
             "holds-and-items-end-early-after-a-restart",
             "a restarted leader must fail directly after its first command, and its successor must stamp at once",
+            "noreply-client-does-not-learn-that-a-refused-set-failed",
+            "with refused_set_removes, a silent set that is too large must be the first write to fail, and its key must have a value",
             "old-commands-take-effect-after-a-stop",
             "a long pause must begin inside a pipeline, and no other fault may explain the late write",
             "reads-fill-the-memory-of-a-new-leader",

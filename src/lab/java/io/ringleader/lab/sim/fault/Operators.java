@@ -71,11 +71,12 @@ public final class Operators {
     }
 
     private void ask(RingRecord next, int times) {
-        int node = scene.anyUp();
-        if (times == 0 || node == 0) {
+        List<Integer> up = cluster.nodes().stream().filter(cluster::isUp).toList();
+        if (times == 0 || up.isEmpty()) {
             ordered.remove(next);
             return;
         }
+        int node = scene.oneOf(up);
         send(node, next, answer -> {
             cluster.note("node " + node + " is asked for ring " + next.version() + ": " + answer);
             if (answer.equals("STORED")) {

@@ -200,10 +200,4 @@ public final class Scene {
     <T> T oneOf(List<T> all) {
         return all.get(random.nextInt(all.size()));
     }
-
-    /** Returns a random node that is up; 0 if none is. */
-    int anyUp() {
-        List<Integer> up = cluster.nodes().stream().filter(cluster::isUp).toList();
-        return up.isEmpty() ? 0 : oneOf(up);
-    }
 }

@@ -21,11 +21,13 @@ enum Act {
             crowd -> "gat " + (crowd.oneIn(2) ? 0 : crowd.seconds()) + " " + String.join(" ", crowd.keysOfShortLine())),
     META_GET(crowd -> "mg " + crowd.key() + " v N30 R30 t h l"),
     META(crowd -> switch (crowd.random.nextInt(4)) {
-        case 0 -> "mg " + crowd.key() + crowd.flags("v k t c f s u h l N30 T9 R99 E7 O1");
+        case 0 ->
+            "mg " + crowd.key()
+                    + crowd.flags("v k t c f s u h l N30 T9 C7 E7 O1 R" + pick(crowd.random, 99, 2_592_001));
         case 1 ->
-            "ms " + crowd.key() + " 3" + crowd.flags("c k I T9 F1 N30 C7 E7")
+            "ms " + crowd.key() + " 3" + crowd.flags("c k I F1 N30 C7 E7 T" + pick(crowd.random, 9, 2_000_000_000))
                     + pick(crowd.random, "", " MA", " MP", " ME", " MR") + "\r\n"
-                    + pick(crowd.random, "123", " 12", "12 ", "+12", "-12", "1 2", "abc", "-00", "1\t2");
+                    + pick(crowd.random, "123", " 12", "12 ", "+12", "-12", "1 2", "abc", "-00", "1\t2", "1\b2");
         case 2 -> "md " + crowd.key() + crowd.flags("k I x T9 C7 E7");
         default -> "ma " + crowd.key() + crowd.flags("v t c N30 J5 T9 D9 MD C7 E7");
     }),

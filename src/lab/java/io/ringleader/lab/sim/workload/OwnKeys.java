@@ -52,6 +52,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
         values = new Values(cluster, earlyMillis == 0);
         List<Call.Kind> all = List.of(Call.Kind.values());
         kinds = new ArrayList<>(Settings.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
+        kinds.add(Call.Kind.SET);
         kinds.add(cluster.options().clientAccess.refusedSetRemoves() ? Call.Kind.SET_TOO_LARGE : Call.Kind.SET);
         if (cluster.options().itemMaxBytes > 16 << 10) {
             kinds.replaceAll(kind -> kind == Call.Kind.SET_TOO_LARGE ? Call.Kind.SET : kind); // too expensive
