@@ -414,10 +414,7 @@ public class SimCluster implements Target {
 
     /** Returns the machines that are not in use. */
     public List<Integer> spares() {
-        return machines.values().stream()
-                .filter(machine -> !machine.inUse)
-                .map(machine -> machine.id)
-                .toList();
+        return machines.keySet().stream().filter(id -> !machines.get(id).inUse).toList();
     }
 
     /** Asks all nodes that are up for their ring. Returns the newest ring that any node has reported so far. */
