@@ -114,23 +114,18 @@ final class History {
     }
 
     /**
-     * Forgets all terms below the lowest term on any voter's disk. Also forgets each entry that all voters have
-     * discarded, both from the log in memory and from the log on disk. No voter can return to such a term or entry,
-     * because a restarted voter continues from its disk.
+     * Forgets each entry that all voters have discarded, both from the log in memory and from the log on disk. Votes and
+     * leaders stay. Suppose a candidate is paused, and removed meanwhile: it may still win its old election.
      */
     void forget(Collection<Server> voters) {
-        long term = Long.MAX_VALUE;
         long index = Long.MAX_VALUE;
         for (Server server : voters) {
-            term = Math.min(term, server.disk().hardState().term());
             index = Math.min(
                     index,
                     Math.min(
                             server.log().base().index(),
                             server.disk().log().base().index()));
         }
-        leaderOfTerm.headMap(term).clear();
-        votesInTerm.headMap(term).clear();
         long floor = Math.min(index, committed.lastIndex());
         if (floor > committed.base().index()) {
             createdAt.headMap(floor).clear();
