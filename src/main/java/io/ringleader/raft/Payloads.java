@@ -31,16 +31,18 @@ final class Payloads {
     private int filledBytes;
 
     /**
-     * Returns the entry with a copy of its payload, which is never overwritten. A large payload gets an array of its
-     * own. All other payloads are copied into pages.
+     * Returns the entry with a copy of its payload, which is never overwritten. A payload that is too large for the pages
+     * of this log gets an array of its own.
      *
-     * @param logBytes how much of the log usually stays in memory
+     * @param bytesInMemory how much of the log is in memory now
+     * @param keptBytes how much of the log may stay in memory. Large payloads soon reach this size
      */
-    Entry keep(Entry entry, long logBytes) {
+    Entry keep(Entry entry, long bytesInMemory, long keptBytes) {
         int length = entry.length();
+        long logBytes = length > PAGE_BYTES / PAGES ? keptBytes : Math.min(bytesInMemory, keptBytes);
         byte[] to = EMPTY;
         int offset = 0;
-        if (length > Math.max(MAX_SMALL_PAGE_BYTES, pageBytes(logBytes / PAGES) / PAGES)) {
+        if (length > Math.max(MAX_SMALL_PAGE_BYTES, pageBytes(logBytes / PAGES) / 2)) {
             to = new byte[length];
         } else if (length > 0) {
             if (page.length - filledBytes < length) {

@@ -9,7 +9,7 @@ class PayloadsTest {
     private final Payloads payloads = new Payloads();
 
     private Entry keep(int bytes, long logBytes) {
-        return payloads.keep(new Entry(1, 1, EntryType.COMMANDS, new byte[bytes]), logBytes);
+        return payloads.keep(new Entry(1, 1, EntryType.COMMANDS, new byte[bytes]), logBytes, 4 << 20);
     }
 
     @Test
@@ -52,6 +52,17 @@ class PayloadsTest {
         Entry next = keep(100, 5 << 20);
         assertThat(large.bytes()).hasSize(1 << 20);
         assertThat(next.bytes()).isSameAs(small.bytes());
+    }
+
+    @Test
+    void twoPayloadsOf500KbShareAPage() {
+        assertThat(keep(500_000, 0).bytes()).isSameAs(keep(500_000, 0).bytes());
+    }
+
+    @Test
+    void aLogThatMayKeepLittleGetsNoFullPage() {
+        Entry large = new Entry(1, 1, EntryType.COMMANDS, new byte[200_000]);
+        assertThat(payloads.keep(large, 4 << 20, 64 << 10).bytes()).hasSize(200_000);
     }
 
     @Test
