@@ -38,6 +38,10 @@ final class SnapshotSchedule<P> {
 
     private static final long LARGE_COMMAND_BYTES = 4 << 10;
 
+    // The gap after a snapshot is this many times its size, and at most this many times snapshot_log_bytes.
+    private static final int GAP_SNAPSHOTS = 4;
+    private static final int GAP_LOGS_MAX = 8;
+
     private final Map<P, Long> retryNanos = new HashMap<>();
     /** Null while no snapshot is written. */
     private P writing;
@@ -68,7 +72,27 @@ final class SnapshotSchedule<P> {
      * loaded. So this log may become as long as the snapshot, which halves the bytes for snapshots.
      */
     int bytesPerLogByte() {
-        return recentBytes > LARGE_COMMAND_BYTES * (recentCommands + 1) ? 1 : Limits.SNAPSHOT_BYTES_PER_LOG_BYTE;
+        return hasLargeCommands() ? 1 : Limits.SNAPSHOT_BYTES_PER_LOG_BYTE;
+    }
+
+    private boolean hasLargeCommands() {
+        return recentBytes > LARGE_COMMAND_BYTES * (recentCommands + 1);
+    }
+
+    /**
+     * Returns whether long logs have to wait for their snapshots, because the node has just written a small snapshot
+     * and clients write large values. Suppose each partition has twelve values of 500 KB: without this gap, snapshots
+     * would take half of the disk's speed, and would save each partition only milliseconds at a restart.
+     *
+     * @param spareBytes how much free space the disk has for each partition. A gap must fit into it
+     */
+    boolean isInGap(long snapshotLogBytes, long spareBytes, long nowNanos) {
+        long gapBytes = Math.min(GAP_SNAPSHOTS * writtenBytes, GAP_LOGS_MAX * snapshotLogBytes);
+        return hasLargeCommands() && gapBytes <= spareBytes && loggedBytes + idleBytes(nowNanos) < gapBytes;
+    }
+
+    private long idleBytes(long nowNanos) {
+        return (nowNanos - beganNanos) / REST_NANOS_PER_BYTE;
     }
 
     /**
@@ -107,8 +131,7 @@ final class SnapshotSchedule<P> {
      * snapshot has to wait.
      */
     boolean isResting(long nowNanos) {
-        long idleBytes = (nowNanos - beganNanos) / REST_NANOS_PER_BYTE;
-        return !urgent && writtenBytes > BYTES_PER_LOG_BYTE * loggedBytes + idleBytes;
+        return !urgent && writtenBytes > BYTES_PER_LOG_BYTE * loggedBytes + idleBytes(nowNanos);
     }
 
     /**

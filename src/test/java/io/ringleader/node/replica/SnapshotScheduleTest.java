@@ -50,6 +50,46 @@ class SnapshotScheduleTest {
         assertThat(schedule.bytesPerLogByte()).isEqualTo(2);
     }
 
+    private void takeSnapshotThenLog(long bytes, int commands) {
+        logs.put("a", 1.0);
+        begin(0);
+        schedule.written(SNAPSHOT_BYTES, true);
+        schedule.logged(bytes, commands);
+    }
+
+    @Test
+    void withLargeCommandsTheLogGetsFourTimesTheBytesOfASmallSnapshot() {
+        takeSnapshotThenLog(4 * SNAPSHOT_BYTES - 1, 25);
+        assertThat(schedule.isInGap(4 << 20, Long.MAX_VALUE, 0)).isTrue();
+        schedule.logged(1, 1);
+        assertThat(schedule.isInGap(4 << 20, Long.MAX_VALUE, 0)).isFalse();
+    }
+
+    @Test
+    void theGapEndsEvenIfClientsStopWriting() {
+        takeSnapshotThenLog(500_000, 1);
+        assertThat(schedule.isInGap(4 << 20, Long.MAX_VALUE, 4 * SNAPSHOT_BYTES * SnapshotSchedule.REST_NANOS_PER_BYTE))
+                .isFalse();
+    }
+
+    @Test
+    void theGapIsAtMostEightTimesTheLimitOfALog() {
+        takeSnapshotThenLog(800_000, 2);
+        assertThat(schedule.isInGap(100_000, Long.MAX_VALUE, 0)).isFalse();
+    }
+
+    @Test
+    void aDiskWithLittleSpaceGetsNoGap() {
+        takeSnapshotThenLog(500_000, 1);
+        assertThat(schedule.isInGap(4 << 20, SNAPSHOT_BYTES, 0)).isFalse();
+    }
+
+    @Test
+    void smallCommandsCauseNoGap() {
+        takeSnapshotThenLog(500_000, 5_000);
+        assertThat(schedule.isInGap(4 << 20, Long.MAX_VALUE, 0)).isFalse();
+    }
+
     /** Time stands still, so a rest ends only because of new log entries. */
     @Test
     void partitionsWithEqualWritesTakeTurns() {
