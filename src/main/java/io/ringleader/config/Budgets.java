@@ -11,7 +11,7 @@ public record Budgets(Limits limits) {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
 
-    /** How much heap a connection takes without its commands and results. This includes 512 bytes of input. */
+    /** How much heap a connection takes without its commands and results. This includes short input and output. */
     static final long CONNECTION_BYTES = 4 * KIB;
 
     /** How much heap an empty partition takes, with its queues in the router. */

@@ -8,7 +8,7 @@ import java.util.Base64;
 
 /**
  * Reads the flags of a meta command into a {@link MetaCommand}. A flag is a letter, which may be followed directly by a
- * token. Every meta command accepts every flag, and ignores flags that have no meaning for it. Each connection has one
+ * token. Every meta command accepts every flag, and ignores flags that have no meaning for it. Each parser has one
  * object, and reuses it for each line.
  */
 final class MetaLine {

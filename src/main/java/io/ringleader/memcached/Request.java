@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * One command, as a view of the input buffer. Each connection reuses one object for all its commands, so the content is
+ * One command, as a view of the input buffer. Each parser reuses one object for all its commands, so the content is
  * valid only during {@link RequestHandler#command}. A field that the operation does not have is 0.
  */
 public final class Request implements Encodable {

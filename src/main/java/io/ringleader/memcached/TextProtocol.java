@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * Reads the text protocol, classic and meta commands, from one connection. Remembers its position between two calls of
- * {@link #consume}. Each connection has its own object, which only the loop of the connection uses.
+ * {@link #consume}. Only the loop of the connection uses this object.
  *
  * <p>The caller keeps the bytes that are not consumed, and passes them again together with the next bytes, perhaps in
  * another array. The work per byte is limited even if the input comes in small pieces, and commands such as get and set
@@ -77,6 +77,11 @@ public final class TextProtocol implements Protocol {
         // Drop the reference to the input buffer, so that an idle connection does not keep a large buffer in memory.
         line.release();
         return neededBytes;
+    }
+
+    /** Whether this parser behaves like a new parser, so that it can serve another connection. */
+    public boolean isBetweenRequests() {
+        return state == State.LINE && scannedBytes == 0;
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.ringleader.net;
 
+import io.ringleader.loop.Prefetchable;
+
 /**
  * One open connection, as its {@link ConnectionHandler} sees it. All methods must be called on the loop of the
  * {@link Network}. The loop sends written bytes only after it has run the tasks in its queue, so that many small
  * replies leave in one system call.
  */
-public interface Connection {
+public interface Connection extends Prefetchable {
     /**
      * Queues a copy of the bytes and returns at once. If the unsent output would exceed the limit of the network,
      * closes the connection instead. So a caller should check {@link #pendingOutputBytes} and slow down in time. If the
@@ -13,7 +15,7 @@ public interface Connection {
      */
     void write(byte[] source, int offset, int length);
 
-    /** Returns how many written bytes the kernel has not taken yet. */
+    /** Returns how many written bytes have not been passed to the kernel, or to a {@link ShortOutput}. */
     long pendingOutputBytes();
 
     /**

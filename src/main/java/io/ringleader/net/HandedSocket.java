@@ -1,11 +1,12 @@
 package io.ringleader.net;
 
+import io.ringleader.loop.Prefetchable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
  * The socket of a {@link TcpConnection} that was handed to a {@link SocketLoop}. The socket loop makes the system calls,
@@ -15,31 +16,38 @@ import java.util.concurrent.atomic.AtomicReference;
  *   <li><b>Input.</b> The connection permits one read at a time. The socket loop reads into its {@link ReadAhead}, and
  *       the connection takes these bytes as if they came from the kernel.
  *   <li><b>Output.</b> The connection lends the first buffers of its {@link OutputQueue}, for one write at a time. The
- *       bytes count as pending until the socket loop reports that the kernel has taken them.
+ *       bytes count as pending until the socket loop reports that the kernel has taken them. Only a
+ *       {@link ShortOutput} needs no report.
  *   <li><b>Without room</b> to read ahead or to lend, the connection makes the system call itself. So a socket loop
  *       never waits for memory.
  * </ul>
  *
  * <p>Each event passes through a {@link Mail}, which also publishes the fields that describe the event.
  */
-final class HandedSocket implements SelectorLoop.Pollable {
-    /** Whether the socket loop may read. The usual request needs no mail for this, and no change of the selector. */
-    private enum Permit {
-        GIVEN,
-        NONE,
-        /** The socket is new, or had input without a permit. The socket loop polls for input only after a mail. */
-        MISSED
-    }
+final class HandedSocket implements SelectorLoop.Pollable, Runnable, Prefetchable {
+    private static final AtomicIntegerFieldUpdater<HandedSocket> PERMIT =
+            AtomicIntegerFieldUpdater.newUpdater(HandedSocket.class, "permit");
+
+    private static final int GIVEN = 0;
+    private static final int NONE = 1;
+
+    /** The socket is new, or had input without a permit. The socket loop polls for input only after a mail. */
+    private static final int MISSED = 2;
+
+    final ShortOutput shortOutput = new ShortOutput();
 
     private final TcpConnection connection;
     private final TcpNetwork network;
     private final SocketChannel channel;
     private final SocketLoop socketLoop;
-    private final AtomicReference<Permit> permit = new AtomicReference<>(Permit.MISSED);
+
+    /** Whether the socket loop may read. The usual request needs no mail for this, and no change of the selector. */
+    private volatile int permit = MISSED;
 
     // Created once, so that a request allocates nothing.
-    private final Runnable onRead = this::onRead;
+
     private final Runnable write = this::write;
+    private final Runnable writeShort = this::writeShort;
     private final Runnable onWritten = this::onWritten;
 
     // The last read and the last write.
@@ -88,7 +96,7 @@ final class HandedSocket implements SelectorLoop.Pollable {
             network.loop().execute(this::offerKept);
         } else if (input && !isReading) {
             isReading = true;
-            if (permit.getAndSet(Permit.GIVEN) == Permit.MISSED) {
+            if (PERMIT.getAndSet(this, GIVEN) == MISSED) {
                 socketLoop.toSockets.add(() -> poll(SelectionKey.OP_READ, true));
             }
         }
@@ -98,7 +106,14 @@ final class HandedSocket implements SelectorLoop.Pollable {
         }
     }
 
-    private void onRead() {
+    @Override
+    public long prefetch() {
+        return connection.handler.prefetch();
+    }
+
+    /** Called when the socket loop has used its permit. */
+    @Override
+    public void run() {
         if (readBytes <= 0) {
             isOffering = true;
             connection.read(); // from the channel, because the ring was full or the input has ended
@@ -169,8 +184,13 @@ final class HandedSocket implements SelectorLoop.Pollable {
         isKept = false;
     }
 
-    /** Returns whether the socket loop writes this output. If not, the connection has to write it. */
+    /** Returns whether the socket loop will report a write. If not, the connection writes what is still pending. */
     boolean takes(OutputQueue output) {
+        int shortBytes = output.handOverShort();
+        if (shortBytes > 0) {
+            network.countBytesOut(shortBytes);
+            socketLoop.toSockets.add(writeShort);
+        }
         if (lent == null && output.pendingBytes() > 0 && network.lendableBuffers() > 0) {
             lent = output.lend(network.lendableBuffers());
             network.countLent(lent, 1);
@@ -224,16 +244,16 @@ final class HandedSocket implements SelectorLoop.Pollable {
     @Override
     public void onReady(SelectionKey readyKey) {
         int ready = readyKey.readyOps();
-        if ((ready & SelectionKey.OP_WRITE) != 0) {
+        if ((ready & SelectionKey.OP_WRITE) != 0 && writeShort()) {
             poll(SelectionKey.OP_WRITE, false);
             socketLoop.toHandlers.add(this::onWritable);
         }
         if ((ready & SelectionKey.OP_READ) == 0) {
             return;
         }
-        if (permit.compareAndSet(Permit.GIVEN, Permit.NONE)) {
+        if (PERMIT.compareAndSet(this, GIVEN, NONE)) {
             readAhead();
-        } else if (permit.compareAndSet(Permit.NONE, Permit.MISSED)) {
+        } else if (PERMIT.compareAndSet(this, NONE, MISSED)) {
             poll(SelectionKey.OP_READ, false);
         }
     }
@@ -246,14 +266,30 @@ final class HandedSocket implements SelectorLoop.Pollable {
             readBytes = 0;
             readFailure = e;
         }
-        socketLoop.toHandlers.add(onRead);
+        socketLoop.toHandlers.add(this);
+    }
+
+    /** Returns whether no short output is left. If the kernel is full, the socket loop writes the rest later. */
+    private boolean writeShort() {
+        try {
+            if (shortOutput.writeTo(channel)) {
+                return true;
+            }
+            poll(SelectionKey.OP_WRITE, true);
+        } catch (IOException e) {
+            poll(SelectionKey.OP_WRITE, false);
+            socketLoop.toHandlers.add(() -> connection.closeAfterWriteFailure(e));
+        }
+        return false;
     }
 
     private void write() {
+        writtenBytes = 0;
         try {
-            writtenBytes = lent.length == 1 ? channel.write(lent[0]) : channel.write(lent);
+            if (writeShort()) {
+                writtenBytes = lent.length == 1 ? channel.write(lent[0]) : channel.write(lent);
+            }
         } catch (IOException e) {
-            writtenBytes = 0;
             writeFailure = e;
         }
         socketLoop.toHandlers.add(onWritten);

@@ -1,5 +1,6 @@
 package io.ringleader.net;
 
+import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 
 /**
@@ -9,12 +10,21 @@ import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 final class Mail {
     private static final int CHUNK_EVENTS = 256;
 
+    /** The receiver prefetches for this many events at a time. */
+    private static final int GROUP_EVENTS = 32;
+
     private final SelectorLoop from;
     private final SelectorLoop to;
     private final SpscUnboundedAtomicArrayQueue<Runnable> events = new SpscUnboundedAtomicArrayQueue<>(CHUNK_EVENTS);
     private final Runnable deliver = this::deliver;
     /** Only the sending loop uses this field. */
     private boolean isPostDue;
+
+    // Only the receiving loop uses these fields.
+    private final Runnable[] group = new Runnable[GROUP_EVENTS];
+
+    /** See {@link HandedSocket#prefetch}. */
+    long prefetched;
 
     Mail(SelectorLoop from, SelectorLoop to) {
         this.from = from;
@@ -30,18 +40,41 @@ final class Mail {
         }
     }
 
-    /** Called on the sending loop, at the end of a burst. */
-    void post() {
-        isPostDue = false;
+    /**
+     * Posts all this mail. Called on the sending loop, at the end of a burst. Waking a loop costs a system call, and a
+     * loop with much mail is busy. So it wakes only the first receiver, which wakes the other receivers.
+     */
+    static void post(List<Mail> due) {
+        for (int i = 0; i < due.size(); i++) {
+            due.get(i).isPostDue = false;
+        }
+        if (due.size() == 1) {
+            due.get(0).post();
+        } else if (!due.isEmpty()) {
+            List<Mail> all = List.copyOf(due);
+            all.get(0).to.execute(() -> all.forEach(Mail::post));
+        }
+    }
+
+    private void post() {
         to.execute(deliver);
     }
 
     /** Called on the receiving loop. Runs the events that have arrived so far. */
     void deliver() {
-        for (int count = events.size(); count > 0; count--) {
-            Runnable event = events.poll();
-            if (event != null) {
-                event.run();
+        for (int left = events.size(); left > 0; left -= GROUP_EVENTS) {
+            int count = Math.min(left, GROUP_EVENTS);
+            for (int i = 0; i < count; i++) {
+                group[i] = events.poll();
+            }
+            for (int i = 0; i < count; i++) {
+                prefetched += group[i] instanceof HandedSocket socket ? socket.prefetch() : 0;
+            }
+            for (int i = 0; i < count; i++) {
+                if (group[i] != null) {
+                    group[i].run();
+                    group[i] = null;
+                }
             }
         }
     }

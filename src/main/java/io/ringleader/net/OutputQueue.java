@@ -20,7 +20,13 @@ final class OutputQueue {
 
     private final BufferPool pool;
     private final int chunkBytes;
-    private boolean beginsShort;
+
+    /** Null unless a socket loop sends the output. */
+    private ShortOutput shortOutput;
+
+    /** How many pending bytes are in {@link #shortOutput}. If there are any, the queue has no other output. */
+    private int shortBytes;
+
     private ByteBuffer[] chunks = new ByteBuffer[2];
     private int head;
     private int tail;
@@ -36,11 +42,32 @@ final class OutputQueue {
     }
 
     /**
-     * Lets short output begin in a short buffer. Suppose 1,000 clients get a short reply at once, and each buffer is
-     * lent for a moment: with buffers of the full size, the pool would be too small for them.
+     * Gathers output in the given buffer, as long as it fits. Other output then begins in a buffer that is only as large
+     * as necessary. Suppose 1,000 clients get a reply of 1 KB at once, and each buffer is lent for a moment: with buffers
+     * of the full size, the pool would be too small for them.
      */
-    void beginShort() {
-        beginsShort = true;
+    void beginIn(ShortOutput buffer) {
+        shortOutput = buffer;
+    }
+
+    /** Whether the socket loop still has short output, which must reach the kernel before any pending output. */
+    boolean isShortUnderWay() {
+        return shortOutput != null && shortOutput.isHandedOver();
+    }
+
+    /** If all output is in the {@link ShortOutput}, hands it over and returns its length. Otherwise returns 0. */
+    int handOverShort() {
+        int bytes = shortBytes;
+        if (bytes > 0) {
+            shortOutput.handOver(bytes);
+            shortBytes = 0;
+            pendingBytes = 0;
+        }
+        return bytes;
+    }
+
+    long prefetch() {
+        return shortOutput == null ? 0 : shortOutput.array()[0];
     }
 
     long pendingBytes() {
@@ -48,6 +75,20 @@ final class OutputQueue {
     }
 
     void append(byte[] source, int offset, int length) {
+        pendingBytes += length;
+        if (shortOutput != null && head == tail && pendingBytes <= ShortOutput.BYTES && !shortOutput.isHandedOver()) {
+            System.arraycopy(source, offset, shortOutput.array(), shortBytes, length);
+            shortBytes += length;
+            return;
+        }
+        if (shortBytes > 0) {
+            appendToChunks(shortOutput.array(), 0, shortBytes);
+            shortBytes = 0;
+        }
+        appendToChunks(source, offset, length);
+    }
+
+    private void appendToChunks(byte[] source, int offset, int length) {
         int from = offset;
         int left = length;
         while (left > 0) {
@@ -59,7 +100,6 @@ final class OutputQueue {
             from += count;
             left -= count;
         }
-        pendingBytes += length;
     }
 
     private ByteBuffer chunkWithSpace(int wantedBytes) {
@@ -73,7 +113,7 @@ final class OutputQueue {
             makeSpaceAtTail();
         }
         ByteBuffer fresh = pool.take(
-                        beginsShort && tail == head + lent ? Math.min(wantedBytes, chunkBytes) : chunkBytes)
+                        shortOutput != null && tail == head + lent ? Math.min(wantedBytes, chunkBytes) : chunkBytes)
                 .limit(0);
         chunks[tail++] = fresh;
         return fresh;
@@ -97,7 +137,7 @@ final class OutputQueue {
      */
     long writeTo(GatheringByteChannel channel) throws IOException {
         long totalBytes = 0;
-        while (head < tail) {
+        while (head < tail && !isShortUnderWay()) {
             int count = Math.min(tail - head, GATHER_MAX);
             long written = count == 1 ? channel.write(chunks[head]) : channel.write(chunks, head, count);
             if (written <= 0) {
@@ -155,6 +195,7 @@ final class OutputQueue {
             empty();
         }
         pendingBytes = 0;
+        shortBytes = 0;
     }
 
     private void releaseHead() {

@@ -43,6 +43,10 @@ public final class SelectorLoop implements Loop, AutoCloseable {
 
     private static final int GATHER_TURNS_MAX = 4;
     private static final long GATHER_NANOS_MAX = 2_000_000L;
+
+    /** If a yield takes longer than this, another thread has run meanwhile. */
+    private static final long SWITCH_NANOS = 10_000;
+
     private static final long CLOSE_GRACE_NANOS = 250_000_000L;
 
     /** Attached to each selection key. */
@@ -258,6 +262,26 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         }
     }
 
+    /**
+     * Lets the threads that wait for this processor run first, and then takes their mail before the hooks run. So a busy
+     * machine sends fewer and larger batches. If no thread has waited, the hooks run at once.
+     */
+    private void gatherMail() {
+        long beganNanos = System.nanoTime();
+        for (int burst = 0; burst < GATHER_TURNS_MAX; burst++) {
+            flush();
+            long yieldNanos = System.nanoTime();
+            if (yieldNanos - beganNanos >= GATHER_NANOS_MAX) {
+                return;
+            }
+            Thread.yield();
+            if (System.nanoTime() - yieldNanos < SWITCH_NANOS || !tasks.isPending()) {
+                return;
+            }
+            tasks.runBurst();
+        }
+    }
+
     /** Runs one turn on the calling thread, without waiting. So a test decides in which order several loops run. */
     void step() throws IOException {
         thread = Thread.currentThread();
@@ -290,13 +314,16 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         boolean handled;
         // Socket loops get their output after each burst. Otherwise they would be idle while this loop works, and then
         // this loop would be idle while they work.
-        boolean gathers = socketLoops.isEmpty();
+        boolean hasSocketLoops = !socketLoops.isEmpty();
         do {
             do {
                 tasks.runBurst();
+                if (hasSocketLoops && crowd.isThere()) {
+                    gatherMail();
+                }
                 tasks.runHooks();
                 bursts++;
-            } while (gathers && bursts < BURSTS_PER_TURN_MAX && tasks.isPending());
+            } while (!hasSocketLoops && bursts < BURSTS_PER_TURN_MAX && tasks.isPending());
             handled = flush();
         } while ((handled || tasks.isPending()) && bursts < BURSTS_PER_TURN_MAX);
         return handled;
@@ -316,9 +343,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
      */
     private boolean flush() {
         boolean handled = flushConnections();
-        for (int i = 0; i < toPost.size(); i++) {
-            toPost.get(i).post();
-        }
+        Mail.post(toPost);
         toPost.clear();
         return handled;
     }
@@ -355,7 +380,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         connections().forEach(TcpConnection::closeAfterOutput); // and read no more
         flush();
         long deadlineNanos = System.nanoTime() + CLOSE_GRACE_NANOS;
-        while (connections().stream().anyMatch(connection -> connection.pendingOutputBytes() > 0)) {
+        while (connections().stream().anyMatch(TcpConnection::hasUnsentOutput)) {
             if (deadlineNanos - System.nanoTime() <= 0) {
                 break;
             }

@@ -119,6 +119,13 @@ public final class ByteWriter {
         return Arrays.copyOf(array, length);
     }
 
+    /** Returns the content, and clears this writer. Makes no copy if the content fills an array that is not kept. */
+    public byte[] take() {
+        byte[] content = length == array.length && length > keptBytes ? array : toByteArray();
+        clear();
+        return content;
+    }
+
     private void reserve(int count) {
         if (count > array.length - length) {
             grow(count);

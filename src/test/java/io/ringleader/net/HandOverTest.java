@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the hand-over between socket loops and the loop of the handlers. One thread runs the turns of all loops, in an
@@ -71,9 +72,15 @@ class HandOverTest {
         /** Whether the client or the node has cut the connection. */
         boolean isCut;
 
+        /** One in this many requests is long, and about as many of the pieces that the client sends. */
+        final int longEach;
+
         Client(Random random) throws IOException {
-            for (int count = 1 + random.nextInt(40); count > 0 && requests.remaining() > REQUEST_MAX_BYTES; count--) {
-                int length = random.nextInt(random.nextInt(3) == 0 ? REQUEST_MAX_BYTES - 4 : 100);
+            longEach = random.nextBoolean() ? 3 : 100;
+            for (int count = 1 + random.nextInt(14 * longEach);
+                    count > 0 && requests.remaining() > REQUEST_MAX_BYTES;
+                    count--) {
+                int length = random.nextInt(random.nextInt(longEach) == 0 ? REQUEST_MAX_BYTES - 4 : 100);
                 requests.putInt(length).put(SelectorLoopHarness.random(random, length));
             }
             requests.flip();
@@ -91,7 +98,7 @@ class HandOverTest {
         void act(Random random, boolean reads) throws IOException {
             try {
                 if (random.nextBoolean()) {
-                    send(1 + random.nextInt(random.nextBoolean() ? 200 : 40 * KIB));
+                    send(1 + random.nextInt(random.nextInt(longEach - 1) > 0 ? 200 : 40 * KIB));
                 } else if (reads && channel.read(replies) < 0) {
                     channel.close();
                 }
@@ -165,11 +172,86 @@ class HandOverTest {
         assertThat(client.read(ByteBuffer.allocate(9))).isEqualTo(5);
     }
 
+    private static ByteBuffer longRequest() {
+        return ByteBuffer.allocate(ShortOutput.BYTES + 1).putInt(0, ShortOutput.BYTES - 3);
+    }
+
     @Test
-    void outputIsPendingUntilTheSocketLoopHasReportedItsWrite() throws IOException {
+    void shortOutputCountsAsSentOnceItIsHandedOver() throws IOException {
         oneClient().write(request());
+        turns(1, 0);
+        assertThat(handlers.get(0).connection.pendingOutputBytes()).isZero();
+    }
+
+    /** Sends requests without reading, until the kernel refuses a short reply. Returns the size of all replies. */
+    private int fillKernel(SocketChannel client) throws IOException {
+        int bytes = 0;
+        while (!network.connections().get(0).hasUnsentOutput()) {
+            bytes += client.write(request());
+            turns(1, 0, 1);
+        }
+        return bytes;
+    }
+
+    private ByteBuffer readToEnd(SocketChannel client) throws IOException {
+        ByteBuffer replies = ByteBuffer.allocate(1024 * KIB);
+        for (int step = 0; client.read(replies) >= 0; step++) {
+            assertThat(step).isLessThan(STEPS_MAX);
+            turns(0, 1);
+        }
+        return replies.flip();
+    }
+
+    @Test
+    void aConnectionEndsOnlyAfterTheKernelHasTakenItsShortOutput() throws IOException {
+        SocketChannel client = oneClient();
+        int bytes = fillKernel(client);
+
+        client.shutdownOutput();
+        turns(1, 0, 1, 0);
+
+        assertThat(readToEnd(client).remaining()).isEqualTo(bytes);
+    }
+
+    /** With 4 KiB for output, the connection cannot lend a buffer, and writes to the socket itself. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 1024})
+    void laterOutputDoesNotOvertakeShortOutput(int outputKib) throws IOException {
+        serve(1, SelectorLoopHarness.INPUT, (long) outputKib * KIB, 64 * KIB);
+        SocketChannel client = connect();
+        turns(1);
+        fillKernel(client);
+        client.write(longRequest());
+        turns(1);
+
+        client.read(ByteBuffer.allocate(1024 * KIB));
+        client.shutdownOutput();
+
+        assertThat(readToEnd(client))
+                .isEqualTo(ByteBuffer.allocate(KIB)
+                        .put(request())
+                        .put(longRequest())
+                        .flip());
+    }
+
+    @Test
+    void aFailedWriteOfShortOutputClosesTheConnection() throws IOException {
+        SocketChannel client = oneClient();
+        client.write(request());
+        turns(1, 0);
+
+        client.shutdownInput();
+        turns(1, 0);
+
+        assertThat(handlers.get(0).closedCalls).hasValue(1);
+    }
+
+    @Test
+    void longOutputIsPendingUntilTheSocketLoopHasReportedItsWrite() throws IOException {
+        oneClient().write(longRequest());
+
         turns(1, 0, 1);
-        assertThat(handlers.get(0).connection.pendingOutputBytes()).isEqualTo(5);
+        assertThat(handlers.get(0).connection.pendingOutputBytes()).isEqualTo(ShortOutput.BYTES + 1);
         turns(0);
         assertThat(handlers.get(0).connection.pendingOutputBytes()).isZero();
     }
@@ -177,7 +259,7 @@ class HandOverTest {
     /** Otherwise another connection could get the buffer, and its reply would go to the wrong client. */
     @Test
     void aClosedConnectionKeepsALentBufferUntilTheSocketLoopHasFinished() throws IOException {
-        oneClient().write(request());
+        oneClient().write(longRequest());
         turns(1, 0);
         handlers.get(0).connection.close("enough");
         turns(0);

@@ -73,7 +73,7 @@ final class PartitionQueue {
 
     private final ByteWriter commands;
     private Batch gathering = new Batch();
-    private Batch spare;
+
     private long resultMaxBytes;
 
     PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes) {
@@ -170,7 +170,9 @@ final class PartitionQueue {
 
     /** Returns the waiting batches that have timed out. */
     List<Batch> late(long nowNanos) {
-        return sealed.stream().filter(each -> nowNanos >= each.deadlineNanos).toList();
+        return sealed.isEmpty()
+                ? List.of()
+                : sealed.stream().filter(each -> nowNanos >= each.deadlineNanos).toList();
     }
 
     /** Returns whether the oldest batch that was never sent times out before the given time. */
@@ -247,15 +249,9 @@ final class PartitionQueue {
     /** Returns the batch that was being filled, and begins another one. */
     Batch seal() {
         Batch full = gathering;
-        full.bytes = commands.toByteArray();
-        gathering = spare == null ? new Batch() : spare;
-        spare = null;
+        full.bytes = commands.take();
+        gathering = new Batch();
         beginBatch();
         return full;
-    }
-
-    void recycle(Batch batch) {
-        batch.reset();
-        spare = batch;
     }
 }

@@ -31,6 +31,7 @@ public final class ResultDispatcher {
      */
     int dispatch(PartitionQueue queue, Batch batch, BatchResult result, long nowNanos) {
         boolean write = queue.write;
+        batch.prefetch(result.answered());
         int skipped = 0;
         results.reset(result.results(), 0, result.results().length);
         int answered = 0;

@@ -170,7 +170,7 @@ public final class Routes {
 
     /** Returns the relay of the known detour to the given node; {@code Servers.NO_NODE} if there is none. */
     int via(int node) {
-        Detour detour = detours.get(node);
+        Detour detour = detours.isEmpty() ? null : detours.get(node);
         if (detour != null && reaches(node) && clock.monotonicNanos() >= detour.untilNanos) {
             detours.remove(node);
             return Servers.NO_NODE;

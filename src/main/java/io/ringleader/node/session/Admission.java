@@ -32,6 +32,9 @@ public final class Admission {
     /** If all places are taken, a new connection replaces a client that has not logged in for this long. */
     static final long LOGIN_NANOS = 2_000_000_000L;
 
+    private static final long FIRST_PAUSE_NANOS = 200_000_000L;
+    private static final int DOUBLINGS_MAX = 5;
+
     private static final int LOG_SECONDS = 10;
 
     private final long clientsMax;
@@ -104,6 +107,11 @@ public final class Admission {
         report("Closing the connection of", oldest, reason, nowNanos);
         oldest.drop(reason);
         return true;
+    }
+
+    /** Returns how long the reply to a wrong password is delayed, after this many earlier failures of the connection. */
+    static long loginPauseNanos(int failures) {
+        return FIRST_PAUSE_NANOS << Math.min(failures, DOUBLINGS_MAX);
     }
 
     void onLogin(ClientSession session, boolean accepted, long nowNanos) {

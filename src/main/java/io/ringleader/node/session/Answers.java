@@ -36,6 +36,10 @@ final class Answers {
         claim = services.memory().answers.claim(waiter);
     }
 
+    long prefetch() {
+        return claim.bytes();
+    }
+
     private long neededBytes() {
         return queue.answerBytes() + Math.max(0, session.unreadBytes() - FIRST_BUFFER_BYTES);
     }

@@ -2,8 +2,9 @@ package io.ringleader.node.session;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
+import io.ringleader.memcached.TextProtocol;
 import io.ringleader.node.routing.Router;
-import java.util.ArrayDeque;
+import io.ringleader.store.ResultReader;
 
 /**
  * The memory that all sessions of a node share. The lanes of its budgets are the partitions, and one more lane is for
@@ -16,7 +17,11 @@ public final class ClientMemory {
     public final Budget commands;
     public final Budget answers;
     final int severalPartitions;
-    final ArrayDeque<Command> spareCommands = new ArrayDeque<>();
+
+    final ResultReader reader = new ResultReader();
+
+    /** A parser that no session needs now, see {@link SessionInput}; null if there is none. */
+    TextProtocol spareParser;
 
     public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long patienceNanos, Router router) {
         severalPartitions = router.partitions();

@@ -55,7 +55,7 @@ final class Runs implements Coordinator.RunClient {
     }
 
     /** Begins a run as the next step. Returns false if a run is impossible now or not worth its cost. */
-    boolean begin() {
+    boolean begin(long nowNanos) {
         end = queue.size() >= WRITE_STEPS_MIN && services.transactions().mayRun() ? endOfRun() : queue.head();
         if (end == queue.head()) {
             return false;
@@ -78,7 +78,7 @@ final class Runs implements Coordinator.RunClient {
             return false;
         }
         partitions = plan.partitions();
-        triedSinceNanos = sinceNanos();
+        triedSinceNanos = sinceNanos(nowNanos);
         steps.endAt(end);
         services.transactions().run(plan, this, triedSinceNanos);
         return true;
@@ -120,13 +120,13 @@ final class Runs implements Coordinator.RunClient {
         return writeSteps >= WRITE_STEPS_MIN ? endOfWrites : queue.head();
     }
 
-    private long sinceNanos() {
-        return triedSinceNanos == 0 ? services.clock().monotonicNanos() : triedSinceNanos;
+    private long sinceNanos(long nowNanos) {
+        return triedSinceNanos == 0 ? nowNanos : triedSinceNanos;
     }
 
     /** Called when a command is sent without a run. Returns the time at which its time limit begins. */
-    long onSentAlone() {
-        long sinceNanos = sinceNanos();
+    long onSentAlone(long nowNanos) {
+        long sinceNanos = sinceNanos(nowNanos);
         triedSinceNanos = 0;
         commandsMax++;
         return sinceNanos;

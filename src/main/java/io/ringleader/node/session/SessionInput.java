@@ -1,32 +1,38 @@
 package io.ringleader.node.session;
 
-import io.ringleader.memcached.Credentials;
-import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Protocol;
 import io.ringleader.memcached.RequestHandler;
+import io.ringleader.memcached.TextProtocol;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
-/** Reads the input of one client connection, and knows whether the client has already sent more. */
+/**
+ * Reads the input of one client connection, and knows whether the client has already sent more.
+ *
+ * <p>A parser of the text protocol has no state between two requests, so the sessions pass it on. Then an idle
+ * connection needs no parser, and the parser is usually in the processor's cache.
+ */
 final class SessionInput {
-    private final Limits limits;
-    private final Optional<Credentials> credentials;
-    /** Null until the first byte of the connection has arrived, because that byte selects the protocol. */
+    private final ClientServices services;
+
+    /** Null before the first byte, which selects the protocol, and after the parser was passed on. */
     private Protocol protocol;
+
+    private boolean hasPassedOn;
     /** The bytes that are being read; null while {@link #consume} is not running. */
     private ByteBuffer current;
     /** Whether the last call of {@link #consume} has left some bytes. */
     private boolean hasRest;
 
-    SessionInput(Limits limits, Optional<Credentials> credentials) {
-        this.limits = limits;
-        this.credentials = credentials;
+    SessionInput(ClientServices services) {
+        this.services = services;
     }
 
     /** See {@link Protocol#consume}. */
     int consume(ByteBuffer in, RequestHandler handler) {
         if (protocol == null && in.hasRemaining()) {
-            protocol = Protocol.of(in.get(in.position()), limits, credentials);
+            protocol = hasPassedOn
+                    ? takeParser()
+                    : Protocol.of(in.get(in.position()), services.limits(), services.credentials());
         }
         if (protocol == null) {
             return 0;
@@ -35,7 +41,18 @@ final class SessionInput {
         int needed = protocol.consume(in, handler);
         current = null;
         hasRest = in.hasRemaining();
+        if (protocol instanceof TextProtocol parser && parser.isBetweenRequests()) {
+            services.memory().spareParser = parser;
+            protocol = null;
+            hasPassedOn = true;
+        }
         return needed;
+    }
+
+    private TextProtocol takeParser() {
+        TextProtocol spare = services.memory().spareParser;
+        services.memory().spareParser = null;
+        return spare == null ? new TextProtocol(services.limits()) : spare;
     }
 
     /** See {@link Protocol#refuseValue}. */

@@ -8,15 +8,16 @@ import io.ringleader.memcached.TextReplies;
 import io.ringleader.node.ClientSide;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.Result;
+import io.ringleader.store.ResultReader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
     private final ClientSide side = new ClientSide();
-    private final ArrayDeque<Command> spare = new ArrayDeque<>();
-    private final CommandQueue queue = new CommandQueue(spare, side.stats);
+
+    private final CommandQueue queue = new CommandQueue(new ResultReader(), side.stats);
 
     private String writeReplies() {
         ByteWriter out = new ByteWriter();
@@ -47,7 +48,7 @@ class CommandQueueTest {
             addLine(Replies.OK);
         }
         writeReplies();
-        assertThat(spare).hasSize(1_000);
+        assertThat(LongStream.range(0, 1_000).mapToObj(queue::get)).containsOnlyNulls();
         assertThat(queue.chargedBytes()).isZero();
     }
 

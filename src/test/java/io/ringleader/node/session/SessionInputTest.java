@@ -46,6 +46,19 @@ class SessionInputTest extends SessionHarness {
         assertThat(side.asked).isEmpty();
     }
 
+    /** The sessions pass a parser on, but never in the middle of a line, a value or a refused value. */
+    @Test
+    void anUnfinishedRequestDoesNotDisturbAnotherClient() {
+        String text = "mn\r\nset a x 0 4\r\nmn\r\n\r\nset a 0 0 2\r\nabcdmn\r\n";
+        String whole = client.says(text).heard();
+        for (int cut = 1; cut < text.length(); cut++) {
+            ClientSide.Client divided = side.client().says(text.substring(0, cut));
+
+            assertThat(client.says("mn\r\n").heard()).isEqualTo("MN\r\n");
+            assertThat(divided.says(text.substring(cut)).heard()).isEqualTo(whole);
+        }
+    }
+
     @Test
     void aClosingSessionDropsItsInput() {
         client.says("get " + key + "\r\n");
