@@ -31,7 +31,7 @@ final class Rounds {
     static final double WARM_MORE_SECONDS = 8;
 
     /** With large values, the warm-up writes this much. Then the log has its usual length, and reuses its files. */
-    private static final double WARM_BYTES = 6e8;
+    private static final double WARM_BYTES = 2e9;
 
     final Figures figures = new Figures();
     /** The command of each load, by its name. */
