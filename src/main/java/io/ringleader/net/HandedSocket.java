@@ -45,7 +45,6 @@ final class HandedSocket implements SelectorLoop.Pollable, Runnable, Prefetchabl
     private volatile int permit = MISSED;
 
     // Created once, so that a request allocates nothing.
-
     private final Runnable write = this::write;
     private final Runnable writeShort = this::writeShort;
     private final Runnable onWritten = this::onWritten;
