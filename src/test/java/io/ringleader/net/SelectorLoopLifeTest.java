@@ -191,6 +191,7 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
             TestHandler handler = new TestHandler() {
                 @Override
                 public boolean onInputEnded() {
+                    connection.write(new byte[] {'a'}, 0, 1);
                     connection.closeAfterOutput();
                     return true;
                 }
@@ -198,7 +199,7 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
             handlers.add(new WeakReference<>(handler));
             return handler;
         });
-        client().close();
+        client().shutdownOutput();
         WeakReference<TestHandler> handler = handlers.take();
         eventually(loop, () -> {
             System.gc();
