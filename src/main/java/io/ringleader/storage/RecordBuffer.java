@@ -84,7 +84,9 @@ final class RecordBuffer {
                     + length + " more; the limit is " + MAX_BYTES + ".");
         }
         if (end + ZEROS_MAX_BYTES > bytes.capacity()) {
-            long capacity = Math.max(end + ZEROS_MAX_BYTES, Math.min(MAX_BYTES, 2L * size));
+            // Suppose each batch has 7 MiB: a buffer above KEPT_BYTES would be dropped and grow again for each batch.
+            long mostBytes = end + ZEROS_MAX_BYTES <= KEPT_BYTES ? KEPT_BYTES : MAX_BYTES;
+            long capacity = Math.max(end + ZEROS_MAX_BYTES, Math.min(mostBytes, 2L * size));
             bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), (int) capacity));
         }
         // fill the padding with zeros: the buffer is reused, so it may still contain bytes of an earlier batch
