@@ -23,7 +23,7 @@ final class Mail {
     // Only the receiving loop uses these fields.
     private final Runnable[] group = new Runnable[GROUP_EVENTS];
 
-    /** See {@link HandedSocket#prefetch}. */
+    /** See {@link io.ringleader.loop.Prefetchable#prefetch}. */
     long prefetched;
 
     Mail(SelectorLoop from, SelectorLoop to) {
@@ -41,8 +41,8 @@ final class Mail {
     }
 
     /**
-     * Posts all this mail. Called on the sending loop, at the end of a burst. Waking a loop costs a system call, and a
-     * loop with much mail is busy. So it wakes only the first receiver, which wakes the other receivers.
+     * Posts all this mail. Called on the sending loop, at the end of a burst. The sender wakes only the first receiver,
+     * which wakes the other receivers. Waking a loop costs a system call, and the sender is the busiest loop.
      */
     static void post(List<Mail> due) {
         for (int i = 0; i < due.size(); i++) {

@@ -73,7 +73,6 @@ final class PartitionQueue {
 
     private final ByteWriter commands;
     private Batch gathering = new Batch();
-
     private long resultMaxBytes;
 
     PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes) {

@@ -18,6 +18,7 @@ public final class ClientMemory {
     public final Budget answers;
     final int severalPartitions;
 
+    /** Shared by all sessions, because a session reads a result only within one call. */
     final ResultReader reader = new ResultReader();
 
     /** A parser that no session needs now, see {@link SessionInput}; null if there is none. */

@@ -16,7 +16,7 @@ final class SessionInput {
 
     /** Null before the first byte, which selects the protocol, and after the parser was passed on. */
     private Protocol protocol;
-
+    /** Whether this session has passed on a parser, so it speaks the text protocol and needs no login. */
     private boolean hasPassedOn;
     /** The bytes that are being read; null while {@link #consume} is not running. */
     private ByteBuffer current;
