@@ -1,6 +1,5 @@
 package io.ringleader.net;
 
-import io.ringleader.loop.Prefetchable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -24,7 +23,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  *
  * <p>Each event passes through a {@link Mail}, which also publishes the fields that describe the event.
  */
-final class HandedSocket implements SelectorLoop.Pollable, Runnable, Prefetchable {
+final class HandedSocket extends Mail.FrequentEvent implements SelectorLoop.Pollable {
     private static final AtomicIntegerFieldUpdater<HandedSocket> PERMIT =
             AtomicIntegerFieldUpdater.newUpdater(HandedSocket.class, "permit");
 
@@ -46,8 +45,18 @@ final class HandedSocket implements SelectorLoop.Pollable, Runnable, Prefetchabl
 
     // Created once, so that a request allocates nothing.
     private final Runnable write = this::write;
-    private final Runnable writeShort = this::writeShort;
     private final Runnable onWritten = this::onWritten;
+    private final Runnable writeShort = new Mail.FrequentEvent() {
+        @Override
+        public long prefetch() {
+            return shortOutput.prefetch() + (channel.isOpen() ? 1 : 0);
+        }
+
+        @Override
+        public void run() {
+            writeShort();
+        }
+    };
 
     // The last read and the last write.
     private long readPosition;
@@ -271,7 +280,7 @@ final class HandedSocket implements SelectorLoop.Pollable, Runnable, Prefetchabl
     /** Returns whether no short output is left. If the kernel is full, the socket loop writes the rest later. */
     private boolean writeShort() {
         try {
-            if (shortOutput.writeTo(channel)) {
+            if (shortOutput.writeTo(channel, socketLoop.scratch)) {
                 return true;
             }
             poll(SelectionKey.OP_WRITE, true);

@@ -1,5 +1,6 @@
 package io.ringleader.net;
 
+import io.ringleader.loop.Prefetchable;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 
@@ -8,6 +9,9 @@ import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
  * the receiving loop only once. A connection has only a few events under way, so the queue needs no limit of its own.
  */
 final class Mail {
+    /** An event for which the receiver prefetches. This is a class, because Java tests for an interface more slowly. */
+    abstract static class FrequentEvent implements Runnable, Prefetchable {}
+
     private static final int CHUNK_EVENTS = 256;
 
     /** The receiver prefetches for this many events at a time. */
@@ -23,7 +27,7 @@ final class Mail {
     // Only the receiving loop uses these fields.
     private final Runnable[] group = new Runnable[GROUP_EVENTS];
 
-    /** See {@link io.ringleader.loop.Prefetchable#prefetch}. */
+    /** See {@link Prefetchable#prefetch}. */
     long prefetched;
 
     Mail(SelectorLoop from, SelectorLoop to) {
@@ -68,7 +72,7 @@ final class Mail {
                 group[i] = events.poll();
             }
             for (int i = 0; i < count; i++) {
-                prefetched += group[i] instanceof HandedSocket socket ? socket.prefetch() : 0;
+                prefetched += group[i] instanceof FrequentEvent event ? event.prefetch() : 0;
             }
             for (int i = 0; i < count; i++) {
                 if (group[i] != null) {

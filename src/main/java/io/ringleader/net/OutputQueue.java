@@ -67,7 +67,7 @@ final class OutputQueue {
     }
 
     long prefetch() {
-        return shortOutput == null ? 0 : shortOutput.array()[0];
+        return shortOutput == null ? 0 : shortOutput.prefetch();
     }
 
     long pendingBytes() {

@@ -1,5 +1,6 @@
 package io.ringleader.net;
 
+import io.ringleader.loop.Prefetchable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -8,15 +9,25 @@ import java.nio.channels.WritableByteChannel;
  * A small buffer between a connection and its socket loop. The bytes count as sent once they are handed over, like the
  * bytes in a buffer of the kernel. So the socket loop need not report the write of a short reply.
  */
-final class ShortOutput {
+final class ShortOutput implements Prefetchable {
     /** This much is a part of the memory of each connection. */
     static final int BYTES = 512;
 
+    private static final int CACHE_LINE_BYTES = 64;
+
     private final byte[] bytes = new byte[BYTES];
-    private final ByteBuffer unsent = ByteBuffer.wrap(bytes);
 
     /** While this is not 0, the bytes belong to the socket loop. */
     private volatile int handedBytes;
+
+    /** How many of these bytes the kernel has taken. Only the socket loop uses this field. */
+    private int sentBytes;
+
+    /** A short reply usually fills two lines of the processor's cache. */
+    @Override
+    public long prefetch() {
+        return bytes[0] + bytes[CACHE_LINE_BYTES];
+    }
 
     // ---- on the loop of the handlers
 
@@ -36,15 +47,20 @@ final class ShortOutput {
 
     // ---- on the socket loop
 
-    /** Writes the bytes that were handed over, if there are any. Returns whether the kernel has taken all of them. */
-    boolean writeTo(WritableByteChannel channel) throws IOException {
+    /**
+     * Writes the bytes that were handed over, if there are any. Returns whether the kernel has taken all of them.
+     *
+     * @param scratch has room for {@link #BYTES}. If it is outside the heap, Java needs no further copy
+     */
+    boolean writeTo(WritableByteChannel channel, ByteBuffer scratch) throws IOException {
         int length = handedBytes;
         if (length > 0) {
-            channel.write(unsent.limit(length));
-            if (unsent.hasRemaining()) {
+            scratch.clear().put(bytes, sentBytes, length - sentBytes).flip();
+            sentBytes += channel.write(scratch);
+            if (sentBytes < length) {
                 return false;
             }
-            unsent.clear();
+            sentBytes = 0;
             handedBytes = 0;
         }
         return true;

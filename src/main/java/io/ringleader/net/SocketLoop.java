@@ -1,5 +1,7 @@
 package io.ringleader.net;
 
+import java.nio.ByteBuffer;
+
 /**
  * A loop that polls, reads and writes some sockets of a {@link TcpNetwork}, and the ways between this loop and the loop
  * of the handlers. See {@link HandedSocket}.
@@ -9,6 +11,8 @@ final class SocketLoop {
     final Mail toSockets;
     final Mail toHandlers;
     final ReadAhead readAhead;
+    /** For {@link ShortOutput#writeTo}. */
+    final ByteBuffer scratch = ByteBuffer.allocateDirect(ShortOutput.BYTES);
     /** How many sockets the loop has. Only the loop of the handlers uses this field. */
     int sockets;
 

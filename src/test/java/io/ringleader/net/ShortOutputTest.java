@@ -28,13 +28,14 @@ class ShortOutputTest {
     @Test
     void aDividedWriteContinuesWithTheFirstUnsentByte() throws IOException {
         Trickle channel = new Trickle(ByteBuffer.allocate(2));
+        ByteBuffer scratch = ByteBuffer.allocate(ShortOutput.BYTES);
         ShortOutput output = new ShortOutput();
         output.array()[0] = 7;
         output.array()[1] = 8;
         output.handOver(2);
 
-        assertThat(output.writeTo(channel)).isFalse();
-        assertThat(output.writeTo(channel)).isTrue();
+        assertThat(output.writeTo(channel, scratch)).isFalse();
+        assertThat(output.writeTo(channel, scratch)).isTrue();
 
         assertThat(channel.taken().array()).containsExactly(7, 8);
     }
