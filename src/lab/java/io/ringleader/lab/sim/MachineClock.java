@@ -11,8 +11,6 @@ public final class MachineClock implements Clock {
     /** The Unix time at the beginning of the world. */
     public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
 
-    private static final long NANOS_PER_MILLI = 1_000_000L;
-
     private final VirtualWorld world;
     private double rate = 1;
     /** The true time when the rate was last changed. */

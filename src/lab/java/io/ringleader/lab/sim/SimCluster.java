@@ -5,6 +5,7 @@ import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.trace.TraceEvent.Phase;
 import io.ringleader.lab.trace.TraceRecorder;
+import io.ringleader.loop.Clock;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
@@ -25,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -37,8 +39,6 @@ import java.util.stream.IntStream;
  * {@link #mayFail}.
  */
 public class SimCluster implements Target {
-    private static final long NANOS_PER_MILLI = 1_000_000L;
-
     private static final long CONNECTED_MILLIS = 10_000;
 
     private static final int NOTES_MAX = 300;
@@ -61,6 +61,7 @@ public class SimCluster implements Target {
     private final ArrayDeque<String> log = new ArrayDeque<>();
     private final ClientHost clients;
     private final Tracing tracing;
+    IntConsumer whenEndedByDisk = node -> {};
 
     /** Creates the cluster without starting any node: see {@link #start()}. */
     public SimCluster(long seed, ClusterOptions options, NodeObserver... observers) {
@@ -191,6 +192,7 @@ public class SimCluster implements Target {
             machine.disk.powerLoss();
         } else if (machine.isExcused() && Machine.isOfItsDisk(cause)) {
             machine.disk.killProcess();
+            whenEndedByDisk.accept(machine.id);
         } else {
             throw failure("The loop " + loop + " of node " + machine.id + " failed", cause);
         }
@@ -310,8 +312,8 @@ public class SimCluster implements Target {
     /** Pauses all loops of the node for this time. */
     public void pause(int id, long millis) {
         note("node " + id + " stands still for " + millis + " ms");
-        tracing.paused(id, millis * NANOS_PER_MILLI);
-        machines.get(id).process.standStill(millis * NANOS_PER_MILLI);
+        tracing.paused(id, millis * Clock.NANOS_PER_MILLI);
+        machines.get(id).process.standStill(millis * Clock.NANOS_PER_MILLI);
     }
 
     /** Pauses all loops of the node for this time, and stops its monotonic clock, as on a suspended machine. */
@@ -338,14 +340,14 @@ public class SimCluster implements Target {
         note("the disk of node " + id + " stalls for " + millis + " ms");
         VirtualProcess process = machines.get(id).process;
         disk(id).hangWhile(() -> process.isStalled("log"));
-        process.stall("log", millis * NANOS_PER_MILLI);
-        process.stall("snapshot", millis * NANOS_PER_MILLI);
+        process.stall("log", millis * Clock.NANOS_PER_MILLI);
+        process.stall("snapshot", millis * Clock.NANOS_PER_MILLI);
     }
 
     /** Stalls only the loop with this name, such as "client" or "store". A time of 0 ends the stall. */
     public void stallLoop(int id, String loop, long millis) {
         note("the " + loop + " loop of node " + id + " stands still for " + millis + " ms");
-        machines.get(id).process.stall(loop, millis * NANOS_PER_MILLI);
+        machines.get(id).process.stall(loop, millis * Clock.NANOS_PER_MILLI);
     }
 
     public boolean isStalled(int id, String loop) {
@@ -486,7 +488,7 @@ public class SimCluster implements Target {
     /** Sets how long the disk of the node needs to sync a file. */
     public void syncDelay(int id, long millis) {
         note("the disk of node " + id + " needs " + millis + " ms for a sync");
-        machines.get(id).syncNanos = millis * NANOS_PER_MILLI;
+        machines.get(id).syncNanos = millis * Clock.NANOS_PER_MILLI;
     }
 
     /** Ends the work that the disk of the node has begun while it was slow. */
@@ -498,7 +500,7 @@ public class SimCluster implements Target {
 
     /** Returns how long the disk of the node needs to sync a file. */
     public long syncMillis(int id) {
-        return machines.get(id).syncNanos / NANOS_PER_MILLI;
+        return machines.get(id).syncNanos / Clock.NANOS_PER_MILLI;
     }
 
     /** Returns the options that the cluster was built with. */

@@ -228,6 +228,8 @@ public final class Simulation {
         cluster.heal();
         scene.operators().useMembers();
         cluster.nodes().forEach(this::start);
+        // A node that finds old damage only now ends, and is started again as by a service manager.
+        cluster.whenEndedByDisk = node -> cluster.world().after(1, () -> start(node));
         clients.forEach(Clients::stop);
         scene.operators().correctAddresses();
         long maxMillis = COMMANDS_IN_A_ROW * (plan.cluster.commandTimeoutMillis + CONNECTED_MILLIS);
@@ -272,7 +274,6 @@ public final class Simulation {
             if (tries == TRANSFERS_MAX) {
                 throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition);
             }
-            start(heir); // the node may have found old damage only now
             cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, heir);
             cluster.world().runUntil(() -> cluster.leaderOf(partition) == heir, TRANSFER_MILLIS);
         }

@@ -185,7 +185,9 @@ public final class HeapWatch {
                 .mapToLong(path -> cluster.disk(id).content(path).length)
                 .reduce(Math.max(bytes, cluster.config().limits().snapshotLogBytes()), Math::max);
         for (Raft raft : cluster.rafts(id).values()) {
-            bytes += Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
+            long logBytes = Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
+            // A log of more than half a MiB continues in a page of a whole MiB, which is empty at first.
+            bytes += logBytes + (logBytes > 1 << 19 ? (1 << 20) / HEAP_PER_COUNTED_BYTE : 0);
             bytes += (raft.lastIndex() - raft.logBase().index()) * MemoryShares.INDEX_ENTRY_BYTES;
         }
         return bytes;

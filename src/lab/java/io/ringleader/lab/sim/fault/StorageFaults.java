@@ -5,6 +5,7 @@ import static io.ringleader.lab.sim.Settings.pick;
 import io.ringleader.lab.sim.DiskFault;
 import io.ringleader.lab.sim.DiskFaults;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.loop.Clock;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,8 +29,6 @@ final class StorageFaults {
             Fault.of("damage of what is durable", StorageFaults::damage).onlyIf(StorageFaults::mayLoseData),
             Fault.of("disk lost", StorageFaults::loseDisk).onlyIf(StorageFaults::mayLoseData));
 
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private StorageFaults() {}
 
     private static void hang(Hit hit) {
@@ -52,7 +51,7 @@ final class StorageFaults {
 
     private static void delay(Hit hit) {
         SimCluster cluster = hit.cluster();
-        cluster.diskDelay(hit.node(), hit.scene().between(2, pick(hit.random(), 50, 6_000)) * NANOS_PER_MILLI);
+        cluster.diskDelay(hit.node(), hit.scene().between(2, pick(hit.random(), 50, 6_000)) * Clock.NANOS_PER_MILLI);
         hit.lasts("disk with delays", () -> cluster.diskDelay(hit.node(), cluster.options().diskDelayNanos));
     }
 

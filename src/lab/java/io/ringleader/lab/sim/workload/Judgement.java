@@ -13,6 +13,7 @@ import io.ringleader.lab.sim.MachineClock;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.workload.Key.Times;
 import io.ringleader.lab.sim.workload.Key.Use;
+import io.ringleader.loop.Clock;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.TreeMap;
 
 /** Checks whether the answers that the clients have received can be right. If not, fails the run. */
 final class Judgement {
-    private static final long NANOS_PER_MILLI = 1_000_000L;
     /**
      * The checker searches for an order of the operations on each key. If the search for a key exceeds one of these
      * limits, the checker gives up this key. A search reaches the limits after about 0.2 s.
@@ -54,9 +54,9 @@ final class Judgement {
 
     void judge(History history, List<Key> keys) {
         MemcachedModel.Settings settings = new MemcachedModel.Settings(
-                mix.earlyMillis() * NANOS_PER_MILLI,
-                LATE_MILLIS * NANOS_PER_MILLI,
-                MachineClock.WALL_ORIGIN_MILLIS * NANOS_PER_MILLI,
+                mix.earlyMillis() * Clock.NANOS_PER_MILLI,
+                LATE_MILLIS * Clock.NANOS_PER_MILLI,
+                MachineClock.WALL_ORIGIN_MILLIS * Clock.NANOS_PER_MILLI,
                 mix.itemMaxBytes());
         verdict = new Checker(new MemcachedModel(settings), LIMITS).check(history);
         for (KeyVerdict key : verdict.keys()) {
