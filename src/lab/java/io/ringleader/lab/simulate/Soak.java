@@ -68,13 +68,14 @@ final class Soak {
             try {
                 ran(Simulation.run(seed, TraceRecorder.OFF));
             } catch (Throwable escaped) { // if a thread ended unnoticed, the soak would seem to find nothing
-                failed(seed, escaped.toString());
+                failed(seed, escaped.getClass().getSimpleName(), "seed " + seed + ": FAILED, " + escaped);
             }
         }
     }
 
-    private synchronized void failed(long seed, String what) {
+    private synchronized void failed(long seed, String kind, String what) {
         failures++;
+        kinds.computeIfAbsent(kind, first -> new ArrayList<>()).add(seed);
         out.println(what);
         out.println("To repeat it: ringleader simulate --seed " + seed);
         out.flush();
@@ -87,8 +88,7 @@ final class Soak {
         acknowledged += outcome.acknowledged();
         coverage.add(outcome.coverage());
         if (!outcome.passed()) {
-            kinds.computeIfAbsent(outcome.kind(), kind -> new ArrayList<>()).add(outcome.seed());
-            failed(outcome.seed(), outcome.toString());
+            failed(outcome.seed(), outcome.kind(), outcome.toString());
         }
     }
 
