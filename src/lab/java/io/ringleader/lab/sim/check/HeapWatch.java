@@ -167,7 +167,9 @@ public final class HeapWatch {
                 long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id);
                 long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id);
                 RetainedHeap heap = cluster.heap(id);
-                sizes.put("node " + id, new Size(heap.bytes(), allBytes));
+                // Each log has one open page, which takes its full size before entries fill it.
+                long openPagesBytes = heap.byField().getOrDefault("Payloads.page", 0L);
+                sizes.put("node " + id, new Size(heap.bytes(), allBytes + openPagesBytes));
                 heap.byField()
                         .forEach((field, bytes) -> sizes.put(
                                 field + " of node " + id,
@@ -185,9 +187,7 @@ public final class HeapWatch {
                 .mapToLong(path -> cluster.disk(id).content(path).length)
                 .reduce(Math.max(bytes, cluster.config().limits().snapshotLogBytes()), Math::max);
         for (Raft raft : cluster.rafts(id).values()) {
-            long logBytes = Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
-            // A log of more than half a MiB continues in a page of a whole MiB, which is empty at first.
-            bytes += logBytes + (logBytes > 1 << 19 ? (1 << 20) / HEAP_PER_COUNTED_BYTE : 0);
+            bytes += Math.min(raft.logBytesAfterSnapshot(), logMaxBytes);
             bytes += (raft.lastIndex() - raft.logBase().index()) * MemoryShares.INDEX_ENTRY_BYTES;
         }
         return bytes;
