@@ -173,7 +173,7 @@ class PeersTest {
         Node one = start(1, AGREEMENT, null, 2);
         Node two = start(2, AGREEMENT, null, 1);
         world.runMillis(2_000);
-        world.cut(true);
+        world.cutLink(VirtualWorld.HOST, VirtualWorld.HOST);
         world.runMillis(4_500);
         assertThat(one.reaches).as("a silent node, long before").containsExactly("reaches 2", "misses 2");
         world.runMillis(3_500);
@@ -182,7 +182,7 @@ class PeersTest {
         assertThat(one.peers.isConnected(2)).isFalse();
         assertThat(one.peers.send(2, new byte[1], 0, 1)).isFalse();
         world.runMillis(60_000);
-        world.cut(false);
+        world.mendAllLinks();
         world.runMillis(7_500); // the attempts without an answer have to time out
         assertThat(one.peers.isConnected(2)).isTrue();
         assertThat(two.peers.isConnected(1)).isTrue();
@@ -241,7 +241,8 @@ class PeersTest {
         start(2, AGREEMENT, null, 1);
         world.runMillis(2_000);
         for (int round = 0; round < 20; round++) {
-            world.resetConnections();
+            world.reject(VirtualWorld.HOST, VirtualWorld.HOST, true);
+            world.reject(VirtualWorld.HOST, VirtualWorld.HOST, false);
             world.runMillis(1);
             assertThat(one.peers.isConnected(2)).isFalse();
             world.runMillis(100);

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
  */
 final class Machine {
     private static final long THREAD_DELAY_NANOS = 50_000;
+    private static final List<String> LOOPS = List.of("client", "raft", "store");
 
     final int id;
     MemoryDisk disk;
@@ -110,7 +111,7 @@ final class Machine {
         process.waitForDisk(() -> disk.workNanos(syncNanos, options.readNanosPerByte, options.writeNanosPerByte));
         Limits limits = options.limits();
         Loop clientLoop = process.loop("client", THREAD_DELAY_NANOS);
-        Loop raftLoop = options.loopThreads == 1 ? clientLoop : process.loop("raft", THREAD_DELAY_NANOS);
+        Loop raftLoop = threadOf("raft").equals("client") ? clientLoop : process.loop("raft", THREAD_DELAY_NANOS);
         long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
         disk.incarnation = options.writesIdentity
                 ? DataDirectory.recordStart(disk, config.name(), id, disk.incarnation, world.random())
@@ -123,7 +124,7 @@ final class Machine {
                 raftLoop,
                 process.network(raftLoop, limits.peerBacklogMaxBytes() + (64 << 10)),
                 process.loop("log", () -> diskDelayNanos),
-                options.loopThreads < 3 ? raftLoop : process.loop("store", options.storeDelayNanos),
+                threadOf("store").equals("store") ? process.loop("store", options.storeDelayNanos) : raftLoop,
                 process.loop("snapshot", () -> diskDelayNanos),
                 process.loop("read", () -> diskDelayNanos),
                 disk,
@@ -132,6 +133,12 @@ final class Machine {
                 () -> new TreeMap<>(Map.of("version", "0.0.1")),
                 shutdown,
                 observers);
+    }
+
+    /** Returns the name of the thread that runs this loop. With fewer than three threads, loops share a thread. */
+    String threadOf(String loop) {
+        int own = LOOPS.indexOf(loop);
+        return own < 0 ? loop : LOOPS.get(Math.min(own, options.loopThreads - 1));
     }
 
     /**

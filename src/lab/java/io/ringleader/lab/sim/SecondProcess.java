@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
@@ -54,11 +55,11 @@ public final class SecondProcess {
                 3 * machine.config.timeouts().commandTimeoutMillis());
     }
 
-    /** Sends the text as a client whose answers no check sees. */
-    public void send(String text) {
-        cluster.clientHost()
-                .client(machine.config.node(machine.id).orElseThrow(), 0, TextClient.Listener.NONE, false)
-                .sendOnly(text);
+    /** Returns a task that sends the text, unseen by all checks. The task does not keep this process in memory. */
+    public Runnable sender(String text) {
+        ClientHost host = cluster.clientHost();
+        NodeConfig node = machine.config.node(machine.id).orElseThrow();
+        return () -> host.client(node, 0, TextClient.Listener.NONE, false).sendOnly(text);
     }
 
     public void kill() {

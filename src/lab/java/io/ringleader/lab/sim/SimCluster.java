@@ -351,7 +351,7 @@ public class SimCluster implements Target {
     }
 
     public boolean isStalled(int id, String loop) {
-        return isUp(id) && machines.get(id).process.isStalled(loop);
+        return isUp(id) && machines.get(id).process.isStalled(machines.get(id).threadOf(loop));
     }
 
     /**

@@ -181,7 +181,7 @@ public final class VirtualProcess {
     /** Kills the process: nothing of it runs any more, and its connections are reset. */
     public void kill() {
         alive = false;
-        world.killConnections(this);
+        world.killed(this);
     }
 
     /**

@@ -26,6 +26,9 @@ import java.util.zip.CRC32C;
  * bytes wait until the link is whole again, or until one end gives up. If one end does not read, the buffers fill up.
  */
 public final class VirtualWorld implements Clock, World {
+    /** The host of {@link #loop} and {@link #network}. */
+    public static final String HOST = "everywhere";
+
     private static final long MILLI = 1_000_000;
     /**
      * If the first packet of a connection is lost, it is sent again after this time, as in TCP. After
@@ -65,8 +68,6 @@ public final class VirtualWorld implements Clock, World {
     private long traceHash;
     private long eventCount;
     private long bytesArrived;
-    private boolean everythingCut;
-
     private int connectionsMade;
     /** The process of the event that is running; null if it belongs to no process. */
     private VirtualProcess running;
@@ -83,8 +84,7 @@ public final class VirtualWorld implements Clock, World {
     public VirtualWorld(long seed, long startNanos) {
         random = new Random(seed);
         this.startNanos = startNanos;
-
-        everyone = process("everywhere");
+        everyone = process(HOST);
     }
 
     public Random random() {
@@ -254,15 +254,6 @@ public final class VirtualWorld implements Clock, World {
         return latencyMinNanos + random.nextLong(latencyMaxNanos - latencyMinNanos + 1);
     }
 
-    /**
-     * If {@code cut} is true, nothing arrives any more, and connections are neither made nor refused, as with a pulled
-     * cable.
-     */
-    public void cut(boolean cut) {
-        everythingCut = cut;
-        releaseStuck();
-    }
-
     /** Cuts the link from the first host to the second. The other direction still works. */
     public void cutLink(String from, String to) {
         links.setCut(from, to, true);
@@ -303,8 +294,7 @@ public final class VirtualWorld implements Clock, World {
     }
 
     boolean isCut(VirtualProcess from, VirtualProcess to) {
-        return everythingCut
-                || links.of(from.host(), to.host()).isCut
+        return links.of(from.host(), to.host()).isCut
                 || unpowered.contains(from.host())
                 || unpowered.contains(to.host());
     }
@@ -357,8 +347,7 @@ public final class VirtualWorld implements Clock, World {
         Loop loop = dialler.loop();
         ConnectionHandler handler = dialler.handlers().get();
         Endpoint listener = listeners.get(address);
-        boolean cutOff = everythingCut
-                || (listener != null && (isCut(process, listener.process()) || isCut(listener.process(), process)));
+        boolean cutOff = listener != null && (isCut(process, listener.process()) || isCut(listener.process(), process));
         if (!process.isAlive()) {
             return;
         }
@@ -395,11 +384,6 @@ public final class VirtualWorld implements Clock, World {
         open.remove(connection);
     }
 
-    /** Resets all connections, at both ends. */
-    public void resetConnections() {
-        List.copyOf(open).forEach(connection -> connection.close("reset"));
-    }
-
     /** Resets one random connection between the two hosts, if there is any. All its bytes in flight are lost. */
     public boolean loseConnection(String one, String other) {
         List<VirtualConnection> between =
@@ -420,8 +404,9 @@ public final class VirtualWorld implements Clock, World {
         }
     }
 
-    /** Ends all connections of a process that was killed. */
-    void killConnections(VirtualProcess process) {
+    /** Ends all connections of a process that was killed, and drops its timers, which would keep it in memory. */
+    void killed(VirtualProcess process) {
+        events.removeIf(event -> event.owner() == process);
         open.stream().filter(each -> each.process() == process).toList().forEach(VirtualConnection::kill);
     }
 

@@ -39,7 +39,7 @@ final class MachineCopies {
         }
         SecondProcess copy = SecondProcess.forTests(hit.cluster(), hit.node(), disk);
         hit.lasts("has a copy " + hit.random().nextLong(), copy::kill);
-        hit.scene().later(hit.random().nextLong(hit.millis() % Hit.FOREVER + 1), () -> copy.send("flush_all\r\n"));
+        hit.scene().later(hit.random().nextLong(hit.millis() % Hit.FOREVER + 1), copy.sender("flush_all\r\n"));
     }
 
     private static void takeSnapshot(Hit hit) {

@@ -96,6 +96,7 @@ public final class Scene {
             if (!has(trouble.state, trouble.nodes)) {
                 trouble.end.run();
             }
+            trouble.end = null;
         }
     }
 

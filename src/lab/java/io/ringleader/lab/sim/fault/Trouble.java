@@ -12,7 +12,9 @@ public final class Trouble {
     /** One node, both ends of a link, or no node if the whole cluster has the trouble. */
     public final List<Integer> nodes;
 
-    final Runnable end;
+    /** Null after the end, because this task may keep a whole machine in memory. */
+    Runnable end;
+
     public final long beganMillis;
     long endedMillis = Long.MAX_VALUE;
 

@@ -144,10 +144,9 @@ final class PartitionAges {
     private void look(int partition, double passed) {
         Map<Integer, Raft> before = awake.get(partition);
         Map<Integer, Raft> now = new HashMap<>();
-        String storeThread = cluster.options().loopThreads == 2 ? "raft" : "store";
         for (int node : cluster.nodes()) {
             Raft replica = cluster.rafts(node).get(partition);
-            boolean hangs = cluster.isStalled(node, storeThread) && cluster.isStalled(node, "raft");
+            boolean hangs = cluster.isStalled(node, "store") && cluster.isStalled(node, "raft");
             if (replica != null && cluster.isAwake(node) && !hangs) {
                 now.put(node, replica);
             }
