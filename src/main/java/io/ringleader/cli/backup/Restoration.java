@@ -37,6 +37,9 @@ public final class Restoration {
     private static final long WINDOW_BYTES = 1 << 20;
 
     private static final int WINDOW_ITEMS = 10_000;
+    private static final int FIRST_PIECE_ITEMS = 256;
+    /** After a success, the next piece is larger by 1 / GROWTH_SHARE. */
+    private static final int GROWTH_SHARE = 8;
 
     /**
      * The distance between the highest cas id in the backup and the first cas id of the new cluster is at least this,
@@ -78,6 +81,9 @@ public final class Restoration {
     private final List<ItemRecord> window = new ArrayList<>();
 
     private long windowBytes;
+    /** How many items of the window the command sends at once. */
+    private int pieceItems = FIRST_PIECE_ITEMS;
+
     private Counts counts = new Counts(0, 0, 0, 0);
 
     /**
@@ -169,19 +175,38 @@ public final class Restoration {
     }
 
     /**
-     * Stores the items of {@link #window}. If a node fails meanwhile, all these items are sent again. This does no
-     * harm, because each key gets the same item again.
+     * Stores the items of {@link #window}, piece by piece. If a node fails meanwhile, the items of the piece are sent
+     * again. This does no harm, because each key gets the same item again.
      */
     private void storeWindow() {
-        counts = counts.plus(exchange(this::sendWindow));
-        window.clear();
+        while (!window.isEmpty()) {
+            counts = counts.plus(exchange(this::storePiece));
+        }
         windowBytes = 0;
     }
 
-    private Counts sendWindow(NodeConnection node) throws IOException {
+    /**
+     * Stores the first items of the window. A failure halves the size of the next piece, and a success raises it a
+     * little. Suppose a slow cluster cannot store a whole window within its command timeout: otherwise every attempt
+     * would fail.
+     */
+    private Counts storePiece(NodeConnection node) throws IOException {
+        List<ItemRecord> piece = window.subList(0, Math.min(pieceItems, window.size()));
+        try {
+            Counts done = send(piece, node);
+            piece.clear();
+            pieceItems = Math.min(WINDOW_ITEMS, pieceItems + pieceItems / GROWTH_SHARE + 1);
+            return done;
+        } catch (IOException e) {
+            pieceItems = (piece.size() + 1) / 2;
+            throw e;
+        }
+    }
+
+    private Counts send(List<ItemRecord> piece, NodeConnection node) throws IOException {
         long sent = 0;
         long stale = 0;
-        for (ItemRecord item : window) {
+        for (ItemRecord item : piece) {
             long nowMillis = outside.wallMillis();
             if (!keepsExisting) {
                 sent += ItemRestorer.store(item, nowMillis, node::send) ? 1 : 0;
@@ -198,7 +223,7 @@ public final class Restoration {
             kept++;
         }
         require("MN", reply);
-        return new Counts(sent - kept, window.size() - sent - stale, kept, stale);
+        return new Counts(sent - kept, piece.size() - sent - stale, kept, stale);
     }
 
     /**
