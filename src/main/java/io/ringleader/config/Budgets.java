@@ -85,7 +85,7 @@ public record Budgets(Limits limits) {
         return Math.max(limits.maxAppendBytes(), entryBytes());
     }
 
-    /** Committed entries on their way to the store. */
+    /** Committed entries and uses of cached items, on their way to the store. */
     public Size unapplied() {
         return new Size("unapplied", uncommitted().commonBytes() / 2, entryBytes() + 128 * KIB);
     }

@@ -5,6 +5,7 @@ import static io.ringleader.memcached.BinaryPackets.ints;
 import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.ClusterFile;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests clusters with {@code cache.prefixes}, whose memory has room for about 100 pages. */
 class ClusterCacheTest {
     private static final int MEMORY_BYTES = 110_000;
+    private static final long HANG_MILLIS = 600_000;
     private static final String PAGE = "x".repeat(1_000);
     private static final String FULL = "SERVER_ERROR out of memory storing object";
 
@@ -62,6 +64,51 @@ class ClusterCacheTest {
 
     private String stat(int node, String name) {
         return cluster.stats(node, "stats").get(name);
+    }
+
+    private long budgetBytes(int node) {
+        return cluster.node(node).ledger().budgets().stream()
+                .mapToLong(Budget::usedBytes)
+                .sum();
+    }
+
+    @Test
+    void aBudgetCountsTheUsesThatWaitForAHangingStore() {
+        partitions = 1;
+        start(3, "page:");
+        int leader = cluster.leaderOf(0);
+        int follower = cluster.followerOf(0);
+        store(leader, 1, "page:");
+        cluster.stallLoop(follower, "store", HANG_MILLIS);
+        for (int i = 0; i < 20; i++) {
+            present(leader, 1, "page:");
+            cluster.runMillis(1_000);
+        }
+        assertThat(budgetBytes(follower)).isPositive();
+
+        cluster.stallLoop(follower, "store", 0);
+        cluster.runMillis(100);
+        assertThat(budgetBytes(follower)).isZero();
+    }
+
+    /** The store hangs at many moments of a write that waits for evictions. */
+    @Test
+    void tasksForAHangingStoreDoNotPileUp() {
+        partitions = 1;
+        start(1, "page:");
+        store(1, 200, "page:");
+        TextClient client = cluster.client(1);
+        for (int micros = 0; micros < 5_000; micros += 50) {
+            client.send(TextClient.set("page:large" + micros, 0, PAGE.repeat(15)), answer -> {});
+            cluster.world().afterMicros(micros, () -> cluster.stallLoop(1, "store", HANG_MILLIS));
+            cluster.runMillis(10_000);
+            long queuedBytes = cluster.heap(1).byField().getOrDefault("VirtualLoop", 0L);
+            cluster.runMillis(20_000);
+            assertThat(cluster.heap(1).byField().getOrDefault("VirtualLoop", 0L))
+                    .isLessThan(queuedBytes + 100);
+            cluster.stallLoop(1, "store", 0);
+            cluster.runMillis(1_000);
+        }
     }
 
     @Test

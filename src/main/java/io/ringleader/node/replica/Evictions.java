@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -17,8 +18,9 @@ import io.ringleader.store.CachedItems;
 import io.ringleader.store.Victims;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.TreeSet;
 
 /**
  * Makes room by evicting cached items from the partitions that this node leads. Whenever sizes have changed, it
@@ -74,7 +76,10 @@ public final class Evictions implements StoreCache.Listener {
     /** For how long this node has been able to evict. So after an outage, the other leaders get time to report. */
     private long seconds;
 
-    private final AtomicLong usesBytes = new AtomicLong();
+    /** The partitions whose waiting writes were released since the last report of the store. */
+    private final Set<Integer> released = new TreeSet<>();
+
+    private final Budget.Claim queuedUses;
     private volatile CachePrefixes prefixes = CachePrefixes.NONE;
     private boolean isChoosing;
 
@@ -92,6 +97,7 @@ public final class Evictions implements StoreCache.Listener {
         this.host = host;
         this.store = store;
         this.others = others;
+        queuedUses = host.feed.budget.claim();
         entryMaxBytes = (int) Math.min(ENTRY_MAX_BYTES, config.limits().batchMaxBytes() / 2);
         validSeconds = Math.max(VALID_MIN_SECONDS, config.timeouts().commandTimeoutMillis() / 2 / 1_000);
         aging = new Ticker(loop, 1_000 * Clock.NANOS_PER_MILLI, this::age);
@@ -131,6 +137,7 @@ public final class Evictions implements StoreCache.Listener {
     @Override
     public void onReports(List<StoreCache.Report> reports) {
         own.clear();
+        released.clear();
         for (StoreCache.Report report : reports) {
             int partition = report.usage().partition();
             own.put(partition, report.usage());
@@ -166,11 +173,10 @@ public final class Evictions implements StoreCache.Listener {
     /** Called when another node has sent which items its clients have read. */
     public void onUsesElsewhere(Uses uses) {
         long bytes = USES_OVERHEAD_BYTES + uses.hashes().length;
-        if (usesBytes.get() < USES_MAX_BYTES) {
-            usesBytes.addAndGet(bytes);
+        if (queuedUses.bytes() < USES_MAX_BYTES && queuedUses.growIfSpare(queuedUses.bytes() + bytes)) {
             store.run(stores -> {
                 stores.cache.onUses(uses);
-                usesBytes.addAndGet(-bytes);
+                loop.execute(() -> queuedUses.shrink(queuedUses.bytes() - bytes));
             });
         }
     }
@@ -243,11 +249,12 @@ public final class Evictions implements StoreCache.Listener {
                 usage == null ? 0 : usage.wantedBytes());
     }
 
+    /** Releases the writes at most once per report. Suppose the store hangs: otherwise these tasks would pile up. */
     private void releaseWrites(PartitionGroup group) {
         Usage usage = own.get(group.partition);
         if (usage != null && usage.wantedBytes() > 0) {
             long freeBytes = group.maxBytes - host.shares.assumedSize(group.partition);
-            if (freeBytes >= Math.min(usage.wantedBytes(), group.mostFreeBytes)) {
+            if (freeBytes >= Math.min(usage.wantedBytes(), group.mostFreeBytes) && released.add(group.partition)) {
                 store.run(stores -> stores.cache.release(group.partition));
             }
         }
