@@ -109,12 +109,18 @@ public final class MemoryDisk implements Disk {
      */
     public void powerLoss() {
         tree.powerLoss(random);
-        restart();
+        killProcess();
     }
 
     /** Ends the process. The operating system and its page cache live on. */
     public void killProcess() {
-        restart();
+        // Cancels losses of writes that are only planned, or that reads do not show yet. A node can notice such a loss
+        // only after a later sync of the same file. But after this restart, the node may never sync this file again.
+        faults.lieNoMore();
+        tree.files().values().forEach(SectorFile::loseNoWrites);
+        boots++;
+        powered = true;
+        powerLostAt = Long.MAX_VALUE;
     }
 
     /**
@@ -206,7 +212,7 @@ public final class MemoryDisk implements Disk {
     public void wipe() {
         tree = new DirectoryTree();
         incarnation = 0;
-        restart();
+        killProcess();
     }
 
     /** Returns all damaged places, in order. A place that was written again or deleted no longer counts as damaged. */
@@ -429,15 +435,5 @@ public final class MemoryDisk implements Disk {
         if (!powered) {
             throw new PowerLost();
         }
-    }
-
-    private void restart() {
-        // Cancels losses of writes that are only planned, or that reads do not show yet. A node can notice such a loss
-        // only after a later sync of the same file. But after this restart, the node may never sync this file again.
-        faults.lieNoMore();
-        tree.files().values().forEach(SectorFile::loseNoWrites);
-        boots++;
-        powered = true;
-        powerLostAt = Long.MAX_VALUE;
     }
 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Requires that no node needs more heap than it has, and that no heap keeps growing. */
@@ -46,7 +47,11 @@ public final class HeapWatch {
     /** Any other field may take 1 / UNCOUNTED_SHARE of the heap, in addition to what the budgets count. */
     private static final int UNCOUNTED_SHARE = 12;
 
-    private record Size(long bytes, long counted) {}
+    private record Size(long bytes, long counted) {
+        long uncounted() {
+            return bytes - counted;
+        }
+    }
 
     private final SimCluster cluster;
     private long mostStoredBytes;
@@ -153,9 +158,12 @@ public final class HeapWatch {
         Size now = sizes.get(steps);
         long leastCounted = sizes.stream().mapToLong(Size::counted).min().orElseThrow();
         long uncountedBytes = now.bytes - sizes.get(0).bytes - (now.counted - leastCounted);
+        // Suppose a heap grows with its log, and gets a new page of 1 MiB in a few steps: this is no leak.
+        IntStream uncountedSteps = IntStream.range(0, steps)
+                .filter(i -> sizes.get(i + 1).uncounted() > sizes.get(i).uncounted());
         return now.bytes - sizes.get(steps - 1).bytes >= GROWTH_BYTES
                 && (steps < STEPS || uncountedBytes >= steps * GROWTH_BYTES)
-                && (steps < STEPS_MAX || now.bytes > now.counted);
+                && (steps < STEPS_MAX || (now.uncounted() > 0 && 2 * uncountedSteps.count() >= steps));
     }
 
     /** Returns the bytes of each node and of each of its fields, with the memory that the node counts for them. */
@@ -167,9 +175,7 @@ public final class HeapWatch {
                 long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id);
                 long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id);
                 RetainedHeap heap = cluster.heap(id);
-                // Each log has one open page, which takes its full size before entries fill it.
-                long openPagesBytes = heap.byField().getOrDefault("Payloads.page", 0L);
-                sizes.put("node " + id, new Size(heap.bytes(), allBytes + openPagesBytes));
+                sizes.put("node " + id, new Size(heap.bytes(), allBytes));
                 heap.byField()
                         .forEach((field, bytes) -> sizes.put(
                                 field + " of node " + id,
