@@ -607,6 +607,31 @@ class ConnectedMajorityTest {
         assertServed(writers, 50);
     }
 
+    /** Two nodes reach only a hub. Of the hub's neighbours, only one follower reaches the leader. */
+    @Test
+    void nodesThatShareARelayDoNotDisturbEachOthersRoute() {
+        for (int layout = 0; layout < 6; layout++) {
+            OneThreadCluster cluster = settled(1, options -> {
+                options.nodes = 5;
+                options.partitions = 1;
+            });
+            int leader = cluster.leaderOf(0);
+            List<Integer> followers = new ArrayList<>(cluster.config().ring().replicas(0));
+            followers.removeAll(List.of(leader));
+            int follower = followers.get(layout % 2);
+            List<Integer> far = new ArrayList<>(cluster.nodes());
+            far.removeAll(List.of(leader, follower));
+            cut(cluster, leader, far.remove(layout / 2));
+            cut(cluster, far.get(0), far.get(1));
+            far.forEach(node -> List.of(leader, follower).forEach(other -> cut(cluster, node, other)));
+            List<SteadyWriter> writers = writers(cluster, far, 1);
+            cluster.runMillis(10 * ELECTION_MILLIS);
+            writers.forEach(SteadyWriter::reset);
+            cluster.runMillis(2_000);
+            assertServed(writers, 50);
+        }
+    }
+
     @Test
     void noZoneHasTheMajorityOfAPartitionWhileTheClusterGrows() {
         OneThreadCluster cluster = settled(1, options -> {

@@ -49,8 +49,8 @@ public final class Relay implements Router.Sender {
     private final Map<Long, Passed> passed = new HashMap<>();
     /** The ids of the requests without a result, the oldest first. */
     private final Map<Source, ArrayDeque<Long>> attempts = new HashMap<>();
-    /** By target: how many further relays have failed to reach the target. */
-    private final Map<Integer, Integer> failedRelays = new HashMap<>();
+    /** By target: the last further relay that has failed to reach the target. */
+    private final Map<Integer, Integer> failedRelay = new HashMap<>();
 
     private long nextId;
 
@@ -112,14 +112,18 @@ public final class Relay implements Router.Sender {
         }
     }
 
-    /** Returns the same node again and again, until it fails; {@link Servers#NO_NODE} if no further node is reached. */
+    /**
+     * Returns the node after the relay that has failed last; {@link Servers#NO_NODE} if no further node is reached. So
+     * the requests of all routers stay with a relay that works, although each router excludes different nodes.
+     */
     private int nextRelay(Source source, int from, int target) {
         List<Integer> relays = peers.nodes().stream()
                 .filter(node -> node != from && node != source.origin && peers.isReached(node))
                 .sorted()
                 .toList();
-        int turn = failedRelays.getOrDefault(target, 0);
-        return relays.isEmpty() ? Servers.NO_NODE : relays.get(Math.floorMod(turn, relays.size()));
+        int failed = failedRelay.getOrDefault(target, Servers.NO_NODE);
+        int first = relays.isEmpty() ? Servers.NO_NODE : relays.get(0);
+        return relays.stream().filter(node -> node > failed).findFirst().orElse(first);
     }
 
     /** Forgets the request that this result answers. A success ends all earlier attempts, too. */
@@ -136,7 +140,7 @@ public final class Relay implements Router.Sender {
 
     private void onFailure(Passed request) {
         if (nextRelay(request.source, request.from, request.target) == request.next) {
-            failedRelays.merge(request.target, 1, Integer::sum);
+            failedRelay.put(request.target, request.next);
         }
     }
 
