@@ -227,6 +227,7 @@ final class Backups extends PausingClients<SimCluster> {
     public void verify(int node) {
         long deadlineMillis = cluster.nowMillis() + WAIT_MILLIS;
         for (String answer = ""; !answer.equals("STORED"); cluster.runMillis(AGAIN_MILLIS)) {
+            ages.look(); // a restart may just have set the time back
             boolean areOver = forgotten.stream().allMatch(this::isOver) || cluster.nowMillis() > deadlineMillis;
             scene.disturb("hold");
             TextClient client = cluster.client(node);
