@@ -23,7 +23,9 @@ public final class MachineClock implements Clock {
 
     private boolean asleep;
     private long asleepSinceNanos;
-    private int jumps;
+    /** A node counts at most 3 s of each jump, see docs/architecture.md. This is the sum of these limits. */
+    long jumpedMillis;
+
     private long offsetMillis;
     private boolean frozen;
     private long frozenMillis;
@@ -84,12 +86,7 @@ public final class MachineClock implements Clock {
     /** Lets the monotonic clock jump ahead, as when a virtual machine is moved. */
     public void jumpAhead(long millis) {
         aheadNanos += millis * NANOS_PER_MILLI;
-        jumps++;
-    }
-
-    /** Returns how often the monotonic clock has jumped. */
-    public int jumps() {
-        return jumps;
+        jumpedMillis += 3_000;
     }
 
     /** Sets how far the wall clock is ahead of the true time; negative if it is behind. */

@@ -480,6 +480,13 @@ public class SimCluster implements Target {
         return machines.get(id).clock;
     }
 
+    /** Returns by how much all jumps of monotonic clocks so far may have advanced the time of a partition. */
+    public long jumpedMillis() {
+        return machines.values().stream()
+                .mapToLong(each -> each.clock.jumpedMillis)
+                .sum();
+    }
+
     /** Sets the longest delay before the node's log loop or snapshot loop begins a task. */
     public void diskDelay(int id, long nanos) {
         machines.get(id).diskDelayNanos = nanos;

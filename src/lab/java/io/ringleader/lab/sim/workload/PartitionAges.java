@@ -24,11 +24,6 @@ final class PartitionAges {
 
     private static final long LOOK_MILLIS = 20;
     private static final double STAMP_MILLIS = 60_000;
-    /**
-     * If the monotonic clock of a node jumps ahead, the time of a partition advances by at most this much, however far
-     * the clock has jumped.
-     */
-    private static final double JUMP_MILLIS = 3_000;
 
     /** How much time has passed in a partition since a given moment, in ms. */
     static final class Age {
@@ -64,7 +59,7 @@ final class PartitionAges {
     private final Map<Integer, Map<Integer, Raft>> awake = new HashMap<>();
 
     private double lookedMillis;
-    private int jumps;
+    private long jumpedMillis;
     /** For how long each clock had run at the last update. */
     private final Map<MachineClock, Long> elapsedNanos = new HashMap<>();
 
@@ -130,11 +125,8 @@ final class PartitionAges {
             Long before = elapsedNanos.put(clock, clock.elapsedNanos());
             fastest = Math.max(fastest, before == null ? passed * clock.rate() : (clock.elapsedNanos() - before) / 1e6);
         }
-        int jumpsBefore = jumps;
-        jumps = cluster.nodes().stream()
-                .mapToInt(node -> cluster.clock(node).jumps())
-                .sum();
-        double most = fastest + Math.max(0, jumps - jumpsBefore) * JUMP_MILLIS;
+        double most = fastest + cluster.jumpedMillis() - jumpedMillis;
+        jumpedMillis = cluster.jumpedMillis();
         ages.forEach(age -> age.most += most);
         for (int partition : awake.keySet()) {
             look(partition, passed);
