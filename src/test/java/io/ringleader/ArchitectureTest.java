@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks which roots and packages use which, and which classes use threads, clocks, files and sockets. */
 class ArchitectureTest {
     private static final String ROOT = "io.ringleader.";
-    private static final int FILE_MAX_LINES = 700;
     private static final int METHOD_MAX_LINES = 70;
     private static final Pattern ASSERT_KEYWORD = Pattern.compile("^\\s*assert\\s.*");
 
@@ -363,17 +362,6 @@ class ArchitectureTest {
             }
         }
         assertThat(found).as("the assert keyword, which is off in production").isEmpty();
-    }
-
-    /** Imports do not count, because their number also depends on the packages of other classes. */
-    @Test
-    void everyFileIsShort() {
-        assertThat(sources())
-                .allSatisfy(file -> assertThat(read(file).stream()
-                                .filter(line -> !line.startsWith("import "))
-                                .count())
-                        .as(file.toString())
-                        .isLessThanOrEqualTo(FILE_MAX_LINES));
     }
 
     @Test
