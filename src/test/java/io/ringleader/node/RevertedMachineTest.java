@@ -2,7 +2,9 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -156,6 +158,68 @@ class RevertedMachineTest {
         revert();
         cluster.start(3);
         cluster.set(1, key, "new");
+    }
+
+    /** Node 1 is put back to the time when it was the only node, and elects itself before the other nodes start. */
+    private void revertToSingleNode(long seed) {
+        cluster = OneThreadCluster.running(seed, options -> {
+            options.nodes = 1;
+            options.replicas = 1;
+            options.spares = 2;
+            options.partitions = 2;
+        });
+        cluster.set(1, "old", "old");
+        snapshot = cluster.disk(1).copy(1);
+        cluster.apply(3, 1, 2, 3);
+        cluster.awaitPlacement();
+        cluster.set(2, "key", "new");
+        cluster.runMillis(12_000);
+        cluster.nodes().forEach(cluster::kill);
+        cluster.replaceDisk(1, snapshot);
+        for (int start = 0; start < 5; start++) {
+            cluster.start(1);
+            cluster.runMillis(1_000);
+            cluster.kill(1);
+        }
+        cluster.start(1);
+        cluster.set(1, "fork", "lost");
+    }
+
+    @Test
+    void aFormerSingleNodeDoesNotOverruleTheNodesThatWereAddedLater() {
+        revertToSingleNode(9);
+        cluster.start();
+
+        requireAllIsWell();
+        assertThat(cluster.client(1).ask("get key fork")).contains("new").doesNotContain("lost");
+    }
+
+    @Test
+    void aFormerSingleNodeAnswersNoClientFromItsOldData() {
+        revertToSingleNode(10);
+        cluster.start(2);
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.client(1).ask("get key")).startsWith("SERVER_ERROR");
+        assertThat(cluster.client(1).ask(TextClient.set("key", 0, "x"))).startsWith("SERVER_ERROR");
+        assertThat(cluster.askRaw(1, "lru_crawler metadump all\r\n", "END\r\n")).doesNotContain("key=");
+    }
+
+    @Test
+    void aRingThatItHasAppliedAloneDoesNotReplaceTheRealRing() {
+        revertToSingleNode(11);
+        RingRecord real = cluster.ring();
+        for (int version = 2; version <= 3; version++) {
+            RingRecord fork = real.withVersion(version).withNodes(1, List.of(cluster.member(1)));
+            assertThat(cluster.order(1, fork)).isEqualTo("STORED");
+            cluster.runMillis(500);
+        }
+        cluster.start();
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(cluster.node(node).ring()).contains(real));
+        requireAllIsWell();
     }
 
     @Test

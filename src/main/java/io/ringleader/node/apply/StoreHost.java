@@ -111,6 +111,7 @@ public final class StoreHost {
     private static final class Slot {
         PartitionStore store;
         long appliedTerm;
+        boolean isWithheld;
     }
 
     private final int partitions;
@@ -210,6 +211,11 @@ public final class StoreHost {
         ofRemoved.add(slot.store.counters());
         itemSum -= slot.store.itemCount();
         byteSum -= slot.store.usedBytes();
+    }
+
+    /** Hides the partition from lists of keys and from backups, or shows it again. */
+    public void withhold(int partition, boolean isWithheld) {
+        slots.get(partition).isWithheld = isWithheld;
     }
 
     /** Replaces the state of a partition by the state in a snapshot from its leader. */
@@ -475,6 +481,9 @@ public final class StoreHost {
     public void captureAfter(int partition, CaptureTaker taker, Runnable end) {
         loop.execute(() -> {
             Map.Entry<Integer, Slot> next = slots.higherEntry(partition);
+            while (next != null && next.getValue().isWithheld) {
+                next = slots.higherEntry(next.getKey());
+            }
             if (next == null) {
                 taker.accept(partition, null);
             } else {

@@ -18,7 +18,9 @@ import io.ringleader.storage.DiskWork;
 import io.ringleader.storage.OtherReleaseException;
 import io.ringleader.storage.WriteAheadLog;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -75,6 +77,13 @@ public final class ClusterEntry {
     private long keptServer;
     /** See {@link ClusterFile#reverted}. */
     private volatile Map<Integer, Long> reverted;
+
+    /** Whether the ring comes from a directory that has gone back in time. Then it is sent to no other node. */
+    private boolean isRingDoubted;
+    /** Whether another node has sent its ring since the start, and since the ring was last doubted. */
+    private boolean isRingHeard;
+    /** These actions wait until all changes are in the file. */
+    private final List<Runnable> awaitingFile = new ArrayList<>();
 
     private Loop loop;
     private LoopRef<WriteAheadLog> wal;
@@ -166,6 +175,11 @@ public final class ClusterEntry {
      */
     public RingRecord ring() {
         return inForce().orElseGet(config::ringRecord);
+    }
+
+    /** Returns the newest ring that this node has received; empty until another node has sent its ring. */
+    public Optional<RingRecord> confirmedRing() {
+        return isRingHeard ? Optional.of(newest) : Optional.empty();
     }
 
     private void compareWithFile() {
@@ -356,18 +370,41 @@ public final class ClusterEntry {
     /**
      * Records that these replicas were put back to an earlier state, and gives the log a new id. Otherwise a node that
      * is down now would later report the same loss again, and the next replicas would be distrusted, too.
+     *
+     * <p>The next ring that another node sends replaces this node's ring, whatever its version is. Suppose a single
+     * node has applied a ring after it was put back: this ring must not replace the ring of the real cluster.
      */
     public void onReverted(Map<Integer, Long> replicas) {
         reverted = Map.copyOf(replicas);
         server = Servers.draw(self, random);
+        isRingDoubted = cluster != null;
+        isRingHeard = false;
         isChanged = true;
         writeChanges();
     }
 
+    /** Records that the replica of the partition may vote again. */
+    public void forgetReverted(int partition) {
+        Map<Integer, Long> remaining = new TreeMap<>(reverted);
+        isChanged |= remaining.remove(partition) != null;
+        reverted = Map.copyOf(remaining);
+        writeChanges();
+    }
+
+    /** Runs the action as soon as all changes so far are on disk. */
+    public void whenKept(Runnable action) {
+        awaitingFile.add(action);
+        writeChanges();
+    }
+
     private void writeChanges() {
-        if (cluster == null
-                || isWriting
-                || !(isChanged || newest.version() > cluster.ring().version())) {
+        if (cluster == null || isWriting) {
+            return;
+        }
+        if (!isChanged && newest.equals(cluster.ring())) {
+            List<Runnable> due = List.copyOf(awaitingFile);
+            awaitingFile.clear();
+            due.forEach(Runnable::run);
             return;
         }
         isWriting = true;
@@ -383,18 +420,32 @@ public final class ClusterEntry {
     private void onWritten(Cluster written, ClusterFile file) {
         keptServer = file.foundingServer();
         isWriting = false;
-        if (written.ring().version() != cluster.ring().version()) {
+        if (!written.ring().equals(cluster.ring())) {
             cluster = written;
             log.info("Ring {} is in force", written.ring().version());
             whenRingChanged.accept(written.ring());
-            others.announce(written);
+            if (isRingTrusted()) {
+                others.announce(written);
+            }
         }
         writeChanges();
     }
 
+    /** Returns whether other nodes may learn the ring in force. A doubted ring stays in force until it is replaced. */
+    private boolean isRingTrusted() {
+        return !isRingDoubted
+                && (cluster.ring().equals(newest) || cluster.ring().version() < newest.version());
+    }
+
+    private void sendCluster(int node) {
+        if (isRingTrusted()) {
+            others.send(node, cluster);
+        }
+    }
+
     public void onNewNode(int node, ClusterBootstrap.NewNode message) {
         if (cluster != null) {
-            others.send(node, cluster);
+            sendCluster(node);
         } else {
             bootstrap.onNewNode(node, message);
         }
@@ -421,17 +472,31 @@ public final class ClusterEntry {
                     Long.toHexString(theirs.id()),
                     config.node(self).orElseThrow().peer(),
                     Long.toHexString(cluster.id()));
-        } else if (cluster != null && theirs.ring().version() < cluster.ring().version()) {
-            others.send(node, cluster);
+        } else if (cluster != null) {
+            onRingOf(node, theirs.ring());
+        }
+    }
+
+    private void onRingOf(int node, RingRecord theirs) {
+        isRingHeard = true;
+        if (isRingDoubted) {
+            isRingDoubted = false;
+            newest = theirs;
+            if (theirs.equals(cluster.ring())) {
+                others.announce(cluster); // another node may doubt its ring, too
+            }
+            writeChanges();
+        } else if (theirs.version() < cluster.ring().version()) {
+            sendCluster(node);
         } else {
-            onRing(theirs.ring());
+            onRing(theirs);
         }
     }
 
     /** Called when this node has connected to another node. Sends that node the description of this node's cluster. */
     public void onPeerUp(int node) {
         if (cluster != null) {
-            others.send(node, cluster);
+            sendCluster(node);
         }
     }
 

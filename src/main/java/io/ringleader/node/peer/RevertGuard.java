@@ -1,5 +1,8 @@
 package io.ringleader.node.peer;
 
+import io.ringleader.config.RingRecord;
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.LogMark;
 import io.ringleader.node.Servers;
@@ -7,10 +10,13 @@ import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.raft.Message;
-import io.ringleader.raft.Raft;
+import io.ringleader.raft.ReplicaStatus;
+import io.ringleader.ring.Ring;
 import io.ringleader.storage.LogPositions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,21 +27,37 @@ import org.slf4j.LoggerFactory;
  * is then put back to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
  *
  * <p>So this node sends a {@link LogMark} to the other nodes, which return it in each handshake. If the log lacks the
- * mark, all replicas of this node are <em>reverted</em>: they send and receive no messages any more, as if they had
- * crashed for good. A reverted replica may still be the best copy that is left. So this node deletes it only when a
- * leader appears, and then creates a new replica, as after the loss of a disk.
+ * mark, the node believes nothing in its directory. It takes the ring of another node, and all its replicas are
+ * <em>reverted</em>: they neither vote nor answer clients. A reverted replica may still be the best copy that is left,
+ * so it stays until one of these things happens:
+ *
+ * <ul>
+ *   <li>The partition has a leader, or has removed the replica. The node then replaces it, as after the loss of a disk.
+ *   <li>The replica turns out to be the only replica of its partition, and continues.
+ * </ul>
  *
  * <p>Only the raft loop uses this class.
  */
 public final class RevertGuard {
     private static final Logger log = LoggerFactory.getLogger(RevertGuard.class);
 
+    /** Within this time, every other voter of a partition has sent a heartbeat or announced itself. */
+    private static final long QUIET_NANOS = 1_500 * Clock.NANOS_PER_MILLI;
+
     private final ClusterEntry entry;
     private final LogPositions history;
+    private final Loop loop;
+    private final Clock clock;
+    /** By partition: since when its reverted replica has seemed to be the only replica. */
+    private final Map<Integer, Long> aloneSinceNanos = new HashMap<>();
 
-    public RevertGuard(ClusterEntry entry, LogPositions history) {
+    private boolean isLooking;
+
+    public RevertGuard(ClusterEntry entry, LogPositions history, Loop loop, Clock clock) {
+        this.loop = loop;
         this.entry = entry;
         this.history = history;
+        this.clock = clock;
     }
 
     /** Returns how far the log has reached; {@link LogMark#NONE} if other nodes must not learn this now. */
@@ -54,40 +76,52 @@ public final class RevertGuard {
                 || !history.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))) {
             return false;
         }
-        Map<Integer, Long> reverted = new TreeMap<>();
-        if (!entry.isEntered()) {
-            // The log loop may be creating the first replicas of this node again, with their old id.
-            entry.ring()
-                    .ring()
-                    .partitionsOf(Servers.nodeOf(mark.log()))
-                    .forEach(each -> reverted.put(each, mark.log()));
-        }
-        for (PartitionGroup group : replicas.groups()) {
-            // The only voter of a partition goes on, because no other replica could fill it.
-            if (!group.raft.configuration().servers().equals(List.of(group.raft.id()))) {
-                reverted.put(group.partition, group.raft.id());
-            }
-        }
         Marks.reached("a node notices that it has gone back in time");
-        entry.onReverted(reverted);
-        markReplicas(replicas);
+        revertAll(replicas);
         log.error(
                 "THE DATA OF THIS NODE HAS GONE BACK IN TIME. Node {} has seen its log at segment {},"
                         + " offset {}, and the log has never been there. The machine was put back to a snapshot, the"
-                        + " data directory is a copy, or the disk has lost confirmed writes. The replicas of"
-                        + " partitions {} do not vote until the other nodes have filled them again. A partition with"
-                        + " only one replica has lost its latest writes. See docs/operations.md, \"Copies and"
-                        + " snapshots of machines\".",
+                        + " data directory is a copy, or the disk has lost confirmed writes. The replicas of this node"
+                        + " neither vote nor answer clients until the other nodes have filled them again. If this has"
+                        + " happened to a majority, run \"ringleader recover --config FILE\".",
                 node,
                 mark.segment(),
-                mark.offset(),
-                reverted.keySet());
+                mark.offset());
         return true;
     }
 
-    /** Notifies the reverted replicas, for their statistics. */
+    private void revertAll(RaftHost replicas) {
+        Map<Integer, Long> reverted = new TreeMap<>();
+        if (!entry.isEntered()) {
+            // The log loop may be creating the first replicas of this node again, with their old id.
+            long first = entry.logId();
+            entry.ring().ring().partitionsOf(Servers.nodeOf(first)).forEach(each -> reverted.put(each, first));
+        }
+        replicas.groups().forEach(group -> reverted.put(group.partition, group.raft.id()));
+        aloneSinceNanos.clear();
+        entry.onReverted(reverted);
+        markReplicas(replicas);
+    }
+
+    /** Silences the reverted replicas. Also called when the node has started or created its first replicas. */
     public void markReplicas(RaftHost replicas) {
-        replicas.groups().forEach(group -> group.isReverted = isReverted(group.partition, group.raft.id()));
+        for (PartitionGroup group : replicas.groups()) {
+            if (isReverted(group.partition, group.raft.id())) {
+                replicas.setReverted(group, true);
+            }
+        }
+        if (!isLooking && !entry.reverted().isEmpty()) {
+            isLooking = true;
+            loop.execute(() -> look(replicas));
+        }
+    }
+
+    private void look(RaftHost replicas) {
+        isLooking = replicas.groups().stream().anyMatch(PartitionGroup::isReverted);
+        if (isLooking) {
+            continueOnlyReplicas(replicas);
+            loop.schedule(QUIET_NANOS / 3, () -> look(replicas));
+        }
     }
 
     boolean isReverted(int partition, long server) {
@@ -97,21 +131,57 @@ public final class RevertGuard {
 
     /** Passes the message to its replica, unless this replica is reverted. */
     void deliver(int partition, Message message, RaftHost replicas) {
-        if (!isReverted(partition, message.to()) || message instanceof Message.Removed) {
-            replicas.onMessage(partition, message);
-            return;
-        }
-        // Such a leader has all committed entries of the reverted replica (Leader Completeness, §5.4).
         PartitionGroup group = replicas.group(partition);
-        boolean isLeader = message instanceof Message.Heartbeat;
-        if (isLeader && group != null && group.raft.id() == message.to() && message.term() >= lastTerm(group.raft)) {
+        if (group == null || !group.isReverted()) {
+            replicas.onMessage(partition, message);
+        } else if (message instanceof Message.Heartbeat || message instanceof Message.Removed) {
+            // The group has all committed entries (Leader Completeness, §5.4). The term of the message does not matter:
+            // a reverted replica that was the only voter may have elected itself in any term.
             replicas.delete(group);
         }
     }
 
-    private static long lastTerm(Raft raft) {
-        return raft.lastIndex() == raft.logBase().index()
-                ? raft.logBase().term()
-                : raft.entry(raft.lastIndex()).term();
+    // ---- the only replica of a partition
+
+    /** Called when another node has announced its replica of the partition. */
+    void onReplica(int partition, ReplicaStatus replica) {
+        if (replica.voter()) {
+            aloneSinceNanos.remove(partition);
+        }
+    }
+
+    /**
+     * Lets each reverted replica continue that is the only replica of its partition, because no other node could fill
+     * it. The replica's own configuration is no proof. Suppose a single node has grown to three, and
+     * is put back to a snapshot from before that: it would overrule the two intact replicas.
+     */
+    private void continueOnlyReplicas(RaftHost replicas) {
+        List<PartitionGroup> alone = replicas.groups().stream()
+                .filter(group -> isReverted(group.partition, group.raft.id()))
+                .filter(group -> group.raft.configuration().servers().equals(List.of(group.raft.id())))
+                .toList();
+        Optional<Ring> ring =
+                alone.isEmpty() ? Optional.empty() : entry.confirmedRing().map(RingRecord::ring);
+        long nowNanos = clock.monotonicNanos();
+        for (PartitionGroup group : alone) {
+            List<Integer> self = List.of(Servers.nodeOf(group.raft.id()));
+            if (ring.isEmpty() || !ring.get().replicas(group.partition).equals(self)) {
+                aloneSinceNanos.remove(group.partition);
+            } else if (nowNanos - aloneSinceNanos.computeIfAbsent(group.partition, any -> nowNanos) >= QUIET_NANOS) {
+                log.warn("Partition {} has no other replica, and continues without its latest writes", group.partition);
+                trustAgain(group, replicas, () -> {});
+            }
+        }
+    }
+
+    /** Lets a reverted replica vote and answer again, once this decision is on disk. */
+    void trustAgain(PartitionGroup group, RaftHost replicas, Runnable done) {
+        entry.forgetReverted(group.partition);
+        entry.whenKept(() -> {
+            if (replicas.group(group.partition) == group && !isReverted(group.partition, group.raft.id())) {
+                replicas.setReverted(group, false);
+            }
+            done.run();
+        });
     }
 }

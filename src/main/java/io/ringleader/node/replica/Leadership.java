@@ -89,7 +89,8 @@ final class Leadership {
 
     /** Called when the election timeout has elapsed. A better voter gets a head start. */
     private boolean mayCampaign(long nowNanos) {
-        boolean isUnfit = health.own().stopping() || health.own().syncs() == Syncs.HANGING;
+        boolean isUnfit =
+                group.isReverted() || health.own().stopping() || health.own().syncs() == Syncs.HANGING;
         boolean fast = raft.configuration()
                 .isMajority(voter -> voter == raft.id() || health.hasFastDisk(Servers.nodeOf(voter), nowNanos));
         // A vote takes up to two syncs. Suppose only this disk has hung: then the other votes do not take as long.

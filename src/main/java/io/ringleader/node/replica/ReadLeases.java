@@ -106,7 +106,7 @@ final class ReadLeases {
     private void askIfDue(long nowNanos) {
         boolean isDue = nowNanos - readNanos < IDLE_LEASES * times.readLeaseNanos()
                 && nowNanos - askedNanos >= times.readLeaseNanos() / REQUESTS_PER_LEASE;
-        if (!isDue || !health.own().hasFastDisk() || health.own().stopping() || group.isReverted) {
+        if (!isDue || !health.own().hasFastDisk() || health.own().stopping() || group.isReverted()) {
             return;
         }
         // Rule 5. A voter that is being removed receives the joint configuration, but never the next one.

@@ -108,7 +108,8 @@ public final class Replicas {
         List<Move> moves = new ArrayList<>();
         for (PartitionGroup group : host.groups()) {
             Raft raft = group.raft;
-            if (raft.isVoter() ? group.leader() == Servers.NO_NODE : mayBeFilled(group, nowNanos)) {
+            boolean lacksLeader = group.leader() == Servers.NO_NODE || group.isReverted();
+            if (raft.isVoter() ? lacksLeader : mayBeFilled(group, nowNanos)) {
                 host.announce(group, raft.status());
             }
             if (raft.isLeader()) {

@@ -33,7 +33,7 @@ public final class RaftStatistics {
         String prefix = group.partition + ":";
         lines.stat(prefix + "role", raft.role().name().toLowerCase(Locale.ROOT));
         lines.stat(prefix + "standing", group.standing());
-        if (group.isReverted) {
+        if (group.isReverted()) {
             lines.stat(prefix + "reverted", "true");
         }
         lines.stat(prefix + "caught_up", Boolean.toString(raft.isCaughtUp()));
