@@ -206,7 +206,8 @@ public final class ConfigFile {
                 table.number(Schema.ELECTION_MIN),
                 table.number(Schema.ELECTION_MAX),
                 table.number(Schema.COMMAND),
-                table.number(Schema.STOP));
+                table.number(Schema.STOP),
+                table.number(Schema.TRASH));
     }
 
     private Limits limits(TableReader table) {

@@ -10,6 +10,8 @@ final class Schema {
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
 
+    private static final long DAY_MILLIS = 86_400_000;
+
     private static final long ANY_MAX = 1L << 50;
 
     /** A whole number. {@code fallback} is its default. */
@@ -35,7 +37,8 @@ final class Schema {
     static final Number COMMAND = timeout("command_timeout_millis", 5_000);
     static final Number STOP = timeout("stop_millis", 3_000);
 
-    static final Number CLIENT_IDLE = new Number("timeouts", "client_idle_millis", 0, 0, 30 * 86_400_000L);
+    static final Number CLIENT_IDLE = new Number("timeouts", "client_idle_millis", 0, 0, 30 * DAY_MILLIS);
+    static final Number TRASH = new Number("timeouts", "trash_millis", DAY_MILLIS, 0, 30 * DAY_MILLIS);
 
     static final Number CLOCK_DRIFT = new Number("timeouts", "clock_drift_max_percent", 10, 0, 1_000);
 
@@ -75,7 +78,7 @@ final class Schema {
                             "refuse_flush_all"),
             "cache", List.of("prefixes"),
             "ring", List.of("version", "virtual_nodes", "load_factor", "placement"),
-            "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, CLOCK_DRIFT),
+            "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, TRASH, CLOCK_DRIFT),
             "limits",
                     names(
                             MEMORY,

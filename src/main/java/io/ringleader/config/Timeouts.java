@@ -10,10 +10,29 @@ package io.ringleader.config;
  * @param commandTimeoutMillis a node answers every command of a client within this time, even if only with an error
  * @param stopMillis how long a node may take, after it was told to stop, to transfer its leaderships and to answer its
  *     clients
+ * @param trashMillis how long a node keeps, in the directory {@code trash}, the state before a {@code flush_all} and
+ *     the state of a removed or replaced replica; 0 if the node keeps nothing
  */
 public record Timeouts(
         long heartbeatMillis,
         long electionTimeoutMinMillis,
         long electionTimeoutMaxMillis,
         long commandTimeoutMillis,
-        long stopMillis) {}
+        long stopMillis,
+        long trashMillis) {
+    /** Timeouts with the default time for the trash. */
+    public Timeouts(
+            long heartbeatMillis,
+            long electionTimeoutMinMillis,
+            long electionTimeoutMaxMillis,
+            long commandTimeoutMillis,
+            long stopMillis) {
+        this(
+                heartbeatMillis,
+                electionTimeoutMinMillis,
+                electionTimeoutMaxMillis,
+                commandTimeoutMillis,
+                stopMillis,
+                Schema.TRASH.fallback());
+    }
+}

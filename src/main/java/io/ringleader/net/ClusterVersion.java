@@ -11,7 +11,7 @@ public final class ClusterVersion {
     /** The oldest version that this release speaks. */
     public static final int OLDEST = 7;
     /** The version of this release. */
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     private volatile int version = OLDEST;
 
@@ -40,6 +40,7 @@ public final class ClusterVersion {
             case 7 -> "release 0.2.0";
             case 8 -> "release 0.3.0";
             case 9 -> "release 0.4.0";
+            case 10 -> "release 0.5.0";
             default -> "a release with version " + version + " of the peer protocol";
         };
     }

@@ -35,6 +35,12 @@ class ServeOptionsTest extends CommandHarness {
         assertThat(config.nodes().get(0).client()).hasToString("127.0.0.1:11211");
         assertThat(config.nodes().get(0).data()).isEqualTo(Path.of("data").toAbsolutePath());
         assertThat(config.cache().prefixes()).isEmpty();
+        assertThat(config.timeouts().trashMillis()).isEqualTo(86_400_000);
+    }
+
+    @Test
+    void aFlagTurnsTheTrashOff() throws ConfigException {
+        assertThat(printed("--no-trash").timeouts().trashMillis()).isZero();
     }
 
     @ParameterizedTest

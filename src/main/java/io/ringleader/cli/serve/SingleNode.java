@@ -85,6 +85,12 @@ final class SingleNode {
     private List<String> cachePrefixes = new ArrayList<>();
 
     @Option(
+            names = "--no-trash",
+            description =
+                    "Keep nothing on disk of what flush_all removes. Without it, the node keeps the items for a day.")
+    private boolean noTrash;
+
+    @Option(
             names = "--print-config",
             description = "Print a configuration file for this node instead of starting it. You need the file for"
                     + " backups, and to add nodes.")
@@ -140,7 +146,7 @@ final class SingleNode {
                 [ring]
                 version = 1
 
-                [limits]
+                %s[limits]
                 %s
                 [cache]
                 prefixes = [%s]
@@ -152,6 +158,7 @@ final class SingleNode {
                 data = %s
                 """,
                 ClusterConfig.DEFAULT_PARTITIONS,
+                noTrash ? "[timeouts]\ntrash_millis = 0\n\n" : "",
                 limits(),
                 cachePrefixes.stream().map(ConfigFile::quoted).collect(Collectors.joining(", ")),
                 ID,

@@ -69,6 +69,7 @@ record SettingsStatistics(
         values.put("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());
         values.put("command_timeout_millis", config.timeouts().commandTimeoutMillis());
         values.put("stop_millis", config.timeouts().stopMillis());
+        values.put("trash_millis", config.timeouts().trashMillis());
         values.put("release", process.get("version").replaceFirst(".*-", ""));
         values.put("commit", process.getOrDefault("commit", "unknown"));
     }
