@@ -14,6 +14,7 @@ import io.ringleader.storage.EntryReader;
 import io.ringleader.storage.FirstFormats;
 import io.ringleader.storage.LogPositions;
 import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.Trash;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.CommandBatch;
@@ -25,11 +26,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Reads the data directory of a stopped node. Changes nothing in it. This class is not thread-safe. */
@@ -69,6 +68,7 @@ public final class StoppedNode implements Closeable {
     private final List<LogMark> marks;
 
     private final SnapshotKeeper snapshots;
+    private final List<TrashedReplica> trash;
     /** See {@link EntryReader#read}. */
     private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
 
@@ -98,6 +98,7 @@ public final class StoppedNode implements Closeable {
         marks = LogMark.allIn(
                 disk.exists("nodes") ? CheckedText.read(disk, "nodes").orElse("") : "");
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
+        trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
     }
 
     /**
@@ -163,6 +164,14 @@ public final class StoppedNode implements Closeable {
         }
         Entry last = group.entries().get(group.entries().size() - 1);
         return new End(last.term(), last.index());
+    }
+
+    /**
+     * Returns whether the replica may have continued alone after it was put back. It is reverted and the only voter of
+     * its configuration, so the terms of its entries say nothing about how new they are.
+     */
+    public boolean mayHaveForked(int partition, List<StoppedNode> nodes) {
+        return isReverted(partition, nodes) && voters(partition).servers().equals(List.of(serverOf(partition)));
     }
 
     /**
@@ -253,9 +262,12 @@ public final class StoppedNode implements Closeable {
         if (isFirst) {
             throw new IOException("commit 6e06ac9 wrote " + path + ", so only its last state can be read");
         }
-        List<Long> flushes = new ArrayList<>();
-        load(partition, Long.MAX_VALUE, flushes::add);
-        return flushes;
+        return replay(partition, Long.MAX_VALUE, StateReplay.TO_THE_END).flushes;
+    }
+
+    /** Returns the replicas in the trash of this node, the newest first. */
+    public List<TrashedReplica> trash() {
+        return trash;
     }
 
     /** Returns the time of the partition at the end of its log. The node must have a replica of the partition. */
@@ -263,11 +275,12 @@ public final class StoppedNode implements Closeable {
         List<Entry> entries = seen.groups().get(partition).entries();
         for (int i = entries.size() - 1; i >= 0; i--) {
             Entry entry = read(partition, entries.subList(i, i + 1)).get(0);
-            if (entry.type() == EntryType.COMMANDS && entry.length() > 0) {
+            boolean isBatch = entry.type() == EntryType.COMMANDS && entry.length() > 0;
+            if (isBatch && CommandBatch.timeMillis(entry.bytes(), entry.offset()) > 0) {
                 return CommandBatch.timeMillis(entry.bytes(), entry.offset());
             }
         }
-        return 0;
+        return load(partition, 0).stateTimeMillis();
     }
 
     /**
@@ -275,15 +288,22 @@ public final class StoppedNode implements Closeable {
      * partition.
      */
     public PartitionStore load(int partition, long lastIndex) throws IOException {
-        return load(partition, lastIndex, flush -> {});
+        return replay(partition, lastIndex, StateReplay.TO_THE_END).store;
+    }
+
+    /** Returns the state just before one of the {@link #flushes}. */
+    public PartitionStore loadBeforeFlush(int partition, long index) throws IOException {
+        return replay(partition, index, index).store;
     }
 
     /** Reads the log in pieces, because the whole log may need more memory than there is. */
-    private PartitionStore load(int partition, long lastIndex, LongConsumer flushes) throws IOException {
+    private StateReplay replay(int partition, long lastIndex, long flushIndex) throws IOException {
         PersistentState group = seen.groups().get(partition);
-        PartitionStore store = group.snapshot().equals(SnapshotPoint.NONE)
-                ? new PartitionStore(partition, partitionsWithCas())
-                : snapshots.load(partition, group.snapshot());
+        StateReplay replay = new StateReplay(
+                group.snapshot().equals(SnapshotPoint.NONE)
+                        ? new PartitionStore(partition, partitionsWithCas())
+                        : snapshots.load(partition, group.snapshot()),
+                flushIndex);
         List<Entry> entries = group.entries().stream()
                 .takeWhile(entry -> entry.index() <= lastIndex)
                 .toList();
@@ -292,12 +312,12 @@ public final class StoppedNode implements Closeable {
         for (int i = 0; i < entries.size(); i++) {
             bytes += entries.get(i).sizeBytes();
             if (bytes >= PIECE_BYTES || i == entries.size() - 1) {
-                apply(read(partition, entries.subList(from, i + 1)), store, flushes);
+                read(partition, entries.subList(from, i + 1)).forEach(replay::apply);
                 from = i + 1;
                 bytes = 0;
             }
         }
-        return store;
+        return replay;
     }
 
     /** Reads the payloads of these entries from the log. */
@@ -307,23 +327,6 @@ public final class StoppedNode implements Closeable {
                 seen.log().locate(partition, entries.get(0).index(), last);
         Optional<List<Entry>> read = reader.isPresent() ? reader.get().read(entries, buffer) : Optional.empty();
         return read.orElseThrow(() -> new IOException("the log in " + path + " has changed meanwhile"));
-    }
-
-    private static void apply(List<Entry> entries, PartitionStore store, LongConsumer flushes) {
-        ByteWriter results = new ByteWriter();
-        for (Entry entry : entries) {
-            results.clear();
-            long flushesBefore = store.flushes();
-            store.apply(
-                    entry.index(),
-                    entry.bytes(),
-                    entry.offset(),
-                    entry.type() == EntryType.COMMANDS ? entry.length() : 0,
-                    results);
-            if (store.flushes() > flushesBefore) {
-                flushes.accept(entry.index());
-            }
-        }
     }
 
     /**
@@ -339,9 +342,13 @@ public final class StoppedNode implements Closeable {
             // execute a planned flush_all that is due by now
             store.apply(store.appliedIndex() + 1, CommandBatch.tick(wallMillis), new ByteWriter());
         }
+        readItems(store, taker, isFirst ? 0 : store.stateTimeMillis() - wallMillis);
+    }
+
+    /** @param aheadMillis how far the time of the partition is ahead of the Unix time */
+    public static void readItems(PartitionStore store, RecordTaker taker, long aheadMillis) throws IOException {
         SnapshotCapture capture = store.beginCapture();
         CaptureItems items = new CaptureItems(capture, 0);
-        long aheadMillis = isFirst ? 0 : store.stateTimeMillis() - wallMillis;
         ByteWriter records = new ByteWriter();
         for (Item item = items.next(); item != null; item = items.next()) {
             ItemRecord.write(item, aheadMillis, records);

@@ -1,6 +1,7 @@
 package io.ringleader.storage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -36,6 +37,21 @@ public interface Disk {
 
     /** Renames atomically, replacing the target. */
     void rename(String from, String to) throws IOException;
+
+    /**
+     * Gives a file that never changes a second name. A disk without hard links copies the file. The content is durable
+     * when this returns.
+     */
+    default void link(String existing, String second) throws IOException {
+        try (DiskFile from = openToRead(existing);
+                DiskFile to = create(second)) {
+            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(from.size(), 1 << 20));
+            for (long at = 0; from.read(at, piece.clear()) > 0; at += piece.limit()) {
+                to.write(at, piece.flip());
+                to.sync();
+            }
+        }
+    }
 
     void delete(String path) throws IOException;
 

@@ -2,6 +2,7 @@ package io.ringleader.storage;
 
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -74,13 +75,83 @@ public final class EntryReader {
         return Optional.of(read);
     }
 
+    /**
+     * Reads all entries for which this reader was created, and passes them to the taker. An entry is valid only during
+     * the call.
+     *
+     * @throws IOException if a record is damaged, or if the log has deleted a file with these entries meanwhile
+     */
+    void readAll(TrashFile.EntryTaker taker) throws IOException {
+        ByteBuffer window = ByteBuffer.allocate(BUFFER_BYTES);
+        for (int next = 0; next < places.length; ) {
+            Segment segment = segmentAt(places[next]);
+            try (DiskFile file = disk.openToRead(segment.path())) {
+                while (next < places.length && segmentAt(places[next]) == segment) {
+                    long start = EntryPlaces.offsetOf(places[next]);
+                    file.read(start, window.clear());
+                    int taken = take(window.flip(), segment, next, taker);
+                    if (taken == 0 && window.limit() < window.capacity()) {
+                        throw missing(segment, start, firstIndex + next);
+                    }
+                    window = taken == 0 ? ByteBuffer.allocate(2 * window.capacity()) : window;
+                    next += taken;
+                }
+            }
+        }
+    }
+
+    /** Passes on the entries that are completely in the window, which begins with entry {@code first}. Counts them. */
+    private int take(ByteBuffer window, Segment segment, int first, TrashFile.EntryTaker taker) throws IOException {
+        long start = EntryPlaces.offsetOf(places[first]);
+        int next = first;
+        for (; next < places.length && segmentAt(places[next]) == segment; next++) {
+            long offset = EntryPlaces.offsetOf(places[next]);
+            int at = (int) (offset - start);
+            if (at + RecordFormat.HEADER_BYTES > window.limit()) {
+                break;
+            } else if (!isHeaderOf(firstIndex + next, window, at, segment, offset)) {
+                throw missing(segment, offset, firstIndex + next);
+            } else if (at + RecordFormat.recordBytes(RecordFormat.length(window, at)) > window.limit()) {
+                break;
+            } else if (!RecordFormat.hasValidPayload(window, at)) {
+                throw missing(segment, offset, firstIndex + next);
+            }
+            taker.accept(new Entry(
+                    firstIndex + next,
+                    RecordFormat.term(window, at),
+                    EntryType.ofCode(RecordFormat.entryType(window, at)),
+                    window.array(),
+                    at + RecordFormat.HEADER_BYTES,
+                    RecordFormat.length(window, at)));
+        }
+        return next - first;
+    }
+
+    private boolean isHeaderOf(long index, ByteBuffer bytes, int at, Segment segment, long offset) {
+        return RecordFormat.isPlacedAt(bytes, at, segment.salt(), segment.sequence(), offset)
+                && RecordFormat.type(bytes, at) == RecordFormat.ENTRY
+                && RecordFormat.group(bytes, at) == group
+                && RecordFormat.index(bytes, at) == index;
+    }
+
+    private DamagedFileException missing(Segment segment, long offset, long index) {
+        return DamagedFileException.ofLog(
+                disk.describe(segment.path()),
+                offset,
+                "Here was entry " + index + " of group " + group + ", and now there is something else.");
+    }
+
     private long placeOf(Entry entry) {
         return places[(int) (entry.index() - firstIndex)];
     }
 
     private Segment segmentOf(Entry entry) {
-        long sequence = EntryPlaces.segmentOf(placeOf(entry));
-        return segments.get((int) (sequence - segments.get(0).sequence()));
+        return segmentAt(placeOf(entry));
+    }
+
+    private Segment segmentAt(long place) {
+        return segments.get(
+                (int) (EntryPlaces.segmentOf(place) - segments.get(0).sequence()));
     }
 
     private long startOf(Entry entry) {
@@ -127,18 +198,12 @@ public final class EntryReader {
         for (Entry entry : entries) {
             long offset = startOf(entry);
             int at = (int) (offset - start);
-            boolean isEntry = RecordFormat.isPlacedAt(bytes, at, segment.salt(), segment.sequence(), offset)
-                    && RecordFormat.type(bytes, at) == RecordFormat.ENTRY
-                    && RecordFormat.group(bytes, at) == group
-                    && RecordFormat.index(bytes, at) == entry.index()
+            boolean isEntry = isHeaderOf(entry.index(), bytes, at, segment, offset)
                     && RecordFormat.term(bytes, at) == entry.term()
                     && RecordFormat.length(bytes, at) == entry.length()
                     && RecordFormat.hasValidPayload(bytes, at);
             if (!isEntry) {
-                throw DamagedFileException.ofLog(
-                        disk.describe(segment.path()),
-                        offset,
-                        "Here was entry " + entry + " of group " + group + ", and now there is something else.");
+                throw missing(segment, offset, entry.index());
             }
             bytes.get(at + RecordFormat.HEADER_BYTES, payloads, filled, entry.length());
             read.add(new Entry(entry.index(), entry.term(), entry.type(), payloads, filled, entry.length()));

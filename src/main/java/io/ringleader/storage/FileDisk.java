@@ -145,6 +145,15 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public void link(String existing, String second) throws IOException {
+        try {
+            Files.createLink(resolve(second), resolve(existing));
+        } catch (FileSystemException | UnsupportedOperationException noHardLink) {
+            Disk.super.link(existing, second);
+        }
+    }
+
+    @Override
     public void delete(String path) throws IOException {
         long call = calls.begin();
         try {

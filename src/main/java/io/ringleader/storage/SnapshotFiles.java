@@ -273,9 +273,13 @@ public class SnapshotFiles {
     }
 
     String pathOf(SnapshotId id) {
+        return pathOf(directory, id);
+    }
+
+    static String pathOf(String directory, SnapshotId id) {
         return String.format(
-                "%s/%016x-%016x%s",
-                directoryOf(id.group()), id.point().index(), id.point().term(), SUFFIX);
+                "%s/%s/%016x-%016x%s",
+                directory, id.group(), id.point().index(), id.point().term(), SUFFIX);
     }
 
     private static Optional<SnapshotId> idOf(int group, String name) {

@@ -291,6 +291,23 @@ public final class WriteAheadLog implements Closeable {
     }
 
     /**
+     * Finds the snapshot of the group, and its durable entries from there up to {@code lastIndex}. Returns nothing if
+     * the replica has neither.
+     */
+    public Optional<StoredReplica> locateReplica(int group, long lastIndex) {
+        GroupLog log = groups.get(group);
+        SnapshotPoint last = log.lastDurableUpTo(lastIndex);
+        long first = log.snapshot().index() + 1;
+        long[] places = first > last.index()
+                ? new long[0]
+                : log.placesOf(first, last.index(), last.term()).orElseThrow();
+        EntryReader entries = new EntryReader(disk, group, first, places, List.copyOf(segments));
+        return last.index() == 0
+                ? Optional.empty()
+                : Optional.of(new StoredReplica(group, log.snapshot(), entries, last));
+    }
+
+    /**
      * Returns the index of the group's last entry, which may still be buffered. If there is no entry after the snapshot
      * of the group, returns the index of the snapshot.
      */

@@ -180,6 +180,20 @@ public final class CommandBatch {
         return tick;
     }
 
+    /** Returns a copy of the payload that ends before its first {@code flush_all}. */
+    static byte[] beforeFlush(byte[] batch, int offset, int length) {
+        int headerBytes = headerBytes(batch, offset);
+        CommandReader reader = new CommandReader().reset(batch, offset + headerBytes, length - headerBytes);
+        int end = offset + headerBytes;
+        int count = 0;
+        for (; reader.next() && reader.op() != Op.FLUSH_ALL; count++) {
+            end = reader.position();
+        }
+        byte[] payload = Arrays.copyOfRange(batch, offset, end);
+        ByteWriter.setInt(payload, COUNT_AT, count);
+        return payload;
+    }
+
     public static long timeMillis(byte[] batch, int offset) {
         return ByteWriter.getLong(batch, offset + TIME_AT);
     }

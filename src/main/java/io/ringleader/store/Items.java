@@ -65,7 +65,7 @@ final class Items {
     private final int shards;
     private long lastCas;
     private long flushAtMillis;
-    /** See {@link PartitionStore#flushes}. */
+    /** How often a {@code flush_all} has taken effect since this object was created. */
     private long flushes;
     /** Number of expired items that were removed since the last call of {@link #takeExpired}. */
     private long expired;

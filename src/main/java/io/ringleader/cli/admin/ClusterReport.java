@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
 public final class ClusterReport {
     private static final String NONE = "-";
     private static final int NUMBERS_SHOWN = 10;
+    private static final double MIB = 1 << 20;
 
     private final List<NodeReport> nodes;
     private final List<Partition> partitions;
@@ -282,6 +284,19 @@ public final class ClusterReport {
             out.println(adviceForLostData);
         }
         damage(out);
+        trash(out, NodeReport::keepsFlushed, "the items from before a flush_all");
+        trash(out, NodeReport::keepsRemoved, "removed or replaced replicas");
+        long trashBytes = nodes.stream().mapToLong(NodeReport::trashBytes).max().orElse(0);
+        if (trashBytes > 0) {
+            out.printf(Locale.ROOT, "The trash takes up to %,.1f MiB on a node%n", trashBytes / MIB);
+        }
+    }
+
+    private void trash(PrintWriter out, Predicate<NodeReport> keeps, String what) {
+        List<Integer> ids = nodes.stream().filter(keeps).map(NodeReport::id).toList();
+        if (!ids.isEmpty()) {
+            out.println("Nodes " + ids + " keep " + what + ": see \"The trash\" in docs/operations.md");
+        }
     }
 
     /**

@@ -51,6 +51,7 @@ public final class BackupCommand extends Subcommand {
             arity = "1..*",
             description = {
                 "Instead of --config: data directories of stopped nodes. Give all that you have.",
+                "DIR/trash stands for the replicas that the node has removed or replaced.",
                 "If a partition has no undamaged copy in them, the backup lacks this partition, and the exit code is 1."
             })
     private List<Path> directories = new ArrayList<>();
@@ -62,7 +63,7 @@ public final class BackupCommand extends Subcommand {
             fallbackValue = "1",
             description = {
                 "With --data: the items as they were before the last flush_all, or before the Nth last.",
-                "If a snapshot has replaced that part of a partition's log, the backup lacks this partition, and the"
+                "If no log or trash has that state of a partition any more, the backup lacks this partition, and the"
                         + " exit code is 1."
             })
     private Integer beforeFlush;

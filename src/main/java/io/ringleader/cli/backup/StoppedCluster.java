@@ -2,7 +2,11 @@ package io.ringleader.cli.backup;
 
 import io.ringleader.backup.BackupWriter;
 import io.ringleader.backup.StoppedNode;
+import io.ringleader.backup.TrashedReplica;
 import io.ringleader.cli.common.Progress;
+import io.ringleader.storage.FileDisk;
+import io.ringleader.storage.Trash;
+import io.ringleader.storage.TrashFile;
 import io.ringleader.store.LastVotes;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
@@ -11,15 +15,15 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
  * Makes a backup from the data directories of stopped nodes, for example when too few nodes are left to start the
- * cluster.
+ * cluster. The directories may also be the trashes of nodes, which may be running.
  */
 public final class StoppedCluster {
     /** Opens a data directory. */
@@ -27,16 +31,9 @@ public final class StoppedCluster {
         StoppedNode open(Path directory) throws IOException;
     }
 
-    /**
-     * The state of a partition that goes into the backup.
-     *
-     * @param index the last entry of the node's log that is applied
-     * @param nowMillis the time of the partition at the end of its newest log; 0 if this is the time at {@code index}
-     */
-    private record Moment(StoppedNode node, int partition, long index, long nowMillis) {
-        PartitionStore load() throws IOException {
-            return node.load(partition, index);
-        }
+    /** Chooses the state of a partition; empty if the directories lack it. */
+    private interface Chooser {
+        Optional<Moment> choose(int partition) throws IOException;
     }
 
     private final List<Path> directories;
@@ -70,6 +67,12 @@ public final class StoppedCluster {
      * last, because the other partitions show whether these transactions were committed. Returns the number of items.
      */
     public long backUp(OutputStream out, PrintWriter terminal) throws IOException {
+        List<List<TrashedReplica>> trashes = trashes();
+        if (!trashes.isEmpty()) {
+            TrashFile.Owner owner = ownerOf(trashes);
+            Chooser chooser = partition -> chooseInTrash(trashes, partition, terminal);
+            return backUp(owner.cluster(), owner.partitions(), chooser, new BackupWriter(out), terminal);
+        }
         List<StoppedNode> nodes = new ArrayList<>();
         try {
             for (Path directory : directories) {
@@ -80,7 +83,8 @@ public final class StoppedCluster {
             }
             requireOneCluster(nodes);
             nodes.forEach(node -> warnOfOtherHistory(node, nodes, terminal));
-            return backUp(nodes, new BackupWriter(out), terminal);
+            Chooser chooser = partition -> choose(nodes, partition, terminal);
+            return backUp(nodes.get(0).cluster(), nodes.get(0).partitions(), chooser, new BackupWriter(out), terminal);
         } finally {
             for (StoppedNode node : nodes) {
                 node.close();
@@ -88,27 +92,27 @@ public final class StoppedCluster {
         }
     }
 
-    private long backUp(List<StoppedNode> nodes, BackupWriter backup, PrintWriter terminal) throws IOException {
-        int partitions = nodes.get(0).partitions();
-        backup.begin(nodes.get(0).cluster(), System.currentTimeMillis());
+    private long backUp(String cluster, int partitions, Chooser chooser, BackupWriter backup, PrintWriter terminal)
+            throws IOException {
+        backup.begin(cluster, System.currentTimeMillis());
         Progress progress = new Progress("backup");
         LastVotes votes = new LastVotes();
         List<Moment> undecided = new ArrayList<>();
         List<Integer> withoutMajority = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            Optional<Moment> moment = choose(nodes, partition);
+            Optional<Moment> moment = chooser.choose(partition);
             if (moment.isEmpty()) {
                 missing.add(partition);
                 continue;
             }
-            if (!hasMajority(nodes, partition)) {
+            if (!moment.get().isSure()) {
                 withoutMajority.add(partition);
             }
-            PartitionStore store = moment.get().load();
+            PartitionStore store = moment.get().loader().load();
             if (votes.add(store)) {
                 undecided.add(moment.get());
             } else {
-                write(moment.get(), store, backup);
+                moment.get().write(store, backup);
                 progress.show(partition + 1, partitions + 1, backup.items());
             }
         }
@@ -117,9 +121,9 @@ public final class StoppedCluster {
             throw new IOException("these directories have no " + lack + " of any partition; give those of more nodes");
         }
         for (Moment moment : undecided) {
-            PartitionStore store = moment.load();
+            PartitionStore store = moment.loader().load();
             votes.decide(store);
-            write(moment, store, backup);
+            moment.write(store, backup);
         }
         progress.show(partitions + 1, partitions + 1, backup.items());
         backup.end();
@@ -129,9 +133,12 @@ public final class StoppedCluster {
         return backup.items();
     }
 
+    /** Returns the node with the most up-to-date log, but avoids a replica that may have a history of its own. */
     private static StoppedNode newest(List<StoppedNode> nodes, int partition) {
         return nodes.stream()
-                .max(Comparator.comparing(node -> node.end(partition)))
+                .max(Comparator.comparing((StoppedNode node) ->
+                                node.end(partition).index() > 0 && !node.mayHaveForked(partition, nodes))
+                        .thenComparing(node -> node.end(partition)))
                 .orElseThrow();
     }
 
@@ -145,27 +152,68 @@ public final class StoppedCluster {
     }
 
     /** Returns the wanted state of the partition; empty if no node has it. */
-    private Optional<Moment> choose(List<StoppedNode> nodes, int partition) throws IOException {
+    private Optional<Moment> choose(List<StoppedNode> nodes, int partition, PrintWriter terminal) throws IOException {
         StoppedNode newest = newest(nodes, partition);
-        if (newest.end(partition).index() == 0) {
-            return Optional.empty();
-        } else if (beforeFlush == 0) {
-            return Optional.of(new Moment(newest, partition, Long.MAX_VALUE, 0));
+        boolean exists = newest.end(partition).index() > 0;
+        boolean hasMajority = exists && hasMajority(nodes, partition);
+        if (beforeFlush == 0) {
+            return Optional.of(new Moment(() -> newest.load(partition, Long.MAX_VALUE), newest, 0, hasMajority))
+                    .filter(any -> exists);
         }
-        // Each node takes snapshots at other times, so any log may be the only one that still has the flush. But a log
-        // counts only if it ends within the newest log. Suppose a node has been down since yesterday: its last flush
-        // may not be the last flush of the cluster.
-        NavigableMap<Long, StoppedNode> flushes = new TreeMap<>();
+        FlushSearch search = new FlushSearch(partition, beforeFlush, terminal);
         for (StoppedNode node : nodes) {
-            if (node.end(partition).index() > 0 && newest.contains(partition, node.end(partition))) {
-                node.flushes(partition).forEach(index -> flushes.put(index, node));
+            search.search(node, node.end(partition).index() > 0 && newest.contains(partition, node.end(partition)));
+        }
+        return search.found(exists ? newest.lastMillis(partition) : 0, hasMajority);
+    }
+
+    // ---- trashes
+
+    /** Returns the replicas in each directory if the directories are trashes; otherwise an empty list. */
+    private List<List<TrashedReplica>> trashes() throws IOException {
+        List<List<TrashedReplica>> trashes = new ArrayList<>();
+        for (Path directory : directories) {
+            List<TrashedReplica> replicas = TrashedReplica.allIn(new FileDisk(directory), "");
+            if (!replicas.isEmpty() || directory.endsWith(Trash.DIRECTORY)) {
+                trashes.add(replicas);
             }
         }
-        long nowMillis = newest.lastMillis(partition);
-        return flushes.descendingMap().entrySet().stream()
-                .skip(beforeFlush - 1)
-                .findFirst()
-                .map(flush -> new Moment(flush.getValue(), partition, flush.getKey() - 1, nowMillis));
+        if (!trashes.isEmpty() && trashes.size() < directories.size()) {
+            throw new IOException("give either data directories or their trashes, and make a backup of each kind");
+        }
+        return trashes;
+    }
+
+    private TrashFile.Owner ownerOf(List<List<TrashedReplica>> trashes) throws IOException {
+        Set<TrashFile.Owner> owners = new HashSet<>();
+        for (List<TrashedReplica> trash : trashes) {
+            if (!trash.isEmpty()) {
+                owners.add(trash.get(0).owner());
+            }
+        }
+        if (owners.size() != 1) {
+            throw new IOException(
+                    owners.isEmpty()
+                            ? "there is nothing in " + directories
+                            : directories + " belong to different clusters. Make a backup of each cluster");
+        }
+        return owners.iterator().next();
+    }
+
+    /** Takes the last removed or replaced replica of each trash, and chooses the most up-to-date of these replicas. */
+    private Optional<Moment> chooseInTrash(List<List<TrashedReplica>> trashes, int partition, PrintWriter terminal) {
+        if (beforeFlush > 0) {
+            FlushSearch search = new FlushSearch(partition, beforeFlush, terminal);
+            trashes.forEach(search::search);
+            return search.found(0, false);
+        }
+        Optional<TrashedReplica> chosen = trashes.stream()
+                .flatMap(trash -> trash.stream()
+                        .filter(replica -> replica.file().partition() == partition && replica.wasGivenUp())
+                        .limit(1))
+                .max(Comparator.comparing(TrashedReplica::end));
+        chosen.ifPresent(replica -> terminal.println("Partition " + partition + " is read from " + replica));
+        return chosen.map(Moment::of);
     }
 
     /**
@@ -191,8 +239,10 @@ public final class StoppedCluster {
             terminal.println("WARNING: " + directory + " has gone back in time, so it does not count for a majority.");
         }
         List<Integer> replaced = IntStream.range(0, node.partitions())
-                .filter(partition -> node.end(partition).index() > 0
-                        && newest(nodes, partition).lacks(partition, node.end(partition)))
+                .filter(partition -> node.end(partition).index() > 0)
+                .filter(partition ->
+                        node.end(partition).compareTo(newest(nodes, partition).end(partition)) > 0
+                                || newest(nodes, partition).lacks(partition, node.end(partition)))
                 .boxed()
                 .toList();
         if (!replaced.isEmpty()) {
@@ -209,13 +259,5 @@ public final class StoppedCluster {
                     + ", because these directories have no " + lack
                     + ". If you have the directories of more nodes, make the backup again with all of them.");
         }
-    }
-
-    /** Each time to live is shortened by the time between the moment and the end of the log. */
-    private static void write(Moment moment, PartitionStore store, BackupWriter backup) throws IOException {
-        backup.beginPartition(store.partition(), store.appliedIndex(), store.lastCas());
-        long sinceMillis = Math.max(0, moment.nowMillis() - store.stateTimeMillis());
-        moment.node().readItems(store, System.currentTimeMillis() - sinceMillis, backup::items);
-        backup.endPartition();
     }
 }

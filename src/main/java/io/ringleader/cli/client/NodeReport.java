@@ -104,6 +104,21 @@ public record NodeReport(
                 .map(Instant::ofEpochMilli);
     }
 
+    public long trashBytes() {
+        return general("trash_bytes", 0);
+    }
+
+    /** Whether the node has the state before a {@code flush_all}, in its trash or still in its log. */
+    public boolean keepsFlushed() {
+        return general("trash_flushed", 0) > 0
+                || raft.keySet().stream().anyMatch(name -> name.endsWith(":flush_index"));
+    }
+
+    /** Whether the trash of the node has a removed or replaced replica. */
+    public boolean keepsRemoved() {
+        return general("trash_removed", 0) > 0;
+    }
+
     /** Whether the disk of the node works, so that the node can take part in writes. */
     public boolean canWrite() {
         return isUp() && general("disk_hangs_millis", 0) == 0 && general("disk_full", 0) == 0;

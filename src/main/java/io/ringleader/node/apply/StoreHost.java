@@ -105,8 +105,12 @@ public final class StoreHost {
         void onSizes(Map<Integer, Long> sizes, HeapUse use);
     }
 
-    /** The state of a partition after it has applied the entry at {@code point}. */
-    public record Captured(SnapshotPoint point, SnapshotCapture capture) {}
+    /**
+     * The state of a partition after it has applied the entry at {@code point}.
+     *
+     * @param flushIndex see {@link PartitionStore#flushIndex}
+     */
+    public record Captured(SnapshotPoint point, SnapshotCapture capture, long flushIndex) {}
 
     private static final class Slot {
         PartitionStore store;
@@ -235,7 +239,7 @@ public final class StoreHost {
      * The state of one partition. {@code outOfMemory} counts the commands that found no room since the process started,
      * or since a snapshot from the leader last replaced the state.
      */
-    public record State(long appliedIndex, long usedBytes, long outOfMemory) {}
+    public record State(long appliedIndex, long usedBytes, long outOfMemory, long flushIndex, long lastCas) {}
 
     /**
      * Statistics of the partitions of this node.
@@ -247,7 +251,7 @@ public final class StoreHost {
      */
     public record StoreFacts(Map<Integer, State> states, StoreCounters counters, int lockedKeys, Memory memory) {
         public State state(int partition) {
-            return states.getOrDefault(partition, new State(0, 0, 0));
+            return states.getOrDefault(partition, new State(0, 0, 0, 0, 0));
         }
     }
 
@@ -277,7 +281,10 @@ public final class StoreHost {
         for (Map.Entry<Integer, Slot> each : slots.entrySet()) {
             PartitionStore store = each.getValue().store;
             long outOfMemory = store.counters().get(Counter.OUT_OF_MEMORY);
-            states.put(each.getKey(), new State(store.appliedIndex(), store.usedBytes(), outOfMemory));
+            states.put(
+                    each.getKey(),
+                    new State(
+                            store.appliedIndex(), store.usedBytes(), outOfMemory, store.flushIndex(), store.lastCas()));
             lockedKeys += store.lockedKeys();
         }
         Memory memory =
@@ -431,7 +438,7 @@ public final class StoreHost {
         SnapshotPoint point = new SnapshotPoint(slot.store.appliedIndex(), slot.appliedTerm);
         peaks.forget(partition);
         peaks.onSize(partition, slot.store.itemHeapBytes());
-        return new Captured(point, slot.store.beginCapture());
+        return new Captured(point, slot.store.beginCapture(), slot.store.flushIndex());
     }
 
     /**

@@ -13,6 +13,7 @@ import io.ringleader.storage.Disk;
 import io.ringleader.storage.DiskFullException;
 import io.ringleader.storage.EntryReader;
 import io.ringleader.storage.NoDescriptorException;
+import io.ringleader.storage.StoredReplica;
 import io.ringleader.storage.WriteAheadLog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,7 +56,7 @@ public final class LogWriter implements Closeable {
      * If the disk has space for fewer segments than this, it counts as nearly full. The log needs this much to grow, and
      * for new snapshots while the old snapshots still exist.
      */
-    private static final long SEGMENTS_AHEAD = 4;
+    public static final long SEGMENTS_AHEAD = 4;
 
     /**
      * For followers that lag, the log also keeps entries that are already in snapshots. When only 1 / DISCARD_SHARE of
@@ -362,6 +363,11 @@ public final class LogWriter implements Closeable {
     /** Finds consecutive entries of a partition on the disk, see {@link WriteAheadLog#locate}. */
     public Optional<EntryReader> locate(int partition, long first, Entry last) {
         return wal.locate(partition, first, last);
+    }
+
+    /** See {@link WriteAheadLog#locateReplica}. */
+    public Optional<StoredReplica> locateReplica(int partition, long lastIndex) {
+        return wal.locateReplica(partition, lastIndex);
     }
 
     @Override

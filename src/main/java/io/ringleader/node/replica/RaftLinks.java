@@ -8,6 +8,7 @@ import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.LogWriter;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.node.routing.Router;
+import io.ringleader.storage.Trash;
 
 /**
  * The parts of the node to which the raft loop sends work.
@@ -15,6 +16,7 @@ import io.ringleader.node.routing.Router;
  * @param resultSender sends the results of the requests that the raft loop answers
  * @param readLoop reads old log entries from the disk
  * @param times the time of each partition, which any loop may read
+ * @param trash belongs to the snapshot loop
  */
 public record RaftLinks(
         LoopRef<Router> router,
@@ -24,4 +26,5 @@ public record RaftLinks(
         Loop readLoop,
         OtherNodes others,
         ResultSender resultSender,
-        PartitionTimes times) {}
+        PartitionTimes times,
+        Trash trash) {}

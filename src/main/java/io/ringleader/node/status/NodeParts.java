@@ -12,6 +12,7 @@ import io.ringleader.node.routing.Router;
 import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionRecovery;
+import io.ringleader.storage.Trash;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -34,4 +35,5 @@ public record NodeParts(
         StoreHost store,
         Readiness readiness,
         DiskWatch disk,
+        Trash trash,
         Supplier<Map<Integer, HostPort>> peerAddresses) {}

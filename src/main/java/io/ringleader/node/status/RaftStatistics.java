@@ -48,6 +48,9 @@ public final class RaftStatistics {
         lines.stat(prefix + "limit_maxbytes", group.maxBytes);
         lines.stat(prefix + "store_no_memory", store.outOfMemory());
         lines.stat(prefix + "snapshot_index", raft.snapshot().index());
+        if (store.flushIndex() > raft.snapshot().index()) {
+            lines.stat(prefix + "flush_index", store.flushIndex());
+        }
         lines.stat(prefix + "log_bytes", raft.logBytes());
         lines.stat(prefix + "read_batches_leading", group.servedLeading);
         lines.stat(prefix + "read_batches_following", group.servedFollowing);

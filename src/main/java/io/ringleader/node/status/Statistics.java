@@ -9,6 +9,7 @@ import io.ringleader.node.session.ClientServices;
 import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.NodeQueries;
 import io.ringleader.node.session.SessionState;
+import io.ringleader.storage.Trash;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.StoreCounters;
 import io.ringleader.store.StoreCounters.Counter;
@@ -149,6 +150,10 @@ public final class Statistics implements NodeQueries {
         stat.accept("ring_version", parts.entry().ring().version());
         stat.accept("may_be_stopped", parts.raft().replicas.isNeeded() ? 0L : 1L);
         parts.disk().report(stat);
+        Trash.Summary trash = parts.trash().summary();
+        stat.accept("trash_bytes", trash.bytes());
+        stat.accept("trash_flushed", trash.flushed());
+        stat.accept("trash_removed", trash.removed());
         stat.accept("reads_answered", parts.router().dispatcher.reads.copy().total());
         stat.accept("reads_local", parts.store().reads.local());
         stat.accept("log_watchers", (long) services.watchers().count());

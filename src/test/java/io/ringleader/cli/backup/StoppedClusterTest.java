@@ -12,6 +12,7 @@ import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.OneThreadCluster;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.store.ItemRecord;
 import java.io.ByteArrayInputStream;
@@ -209,6 +210,7 @@ class StoppedClusterTest {
         send(cluster, "flush_all");
         cluster.node(1).takeSnapshot(0);
         cluster.runMillis(1_000);
+        emptyTrash(cluster.disk(1));
 
         assertThat(beforeFlush(cluster, 1, 1, 2)).hasSize(KEYS);
         assertThat(warnings.toString()).isEmpty();
@@ -226,8 +228,123 @@ class StoppedClusterTest {
             cluster.node(1).takeSnapshot(partition);
             cluster.runMillis(1_000);
         }
+        emptyTrash(cluster.disk(1));
 
         assertThatThrownBy(() -> beforeFlush(cluster, 1, 1, 3)).hasMessageContaining("no log with that flush_all");
+    }
+
+    private static void emptyTrash(MemoryDisk disk) {
+        paths(disk, "trash/.*").forEach(disk::remove);
+    }
+
+    private static void takeSnapshots(SimCluster cluster) {
+        for (int partition = 0; partition < 2; partition++) {
+            for (int node : cluster.nodes()) {
+                cluster.node(node).takeSnapshot(partition);
+            }
+            cluster.runMillis(1_000);
+        }
+    }
+
+    @Test
+    void theTrashHasEachFlushAfterAnyNumberOfSnapshots() throws IOException {
+        SimCluster cluster = filled(1);
+        takeSnapshots(cluster);
+        for (String key : List.of("first", "second", "third")) {
+            send(cluster, TextClient.set(key, 0, "1"), "flush_all");
+            takeSnapshots(cluster);
+            send(cluster, TextClient.set("after-" + key, 0, "1"));
+            takeSnapshots(cluster);
+        }
+        send(cluster, "flush_all");
+
+        assertThat(beforeFlush(cluster, 1, 1, 2)).containsOnlyKeys("after-third");
+        assertThat(beforeFlush(cluster, 2, 1, 2)).containsOnlyKeys("after-second", "third");
+        assertThat(beforeFlush(cluster, 4, 1, 2)).hasSize(KEYS + 1).containsKey("first");
+        assertThat(warnings.toString()).isEmpty();
+    }
+
+    @Test
+    void writesInTheSameEntryAsTheFlushAreSaved() throws IOException {
+        ClusterOptions options = new ClusterOptions();
+        options.partitions = 1;
+        SimCluster cluster = new SimCluster(1, options).start().awaitLeaders();
+        List<TextClient> clients =
+                Stream.generate(() -> cluster.client(1)).limit(3).toList();
+        clients.forEach(client -> client.ask("version"));
+        cluster.stallDisk(1, 100);
+        cluster.stallDisk(2, 100);
+        cluster.stallDisk(3, 100);
+        List<String> commands = List.of(TextClient.set("a", 0, "1"), TextClient.set("b", 0, "1"), "flush_all");
+        for (int i = 0; i < commands.size(); i++) {
+            clients.get(i).send(commands.get(i), answer -> {});
+            cluster.runMillis(10);
+        }
+        cluster.runMillis(1_000);
+
+        assertThat(beforeFlush(cluster, 1, 1, 2)).containsOnlyKeys("a", "b");
+    }
+
+    /** Node 3 has the first flush in its trash, but has missed the second flush, and then got a snapshot. */
+    @Test
+    void aFlushBeforeAGapInTheHistoryComesWithAWarning() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, "flush_all");
+        takeSnapshots(cluster);
+        cluster.kill(3);
+        setKeys(cluster.client(1), KEYS, i -> "between");
+        send(cluster, "flush_all");
+        for (int partition = 0; partition < 2; partition++) {
+            cluster.node(1).takeSnapshot(partition);
+            cluster.node(2).takeSnapshot(partition);
+            cluster.runMillis(1_000);
+        }
+        cluster.start(3);
+        cluster.awaitEqualReplicas();
+        emptyTrash(cluster.disk(1));
+
+        assertThat(beforeFlush(cluster, 1, 1, 3).get("key0").value()).hasSize(3_000);
+        assertThat(warnings.toString()).contains("there may have been a later flush_all in partitions [0, 1]");
+    }
+
+    @Test
+    void theTrashOfARunningNodeHasItsRemovedReplicas() throws IOException {
+        OneThreadCluster cluster = OneThreadCluster.withSpares(1, 1, 2);
+        setKeys(cluster.client(1), KEYS, i -> "v".repeat(1_000));
+        cluster.apply(3, 1, 2, 4);
+        cluster.awaitPlacement();
+        cluster.runMillis(2_000);
+        StoppedCluster trash = new StoppedCluster(List.of(copy(cluster, 3).resolve("trash")));
+
+        assertThat(trash.backUp(new ByteArrayOutputStream(), new PrintWriter(warnings)))
+                .isEqualTo(KEYS);
+        assertThat(trash.missing()).isEmpty();
+        assertThat(warnings.toString()).contains("-partition-1-removed-");
+    }
+
+    @Test
+    void aFormerSingleNodeDoesNotOutrankTheNodesThatWereAddedLater() throws IOException {
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+            options.nodes = 1;
+            options.replicas = 1;
+            options.spares = 2;
+        });
+        MemoryDisk snapshot = cluster.disk(1).copy(1);
+        cluster.apply(3, 1, 2, 3);
+        cluster.awaitPlacement();
+        setKeys(cluster.client(2), KEYS, i -> "new");
+        cluster.runMillis(12_000);
+        cluster.nodes().forEach(cluster::kill);
+        cluster.replaceDisk(1, snapshot);
+        for (int start = 0; start < 9; start++) {
+            cluster.start(1);
+            cluster.runMillis(500);
+            cluster.kill(1);
+        }
+        StoppedCluster all = new StoppedCluster(List.of(copy(cluster, 1), copy(cluster, 2), copy(cluster, 3)));
+
+        assertThat(all.backUp(new ByteArrayOutputStream(), new PrintWriter(warnings)))
+                .isEqualTo(KEYS);
     }
 
     private static String warnings(Path... directories) throws IOException {

@@ -191,7 +191,16 @@ public final class RaftLoopSchedule {
                             CONFIG, new Random(random.nextLong()), world, partition -> new DurableTerm(this), () -> {
                                 throw new AssertionError("All replicas are there.");
                             }),
-                    new RaftLinks(router, log, stores, files, files.loop(), this, this, store.times)));
+                    new RaftLinks(
+                            router,
+                            log,
+                            stores,
+                            files,
+                            files.loop(),
+                            this,
+                            this,
+                            store.times,
+                            RaftHostHarness.noTrash(new MemoryDisk(0), files.loop(), world))));
             group = host.add(PARTITION, PersistentState.of(created));
         }
 

@@ -101,6 +101,7 @@ class StatisticsTest {
                         store,
                         null,
                         null,
+                        null,
                         null),
                 null,
                 new Ledger(List.of()));

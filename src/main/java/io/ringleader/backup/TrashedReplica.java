@@ -1,0 +1,85 @@
+package io.ringleader.backup;
+
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.Disk;
+import io.ringleader.storage.SnapshotReader;
+import io.ringleader.storage.TrashFile;
+import io.ringleader.store.MalformedBytesException;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.StoreSnapshot;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Reads a replica in the trash of a node. The files never change, so the node may be running.
+ *
+ * @param prefix the path of the trash on the disk, with a slash at its end; empty for the top of the disk
+ */
+public record TrashedReplica(Disk disk, String prefix, TrashFile file) {
+    /** Returns the replicas in this directory, the newest first. */
+    public static List<TrashedReplica> allIn(Disk disk, String directory) throws IOException {
+        String prefix = directory.isEmpty() ? "" : directory + "/";
+        List<TrashedReplica> all = new ArrayList<>();
+        for (String name : disk.list(directory)) {
+            TrashFile.named(name).ifPresent(file -> all.add(new TrashedReplica(disk, prefix, file)));
+        }
+        Collections.reverse(all);
+        return all;
+    }
+
+    public TrashFile.Owner owner() throws IOException {
+        return file.head(disk, prefix).owner();
+    }
+
+    public StoppedNode.End end() {
+        return new StoppedNode.End(file.last().term(), file.last().index());
+    }
+
+    /** Returns whether the replica was removed or replaced. Then its node lacks the entries that came next. */
+    public boolean wasGivenUp() {
+        return file.cause() != TrashFile.Cause.FLUSHED;
+    }
+
+    /** Returns the indexes of the committed entries at which a {@code flush_all} took effect. */
+    public List<Long> flushes() throws IOException {
+        long commitIndex = file.head(disk, prefix).commitIndex();
+        return replay(StateReplay.TO_THE_END).flushes.stream()
+                .filter(index -> index <= commitIndex)
+                .toList();
+    }
+
+    /** Returns the state after all entries. */
+    public PartitionStore load() throws IOException {
+        return replay(StateReplay.TO_THE_END).store;
+    }
+
+    /** Returns the state just before one of the {@link #flushes}. */
+    public PartitionStore loadBeforeFlush(long index) throws IOException {
+        return replay(index).store;
+    }
+
+    private StateReplay replay(long flushIndex) throws IOException {
+        StateReplay replay = new StateReplay(snapshot(file.head(disk, prefix)), flushIndex);
+        file.readEntries(disk, prefix, replay::apply);
+        return replay;
+    }
+
+    private PartitionStore snapshot(TrashFile.Head head) throws IOException {
+        int partitions = head.owner().partitions();
+        if (head.snapshot().equals(SnapshotPoint.NONE)) {
+            return new PartitionStore(file.partition(), partitions);
+        }
+        try (SnapshotReader reader = file.openSnapshot(disk, prefix, head)) {
+            return StoreSnapshot.restore(file.partition(), partitions, reader::read);
+        } catch (MalformedBytesException e) {
+            throw new IOException("The snapshot of " + this + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return disk.describe(prefix + file.logName());
+    }
+}

@@ -1,0 +1,39 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.loop.Loop;
+import io.ringleader.storage.StoredReplica;
+import io.ringleader.storage.Trash;
+import io.ringleader.storage.TrashFile.Cause;
+import java.util.Optional;
+
+/**
+ * Puts the state of a replica into the {@link Trash} before the node gives up its files. The log loop finds the entries,
+ * and the snapshot loop copies them.
+ */
+record ReplicaTrash(RaftLinks links, LogGate gate, Loop loop) {
+    /**
+     * Runs {@code giveUp} on the raft loop when the trash has the state, or has no room for it. The actions of one
+     * replica run in the order of the calls.
+     *
+     * @param lastIndex the trash needs no entries after this index
+     */
+    void keep(PartitionGroup group, Cause cause, long lastIndex, Runnable giveUp) {
+        Trash trash = links.trash();
+        if (!trash.isOn()) {
+            giveUp.run();
+            return;
+        }
+        int partition = group.partition;
+        long commitIndex = group.raft.commitIndex();
+        gate.hurry();
+        gate.whenDurable(
+                gate.token(),
+                () -> links.log().run(writer -> {
+                    Optional<StoredReplica> found = writer.locateReplica(partition, lastIndex);
+                    links.snapshots().loop().execute(() -> {
+                        found.ifPresent(replica -> trash.keep(cause, replica, commitIndex));
+                        loop.execute(giveUp);
+                    });
+                }));
+    }
+}

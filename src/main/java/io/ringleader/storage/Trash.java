@@ -1,0 +1,280 @@
+package io.ringleader.storage;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.Reason;
+import io.ringleader.loop.Ticker;
+import io.ringleader.mark.Marks;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.SnapshotFiles.SnapshotId;
+import io.ringleader.storage.TrashFile.Cause;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps what an accident may have removed: the state before a {@code flush_all}, and replicas that the node has deleted
+ * or replaced. Just before the node gives up the files with such a state, it {@linkplain #keep keeps} a second name of
+ * the snapshot and a copy of the entries behind it. So a flush costs nothing until the next snapshot of its partition.
+ *
+ * <p>The node never needs the trash, so no failure here stops the node. The trash deletes its oldest replicas when
+ * their time is over, or when free space becomes short. Only the snapshot loop uses this class, except where a method
+ * says otherwise.
+ */
+public final class Trash {
+    public static final String DIRECTORY = "trash";
+
+    private static final Logger log = LoggerFactory.getLogger(Trash.class);
+    private static final String PREFIX = DIRECTORY + "/";
+    private static final long TIDY_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
+    private static final int REPLICAS_MAX = 10_000;
+    /** The trash is at most this many times as large as the free space beyond the reserve. Other programs need room. */
+    private static final int BYTES_PER_FREE_BYTE = 4;
+    /** A copy checks the free space again after this many bytes. */
+    private static final int PIECE_BYTES = 1 << 20;
+
+    /**
+     * @param keepMillis how long a replica stays; 0 if the trash is off
+     * @param reserveBytes the trash leaves at least this much space free
+     */
+    public record Options(long keepMillis, long reserveBytes) {}
+
+    /**
+     * What the trash holds.
+     *
+     * @param flushed the number of states from before a {@code flush_all}
+     * @param removed the number of removed or replaced replicas
+     */
+    public record Summary(long bytes, long flushed, long removed) {
+        Summary plus(Kept kept, int sign) {
+            boolean isFlush = kept.file().cause() == Cause.FLUSHED;
+            return new Summary(
+                    bytes + sign * kept.bytes(), flushed + (isFlush ? sign : 0), removed + (isFlush ? 0 : sign));
+        }
+    }
+
+    private record Kept(TrashFile file, long bytes) {}
+
+    private final Disk disk;
+    private final Options options;
+    private final Clock clock;
+    private final Supplier<TrashFile.Owner> owner;
+    private final Ticker tidying;
+    /** From the oldest to the newest. Guarded by this object, because any thread may call {@link #makeRoom}. */
+    private final ArrayDeque<Kept> replicas = new ArrayDeque<>();
+
+    private volatile Summary summary = new Summary(0, 0, 0);
+
+    /**
+     * Finds the replicas in the trash, and deletes incomplete ones. Called before the loops run.
+     *
+     * @param disk the data directory
+     * @param loop the snapshot loop
+     */
+    public Trash(Disk disk, Options options, Loop loop, Clock clock, Supplier<TrashFile.Owner> owner) {
+        this.disk = disk;
+        this.options = options;
+        this.clock = clock;
+        this.owner = owner;
+        tidying = new Ticker(loop, TIDY_NANOS, this::tidy);
+        try {
+            open();
+        } catch (IOException e) {
+            log.warn("The trash cannot be read: {}", Reason.of(e));
+        }
+        if (!replicas.isEmpty()) {
+            loop.execute(tidying::start);
+        }
+    }
+
+    private void open() throws IOException {
+        Set<String> complete = new HashSet<>();
+        for (String name : disk.list(DIRECTORY)) { // the names are sorted by time, and ".log" comes before ".snap"
+            Optional<TrashFile> file = TrashFile.named(name);
+            if (file.isPresent()) {
+                complete.add(file.get().snapshotName());
+                add(new Kept(file.get(), bytesOf(name) + bytesOf(file.get().snapshotName())));
+            } else if (name.endsWith(Segment.TEMPORARY_SUFFIX) || (name.endsWith(".snap") && !complete.remove(name))) {
+                disk.delete(PREFIX + name);
+            }
+        }
+    }
+
+    private long bytesOf(String name) throws IOException {
+        if (!disk.exists(PREFIX + name)) {
+            return 0;
+        }
+        try (DiskFile file = disk.openToRead(PREFIX + name)) {
+            return file.size();
+        }
+    }
+
+    /** Any thread may call this. */
+    public boolean isOn() {
+        return options.keepMillis() > 0;
+    }
+
+    /** Any thread may call this. */
+    public Summary summary() {
+        return summary;
+    }
+
+    /** Returns the data directory as the log and the snapshots must use it: the trash never takes their space. */
+    public Disk yieldingDisk() {
+        return new YieldingDisk(disk, this);
+    }
+
+    // ---- keeping
+
+    /**
+     * Puts a replica into the trash, durably, if there is room.
+     *
+     * @param commitIndex see {@link TrashFile.Head}
+     */
+    public void keep(Cause cause, StoredReplica replica, long commitIndex) {
+        TrashFile file = nextFile(cause, replica);
+        if (file == null) {
+            return;
+        }
+        try {
+            add(new Kept(file, write(file, replica, new TrashFile.Head(owner.get(), replica.snapshot(), commitIndex))));
+            Marks.reached("a replica is put into the trash");
+            log.info(
+                    "Partition {}: its earlier state is in {}",
+                    file.partition(),
+                    disk.describe(PREFIX + file.logName()));
+        } catch (IOException e) {
+            log.warn("Partition {}: its earlier state is NOT kept in the trash. {}", file.partition(), Reason.of(e));
+            delete(file, false);
+        }
+        tidying.start();
+    }
+
+    /**
+     * Returns null if the trash has this state already, because an earlier snapshot has failed. The names keep their
+     * order even if the wall clock goes back.
+     */
+    private synchronized TrashFile nextFile(Cause cause, StoredReplica replica) {
+        boolean isKnown = replicas.stream()
+                .map(Kept::file)
+                .anyMatch(file -> file.partition() == replica.group()
+                        && file.cause() == cause
+                        && file.last().equals(replica.last()));
+        long afterMillis = replicas.isEmpty() ? 0 : replicas.getLast().file().millis() + 1;
+        return isKnown
+                ? null
+                : new TrashFile(Math.max(clock.wallMillis(), afterMillis), replica.group(), cause, replica.last());
+    }
+
+    /** Returns the size of both files. */
+    private long write(TrashFile file, StoredReplica replica, TrashFile.Head head) throws IOException {
+        requireRoom(0);
+        try (SnapshotWriter writer = file.create(disk, PREFIX, head)) {
+            if (!replica.snapshot().equals(SnapshotPoint.NONE)) {
+                SnapshotId snapshot = new SnapshotId(replica.group(), replica.snapshot());
+                disk.link(
+                        SnapshotFiles.pathOf(NodeRecovery.SNAPSHOT_DIRECTORY, snapshot), PREFIX + file.snapshotName());
+            }
+            long snapshotBytes = bytesOf(file.snapshotName());
+            replica.entries().readAll(entry -> {
+                long pieces = writer.payloadBytes() / PIECE_BYTES;
+                TrashFile.append(writer, entry);
+                if (writer.payloadBytes() / PIECE_BYTES > pieces) {
+                    requireRoom(snapshotBytes + writer.payloadBytes());
+                }
+            });
+            writer.commit();
+            return snapshotBytes + bytesOf(file.logName());
+        }
+    }
+
+    private void requireRoom(long newBytes) throws DiskFullException {
+        if (!shrink(newBytes)) {
+            throw new DiskFullException("The disk has too little room.");
+        }
+    }
+
+    private synchronized void add(Kept kept) {
+        replicas.add(kept);
+        summary = summary.plus(kept, 1);
+    }
+
+    // ---- deleting
+
+    /** Returns whether the trash still has replicas. */
+    private synchronized boolean tidy() {
+        forgetDeleted();
+        long oldestMillis = isOn() ? clock.wallMillis() - options.keepMillis() : Long.MAX_VALUE;
+        while (!replicas.isEmpty()
+                && (replicas.getFirst().file().millis() < oldestMillis || replicas.size() > REPLICAS_MAX)) {
+            deleteOldest(true);
+        }
+        shrink(0);
+        return !replicas.isEmpty();
+    }
+
+    /** Forgets the replicas whose files an operator has deleted. */
+    private void forgetDeleted() {
+        try {
+            Set<String> names = new HashSet<>(disk.list(DIRECTORY));
+            for (Kept kept : new ArrayDeque<>(replicas)) {
+                if (!names.contains(kept.file().logName())) {
+                    replicas.remove(kept);
+                    summary = summary.plus(kept, -1);
+                    delete(kept.file(), true);
+                }
+            }
+        } catch (IOException e) {
+            log.debug("The trash cannot be listed now: {}", Reason.of(e));
+        }
+    }
+
+    /** Deletes the oldest replicas until the trash has room for a new replica of this size. Returns whether it has. */
+    private boolean shrink(long newBytes) {
+        while ((summary.bytes() + newBytes) / BYTES_PER_FREE_BYTE > disk.usableBytes() - options.reserveBytes()) {
+            if (!makeRoom()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Deletes the oldest replica. Returns false if the trash is empty. Any thread may call this. */
+    synchronized boolean makeRoom() {
+        if (replicas.isEmpty()) {
+            return false;
+        }
+        Marks.reached("the disk needs the room of the trash");
+        log.info(
+                "Deleting {} from the trash, because the disk needs the room",
+                replicas.getFirst().file().logName());
+        deleteOldest(false);
+        return true;
+    }
+
+    private void deleteOldest(boolean gradually) {
+        Kept oldest = replicas.removeFirst();
+        summary = summary.plus(oldest, -1);
+        delete(oldest.file(), gradually);
+    }
+
+    /** @param gradually see {@link Disk#discard} */
+    private void delete(TrashFile file, boolean gradually) {
+        for (String path : new String[] {PREFIX + file.logName(), PREFIX + file.snapshotName()}) {
+            try {
+                if (disk.exists(path) && gradually) {
+                    disk.discard(path);
+                } else if (disk.exists(path)) {
+                    disk.delete(path);
+                }
+            } catch (IOException e) {
+                log.warn("{} cannot be deleted: {}", disk.describe(path), Reason.of(e));
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.ringleader.node;
+
+import static io.ringleader.node.OneThreadCluster.setKeys;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.TextClient;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** What a single node keeps in its trash, and for how long. StoppedClusterTest reads the trash. */
+class TrashTest {
+    private final OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+        options.nodes = 1;
+        options.replicas = 1;
+        options.partitions = 1;
+    });
+    private final MemoryDisk disk = cluster.disk(1);
+
+    private void fillAndFlush() {
+        TextClient client = cluster.client(1);
+        setKeys(client, 30, i -> "v".repeat(10_000));
+        assertThat(client.ask("flush_all")).isEqualTo("OK");
+        cluster.node(1).takeSnapshot(0);
+        cluster.runMillis(200);
+    }
+
+    private List<String> files() {
+        return disk.paths().stream().filter(path -> path.startsWith("trash/")).toList();
+    }
+
+    private long stat(String name) {
+        return Long.parseLong(cluster.stats(1, "stats").get(name));
+    }
+
+    @Test
+    void snapshotsWithoutAFlushLeaveNothing() {
+        setKeys(cluster.client(1), 100, i -> "v".repeat(10_000));
+        cluster.runMillis(1_000);
+
+        assertThat(cluster.raft(1).snapshot().index()).isPositive();
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void aFlushedStateStaysForADayEvenIfTheNodeRestarts() {
+        fillAndFlush();
+        cluster.crash(1);
+        cluster.start(1);
+        cluster.skew(1, TimeUnit.HOURS.toMillis(23));
+        cluster.runMillis(3_000);
+        assertThat(stat("trash_flushed")).isEqualTo(1);
+        assertThat(stat("trash_bytes")).isGreaterThan(300_000);
+
+        cluster.skew(1, TimeUnit.HOURS.toMillis(25));
+        cluster.runMillis(3_000);
+        assertThat(files()).isEmpty();
+        assertThat(stat("trash_bytes")).isZero();
+    }
+
+    @Test
+    void aPowerCutAtAnyMomentLeavesTheFlushInTheLogOrInTheTrash() {
+        for (int change = 1; change <= 30; change++) {
+            long before = stat("trash_flushed");
+            cluster.set(1, "key", "value");
+            assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
+            cluster.crashAtChange(1, change);
+            cluster.node(1).takeSnapshot(0);
+            cluster.runMillis(200);
+            cluster.crash(1);
+            cluster.start(1);
+            cluster.set(1, "key", "value");
+            cluster.node(1).takeSnapshot(0);
+            cluster.runMillis(200);
+
+            assertThat(stat("trash_flushed")).as("change %d", change).isEqualTo(before + 1);
+        }
+    }
+
+    @Test
+    void anOperatorMayDeleteTheFiles() {
+        fillAndFlush();
+        files().forEach(disk::remove);
+        cluster.runMillis(2_000);
+
+        assertThat(stat("trash_bytes")).isZero();
+    }
+
+    @Test
+    void flushesWithoutEndNeverFillASmallDisk() {
+        disk.faults().setCapacityBytes(stat("disk_wanted_bytes") + (8 << 20));
+        for (int i = 0; i < 60; i++) {
+            fillAndFlush();
+        }
+
+        assertThat(stat("trash_flushed")).isBetween(1L, 30L);
+        assertThat(disk.usableBytes()).isGreaterThan(stat("disk_wanted_bytes"));
+    }
+
+    /** The snapshot loop stands still, so the regular cleaning of the trash cannot help. */
+    @Test
+    void theLogTakesTheRoomOfTheTrashIfTheDiskIsSuddenlyFull() {
+        for (int i = 0; i < 20; i++) {
+            fillAndFlush();
+        }
+        cluster.stallLoop(1, "snapshot", 60_000);
+        disk.faults().setCapacityBytes(disk.usedBytes());
+
+        setKeys(cluster.client(1), 200, i -> "v".repeat(10_000));
+        assertThat(stat("disk_full")).isZero();
+        assertThat(stat("trash_flushed")).isBetween(1L, 19L);
+    }
+
+    @Test
+    void aFailureInTheTrashDoesNotStopTheNode() {
+        disk.faults().failWrites(write -> write.path().startsWith("trash/"));
+        fillAndFlush();
+
+        cluster.set(1, "key", "value");
+        assertThat(files()).isEmpty();
+    }
+}
