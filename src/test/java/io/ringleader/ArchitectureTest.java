@@ -97,10 +97,11 @@ class ArchitectureTest {
         arrows.put("cli.admin", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.backup", and(belowCli, "cli.common", "cli.client", "cli.admin"));
         arrows.put("cli.keys", and(belowCli, "cli.common", "cli.client", "cli.backup"));
+        arrows.put("cli.recover", and(belowCli, "raft", "cli.common", "cli.client"));
         arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli.bench", List.of("loop", "config", "bench", "cli.common"));
-        arrows.put("cli", and(belowCli, "bench"));
+        arrows.put("cli", and(belowCli, "raft", "bench"));
         arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());
         arrows.put("lab.linearizability", List.of());

@@ -64,6 +64,9 @@ public sealed interface Administration {
         }
     }
 
+    /** {@code recover}: one step of {@code ringleader recover}, with the words after the first. */
+    record Recover(List<String> words) implements Administration {}
+
     /** {@code shutdown}: stop the node. */
     record Shutdown(boolean hasValidMode) implements Administration {}
 
@@ -111,7 +114,8 @@ public sealed interface Administration {
             "begin",
             "commit",
             "rollback",
-            "backup");
+            "backup",
+            "recover");
 
     /**
      * Whether these bytes are one of {@link #COMMANDS}. Allocates nothing, so that clients that send nonsense cost
@@ -170,6 +174,10 @@ public sealed interface Administration {
                     case "commit" -> transact(Step.COMMIT, arguments);
                     case "rollback" -> transact(Step.ROLLBACK, arguments);
                     case "backup" -> backup(first, arguments);
+                    case "recover" ->
+                        isOneOf(first, "prepare", "fence", "continue") && arguments.size() < 8
+                                ? new Recover(List.copyOf(arguments))
+                                : error();
                     default -> null;
                 });
     }

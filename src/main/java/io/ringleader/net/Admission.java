@@ -82,6 +82,9 @@ final class Admission {
                 ? handshake.toldIncarnation()
                 : newest(self.nodeId()).incarnation();
         boolean objects = passToClaim(done, told);
+        if (done.recovery() > self.recovery().getAsLong()) {
+            owner.recovered(done.peer(), done.recovery()); // even if another process has replaced this process
+        }
         if (objects || !isActive()) {
             return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING);
         }

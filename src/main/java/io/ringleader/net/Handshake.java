@@ -52,6 +52,7 @@ final class Handshake {
 
     private static final int MARKS_SINCE_VERSION = 9;
     private static final int TWO_MACS_SINCE_VERSION = 9;
+    private static final int RECOVERIES_SINCE_VERSION = 10;
 
     static final int HEADER_BYTES = 8;
 
@@ -159,8 +160,9 @@ final class Handshake {
      * @param incarnation the incarnation of the peer's process; 0 if the peer only asks, see {@link Admission#newest}
      * @param newestHere what the peer knows about the newest process of this node
      * @param address where the peer says that it listens
+     * @param recovery see {@link Peers.Identity#recovery}
      */
-    record Done(int peer, int version, long incarnation, Newest newestHere, InetSocketAddress address)
+    record Done(int peer, int version, long incarnation, Newest newestHere, InetSocketAddress address, long recovery)
             implements Outcome {}
 
     /** Send these bytes, if there are any, and close the connection. */
@@ -447,6 +449,9 @@ final class Handshake {
                         .putLong(mark.offset());
             }
         }
+        if (version >= RECOVERIES_SINCE_VERSION) {
+            padded.putLong(self.recovery().getAsLong());
+        }
         return ByteBuffer.allocate(
                         INCARNATIONS_BYTES + PADDING_BYTES + Short.BYTES + 1 + host.length + agreement.length)
                 .putLong(toldIncarnation)
@@ -504,7 +509,7 @@ final class Handshake {
             return refuse(
                     Problem.AGREEMENT, "settings that must be the same on all nodes differ: " + differences(agreement));
         }
-        return new Done(peer, version, incarnation, newestHere, address);
+        return new Done(peer, version, incarnation, newestHere, address, padded.getLong());
     }
 
     private static List<LogMark> readMarks(ByteBuffer in) {

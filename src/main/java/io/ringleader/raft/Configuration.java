@@ -21,7 +21,8 @@ import java.util.function.LongUnaryOperator;
  *
  * <p>A configuration is immutable, so any thread may use it.
  *
- * @param version a number that the owner of the {@link Raft} chooses. Raft only stores it
+ * @param version a number that the owner of the {@link Raft} chooses. Raft only stores it, and sets it only in
+ *     {@link Raft#continueAlone}
  * @param voters the ids of the voters, in ascending order. In a joint configuration, these are the old voters
  * @param nextVoters the ids of the new voters, in ascending order. Empty if the configuration is not joint
  */

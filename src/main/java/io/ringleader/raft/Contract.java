@@ -21,6 +21,13 @@ final class Contract {
         }
     }
 
+    static void checkLaterTerm(RaftState state, long term) {
+        if (term <= state.term()) {
+            throw new IllegalArgumentException("Server " + state.self + " is at term " + state.term()
+                    + ", and cannot continue in term " + term + ". Choose a term that no replica has reached.");
+        }
+    }
+
     static void checkEntry(RaftState state, long index) {
         if (index < state.log.firstIndex() || index > state.log.lastIndex()) {
             throw new IndexOutOfBoundsException("The log has no entry " + index + ": it has the entries after "

@@ -16,14 +16,15 @@ import java.util.regex.Pattern;
  * {@link CheckedText}:
  *
  * <pre>
- * ringleader cluster, format 1, OR 2
+ * ringleader cluster, format 1, 2 OR 3
  * cluster SIXTEEN HEX DIGITS
  * partitions NUMBER
  * server SIXTEEN HEX DIGITS
  * founded yes, OR no
  * ring BASE64
- * version NUMBER (only in format 2)
- * reverted PARTITION SIXTEEN HEX DIGITS (only in format 2, for each such replica)
+ * version NUMBER (from format 2 on)
+ * recovery NUMBER prepared NUMBER (only in format 3)
+ * reverted PARTITION SIXTEEN HEX DIGITS (from format 2 on, for each such replica)
  * crc32c EIGHT HEX DIGITS OF ALL LINES BEFORE
  * </pre>
  *
@@ -42,7 +43,8 @@ import java.util.regex.Pattern;
  *     not modify the array
  * @param version the version of the protocol that all nodes speak; 0 as long as a node may still go back to a release
  *     that knows only format 1. Such a release refuses to start when it finds format 2
- * @param reverted by partition: the id of a replica that was put back to an earlier state, and must never vote again
+ * @param reverted by partition: the id of a replica that was put back to an earlier state, and must not vote
+ * @param recovery the last runs of {@code ringleader recover} that this node knows
  */
 public record ClusterFile(
         long clusterId,
@@ -51,12 +53,23 @@ public record ClusterFile(
         boolean founded,
         byte[] ring,
         int version,
-        Map<Integer, Long> reverted) {
+        Map<Integer, Long> reverted,
+        Recovery recovery) {
+    /**
+     * A recovery is named by the term in which its partitions continue.
+     *
+     * @param inForce the last recovery of the cluster; 0 if there was none
+     * @param prepared the last recovery in which this directory was asked to take part; 0 if there was none
+     */
+    public record Recovery(long inForce, long prepared) {
+        public static final Recovery NONE = new Recovery(0, 0);
+    }
+
     static final String FILE = "cluster";
-    private static final Pattern LINES = Pattern.compile("ringleader cluster, format [12]\\n"
+    private static final Pattern LINES = Pattern.compile("ringleader cluster, format [123]\\n"
             + "cluster ([0-9a-f]{16})\\npartitions (\\d{1,9})\\nserver ([0-9a-f]{16})\\nfounded (yes|no)\\n"
             + "ring ([A-Za-z0-9+/=]*)\\n(?:version (\\d{1,3})\\n)?"
-            + "((?:reverted \\d{1,9} [0-9a-f]{16}\\n)*+)");
+            + "(?:recovery (\\d{1,18}) prepared (\\d{1,18})\\n)?((?:reverted \\d{1,9} [0-9a-f]{16}\\n)*+)");
     private static final int HEX = 16;
     private static final long NODE_MASK = 0xffff;
 
@@ -70,7 +83,7 @@ public record ClusterFile(
 
     /** Creates a file of format 1. */
     public ClusterFile(long clusterId, int partitions, long foundingServer, boolean founded, byte[] ring) {
-        this(clusterId, partitions, foundingServer, founded, ring, 0, Map.of());
+        this(clusterId, partitions, foundingServer, founded, ring, 0, Map.of(), Recovery.NONE);
     }
 
     /**
@@ -97,7 +110,7 @@ public record ClusterFile(
                         "The file " + name
                                 + " is damaged, so nothing says to which cluster the data beside it belongs."));
         Map<Integer, Long> reverted = new TreeMap<>();
-        lines.group(7)
+        lines.group(9)
                 .lines()
                 .map(line -> line.split(" "))
                 .forEach(words -> reverted.put(Integer.valueOf(words[1]), Long.parseUnsignedLong(words[2], HEX)));
@@ -108,7 +121,10 @@ public record ClusterFile(
                 lines.group(4).equals("yes"),
                 Base64.getDecoder().decode(lines.group(5)),
                 lines.group(6) == null ? 0 : Integer.parseInt(lines.group(6)),
-                reverted));
+                reverted,
+                lines.group(7) == null
+                        ? Recovery.NONE
+                        : new Recovery(Long.parseLong(lines.group(7)), Long.parseLong(lines.group(8)))));
     }
 
     private static void requireNoData(Disk disk, String name, String directory) throws IOException {
@@ -128,7 +144,7 @@ public record ClusterFile(
     /** Returns the file for a node that begins a new log. */
     ClusterFile withNewLog(RandomGenerator random) {
         long server = foundingServer ^ (random.nextLong() >>> 1 & ~NODE_MASK);
-        return new ClusterFile(clusterId, partitions, server, founded, ring, version, reverted);
+        return new ClusterFile(clusterId, partitions, server, founded, ring, version, reverted, recovery);
     }
 
     /**
@@ -137,9 +153,13 @@ public record ClusterFile(
      * @throws DiskFullException if there is no space; then the file is unchanged
      */
     public void write(Disk disk) throws IOException {
-        StringBuilder ofFormat2 = new StringBuilder(version == 0 ? "" : "version " + version + "\n");
+        StringBuilder later = new StringBuilder(version == 0 ? "" : "version " + version + "\n");
+        boolean isFormat3 = !recovery.equals(Recovery.NONE);
+        if (isFormat3) {
+            later.append("recovery " + recovery.inForce() + " prepared " + recovery.prepared() + "\n");
+        }
         reverted.forEach((partition, server) ->
-                ofFormat2.append(String.format(Locale.ROOT, "reverted %d %016x\n", partition, server)));
+                later.append(String.format(Locale.ROOT, "reverted %d %016x\n", partition, server)));
         CheckedText.replace(
                 disk,
                 FILE,
@@ -147,12 +167,12 @@ public record ClusterFile(
                 String.format(
                         Locale.ROOT,
                         "ringleader cluster, format %d\ncluster %016x\npartitions %d\nserver %016x\nfounded %s\nring %s\n%s",
-                        ofFormat2.isEmpty() ? 1 : 2,
+                        isFormat3 ? 3 : later.isEmpty() ? 1 : 2,
                         clusterId,
                         partitions,
                         foundingServer,
                         founded ? "yes" : "no",
                         Base64.getEncoder().encodeToString(ring),
-                        ofFormat2));
+                        later));
     }
 }

@@ -13,7 +13,8 @@ import java.util.Arrays;
  * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
  * 21  u8   rules               stamped by the leader: see {@link #RULES}
  * 22  i32  sessionNode         id of the node that sends the batch, plus 65,536 for transactions;
- *                              0 = the leader has made the batch: a {@link #tick}, or only {@link Op#EVICT}
+ *                              0 = the leader has made the batch: a {@link #tick}, a {@link #casGap}, or only
+ *                              {@link Op#EVICT}
  * 26  i64  sessionIncarnation  grows with every start of that node
  * 34  i64  sessionSequence     number of the batch, counted separately for each session and partition
  * 42  i32  commandCount
@@ -180,6 +181,19 @@ public final class CommandBatch {
         return tick;
     }
 
+    /**
+     * Returns a payload after which the partition gives only cas ids above this number. It does not move the time.
+     * Releases before 0.5.0 cannot read it.
+     */
+    public static byte[] casGap(long above) {
+        ByteWriter batch = new ByteWriter();
+        begin(batch);
+        TransactionCommands.raiseCas(batch, above);
+        byte[] payload = batch.toByteArray();
+        ByteWriter.setInt(payload, COUNT_AT, 1);
+        return payload;
+    }
+
     /** Returns a copy of the payload that ends before its first {@code flush_all}. */
     static byte[] beforeFlush(byte[] batch, int offset, int length) {
         int headerBytes = headerBytes(batch, offset);
@@ -250,6 +264,9 @@ public final class CommandBatch {
         boolean ofTransactions = sessionNode(batch, offset) >= TRANSACTION_SESSIONS;
         while (reader.next()) {
             found++;
+            if (ofLeader && reader.op() == Op.RAISE_CAS) {
+                continue;
+            }
             if (ofLeader && reader.op() != Op.EVICT) {
                 throw withoutSession(batch, offset);
             }

@@ -48,7 +48,8 @@ class HandshakeTest {
     }
 
     private static Peers.Identity inCluster(int node, List<String> secrets) {
-        return new Peers.Identity(node, "orchard", address(node), AGREEMENT, secrets, () -> 77, new ClusterVersion());
+        return new Peers.Identity(
+                node, "orchard", address(node), AGREEMENT, secrets, () -> 77, () -> 0, new ClusterVersion());
     }
 
     private static InetSocketAddress address(int node) {

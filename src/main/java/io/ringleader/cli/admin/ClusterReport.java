@@ -235,13 +235,14 @@ public final class ClusterReport {
                 .count();
     }
 
-    void print(PrintWriter out, Optional<Integer> only) {
+    /** @param fileName the configuration file, for commands that the report suggests */
+    void print(PrintWriter out, Optional<Integer> only, String fileName) {
         if (partitions.isEmpty()) {
             out.println("None of these nodes answers. Check that these are the addresses for clients.\n");
             printNodes(out);
             return;
         }
-        summary(out);
+        summary(out, fileName);
         out.println();
         printNodes(out);
         out.println();
@@ -251,7 +252,7 @@ public final class ClusterReport {
         table.print(out);
     }
 
-    private void summary(PrintWriter out) {
+    private void summary(PrintWriter out, String fileName) {
         long up = nodes.stream().filter(NodeReport::isUp).count();
         out.println(up + " of " + nodes.size() + " nodes are up");
         out.println(share(partitions, partition -> partition.leader() > 0, " have a leader"));
@@ -282,6 +283,9 @@ public final class ClusterReport {
         }
         if (!adviceForLostData.isEmpty()) {
             out.println(adviceForLostData);
+        }
+        if (partitions.stream().anyMatch(partition -> partition.leader() == 0)) {
+            out.println("If no majority can return with its data, run: ringleader recover --config " + fileName);
         }
         damage(out);
         trash(out, NodeReport::keepsFlushed, "the items from before a flush_all");
@@ -323,9 +327,7 @@ public final class ClusterReport {
                 : lost.size() + " of " + partitions.size() + " partitions have NO MAJORITY WITH DATA: " + numbers(lost)
                         + ". Nodes " + withoutData
                         + " came back empty or with outdated data, or are new, so they must not vote."
-                        + " Start the missing nodes, or start these nodes with their newest data directories."
-                        + " If these directories are lost, keep all other directories, and build a new cluster from"
-                        + " them: see \"Backups\" in docs/operations.md";
+                        + " Start the missing nodes, or start these nodes with their newest data directories.";
     }
 
     /**

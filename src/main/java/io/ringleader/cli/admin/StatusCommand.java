@@ -125,7 +125,7 @@ public final class StatusCommand extends Subcommand {
             out.println(Json.of(report.facts(only)));
         } else {
             StringWriter text = new StringWriter();
-            report.print(new PrintWriter(text), only);
+            report.print(new PrintWriter(text), only, file == null ? "FILE" : file.toString());
             if (upgrade) {
                 UpgradeAdvice advice =
                         UpgradeAdvice.of(report.facts(Optional.empty()), Version.number(), Version.commit());

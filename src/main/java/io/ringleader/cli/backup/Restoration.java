@@ -4,6 +4,7 @@ import io.ringleader.backup.BackupReader;
 import io.ringleader.backup.BackupReader.Summary;
 import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.client.AnyNode;
+import io.ringleader.cli.client.CasGap;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
@@ -40,18 +41,6 @@ public final class Restoration {
     private static final int FIRST_PIECE_ITEMS = 256;
     /** After a success, the next piece is larger by 1 / GROWTH_SHARE. */
     private static final int GROWTH_SHARE = 8;
-
-    /**
-     * The distance between the highest cas id in the backup and the first cas id of the new cluster is at least this,
-     * and at most twice as much. The distance is random, so that two clusters that are restored from the same backup
-     * have different cas ids.
-     *
-     * <p>The distance is so large because clients may write to the old cluster after the backup. The new cluster must
-     * not use the cas ids of these writes again. Each write raises the cas ids of its partition by the number of
-     * partitions. Suppose the old cluster has 1,024 partitions, and clients write 50,000 times a second to one of them.
-     * Then the old cluster needs eight months to reach the cas ids of the new cluster.
-     */
-    private static final long CAS_GAP = 1L << 50;
 
     /**
      * What has happened to the items of a backup.
@@ -109,7 +98,7 @@ public final class Restoration {
         requireSuitable();
         try (cluster) {
             Progress progress = new Progress("restore");
-            long casAbove = summary.lastCas() + CAS_GAP + outside.random().nextLong(CAS_GAP);
+            long casAbove = CasGap.above(summary.lastCas(), outside.random());
             exchange(connection -> require("OK", connection.ask("backup raise " + casAbove)));
             BackupReader.read(backup, item -> {
                 window.add(item);

@@ -88,6 +88,15 @@ public final class NodeConnection implements Closeable {
         return stats;
     }
 
+    /** Returns whether the node knows this group of statistics. Nodes of earlier releases answer {@code ERROR}. */
+    public boolean knows(String command) throws IOException {
+        String line = ask(command);
+        while (line.startsWith("STAT ")) {
+            line = line();
+        }
+        return !line.equals("ERROR");
+    }
+
     public void send(String text) throws IOException {
         send(text.getBytes(StandardCharsets.ISO_8859_1));
     }

@@ -1,6 +1,10 @@
 package io.ringleader.cli.common;
 
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -32,6 +36,27 @@ public abstract class Subcommand implements Callable<Integer> {
     /** The arguments of this command, as the user has given them. */
     protected final ParseResult parsed() {
         return spec.commandLine().getParseResult();
+    }
+
+    /**
+     * Asks the user, and ends the command unless the answer is yes.
+     *
+     * @param otherwise what the user then reads, such as "nothing was deleted"
+     */
+    protected final void requireYes(String question, String otherwise) {
+        err().append(question).append(" [y/N] ").flush();
+        String answer;
+        try {
+            answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+        } catch (IOException e) {
+            answer = null;
+        }
+        if (answer == null) {
+            err().println();
+            throw new CommandFailedException("there was no answer, so " + otherwise + ". In a script, add --yes.");
+        } else if (!answer.strip().matches("(?i)y|yes")) {
+            throw new CommandFailedException(otherwise + ".");
+        }
     }
 
     /** Returns an exception for the caller to throw. The command then prints its usage and ends with exit code 2. */

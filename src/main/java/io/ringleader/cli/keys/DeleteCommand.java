@@ -1,14 +1,10 @@
 package io.ringleader.cli.keys;
 
 import io.ringleader.cli.client.Members;
-import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -54,7 +50,7 @@ public final class DeleteCommand extends Subcommand {
             out().println("The cluster " + found.name() + " has "
                     + keys.totals().describe() + " with the prefix " + prefix);
             if (!isConfirmed) {
-                requireYes();
+                requireYes("Delete them? This cannot be undone.", "nothing was deleted");
             }
             Progress progress = new Progress("delete");
             new Deletion(members, found.nodes(), err()).run(keys, done -> progress.show(done, count, done));
@@ -62,17 +58,6 @@ public final class DeleteCommand extends Subcommand {
             return ExitCode.OK;
         } catch (IOException e) {
             throw KeyList.failure(e);
-        }
-    }
-
-    private void requireYes() throws IOException {
-        err().append("Delete them? This cannot be undone. [y/N] ").flush();
-        String answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-        if (answer == null) {
-            err().println();
-            throw new CommandFailedException("there was no answer, so nothing was deleted. In a script, add --yes.");
-        } else if (!answer.strip().matches("(?i)y|yes")) {
-            throw new CommandFailedException("nothing was deleted.");
         }
     }
 }

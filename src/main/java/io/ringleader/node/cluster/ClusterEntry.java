@@ -77,6 +77,8 @@ public final class ClusterEntry {
     private long keptServer;
     /** See {@link ClusterFile#reverted}. */
     private volatile Map<Integer, Long> reverted;
+    /** See {@link ClusterFile#recovery}. */
+    private volatile ClusterFile.Recovery recovery;
 
     /** Whether the ring comes from a directory that has gone back in time. Then it is sent to no other node. */
     private boolean isRingDoubted;
@@ -132,6 +134,7 @@ public final class ClusterEntry {
         server = found.foundingServer();
         keptServer = server;
         reverted = found.reverted();
+        recovery = found.recovery();
         bootstrap = new ClusterBootstrap(
                 config.ringRecord(), found.foundingServer(), !new DamagedFiles(disk).haveCluster());
         cluster = found.founded() ? Cluster.decode(found.ring()) : null;
@@ -264,7 +267,8 @@ public final class ClusterEntry {
                 hasReplicas,
                 cluster.encode(),
                 version.allSpeak(VERSION_IN_FILE_SINCE) ? version.get() : 0,
-                reverted);
+                reverted,
+                recovery);
     }
 
     /** Begins to look for the cluster, if the node does not belong to one. */
@@ -362,7 +366,7 @@ public final class ClusterEntry {
         return cluster != null && server == keptServer;
     }
 
-    /** Returns the replicas that must never vote again: their ids by partition. */
+    /** Returns the replicas that must not vote: their ids by partition. */
     public Map<Integer, Long> reverted() {
         return reverted;
     }
@@ -388,6 +392,17 @@ public final class ClusterEntry {
         Map<Integer, Long> remaining = new TreeMap<>(reverted);
         isChanged |= remaining.remove(partition) != null;
         reverted = Map.copyOf(remaining);
+        writeChanges();
+    }
+
+    /** Returns the last recoveries that this node knows. Any thread may call this. */
+    public ClusterFile.Recovery recovery() {
+        return recovery;
+    }
+
+    public void setRecovery(ClusterFile.Recovery next) {
+        recovery = next;
+        isChanged = true;
         writeChanges();
     }
 

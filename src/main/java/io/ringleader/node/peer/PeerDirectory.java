@@ -192,6 +192,7 @@ public final class PeerDirectory {
                         config.agreement(),
                         config.peerSecrets(),
                         entry::clusterId,
+                        () -> entry.recovery().inForce(),
                         entry.version()),
                 node().listening().peer().toSocketAddress(),
                 book,

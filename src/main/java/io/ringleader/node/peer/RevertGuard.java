@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The partition has a leader, or has removed the replica. The node then replaces it, as after the loss of a disk.
  *   <li>The replica turns out to be the only replica of its partition, and continues.
+ *   <li>An operator lets the partition continue from this replica, see {@link RecoverySteps}.
  * </ul>
+ *
+ * <p>A node that has missed a recovery is treated in the same way.
  *
  * <p>Only the raft loop uses this class.
  */
@@ -88,6 +91,19 @@ public final class RevertGuard {
                 mark.segment(),
                 mark.offset());
         return true;
+    }
+
+    /** Called when another node knows a recovery in which this directory has not taken part. */
+    void onMissedRecovery(int node, RaftHost replicas) {
+        revertAll(replicas);
+        if (!replicas.groups().isEmpty()) {
+            Marks.reached("a node notices that it has missed a recovery");
+            log.error(
+                    "THE CLUSTER WAS RECOVERED WITHOUT THIS NODE, says node {}. The replicas of this node neither vote nor"
+                            + " answer clients until the other nodes have filled them again. They may have writes that the"
+                            + " cluster has lost: see docs/operations.md, \"The trash\".",
+                    node);
+        }
     }
 
     private void revertAll(RaftHost replicas) {

@@ -15,6 +15,7 @@ import io.ringleader.store.StoreCounters;
 import io.ringleader.store.StoreCounters.Counter;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -85,6 +86,7 @@ public final class Statistics implements NodeQueries {
                 reply.accept(written(writer::reset));
             }
             case "raft" -> inTime(writer, reply, then -> groups(writer, then));
+            case "recovery" -> inTime(writer, reply, then -> recovery(writer, then));
             case "ring" -> reply.accept(ring(writer));
             case "memory" -> inTime(writer, reply, then -> memory(writer, then));
             case "transactions" -> withStores(writer, reply, stores -> transactions(stores, writer));
@@ -208,12 +210,26 @@ public final class Statistics implements NodeQueries {
     }
 
     private void groups(StatsWriter writer, Consumer<byte[]> reply) {
+        onRaftLoop(
+                reply,
+                stores -> new RaftStatistics(writer, stores)
+                        .of(parts.raft().uncommitted, parts.raft().groups()));
+    }
+
+    private void recovery(StatsWriter writer, Consumer<byte[]> reply) {
+        List<Integer> reached = parts.peerAddresses().get().keySet().stream()
+                .filter(node -> node != parts.self().id() && parts.readiness().reaches(node))
+                .toList();
+        onRaftLoop(reply, stores -> RecoveryStatistics.of(parts, stores, reached, writer));
+    }
+
+    /** Gets the facts from the store loop, makes the reply on the raft loop, and returns it to the client loop. */
+    private void onRaftLoop(Consumer<byte[]> reply, Function<StoreHost.StoreFacts, byte[]> made) {
         env.storeLoop().execute(() -> {
             StoreHost.StoreFacts stores = parts.store().facts();
             env.raftLoop().execute(() -> {
-                byte[] groups = new RaftStatistics(writer, stores)
-                        .of(parts.raft().uncommitted, parts.raft().groups());
-                env.clientLoop().execute(() -> reply.accept(groups));
+                byte[] bytes = made.apply(stores);
+                env.clientLoop().execute(() -> reply.accept(bytes));
             });
         });
     }

@@ -43,7 +43,7 @@ class ClusterReportTest {
 
     private static String print(NodeReport... nodes) {
         StringWriter text = new StringWriter();
-        new ClusterReport(List.of(nodes), Optional.empty()).print(new PrintWriter(text), Optional.empty());
+        new ClusterReport(List.of(nodes), Optional.empty()).print(new PrintWriter(text), Optional.empty(), "shop.toml");
         return text.toString();
     }
 
@@ -122,7 +122,7 @@ class ClusterReportTest {
         reverted.raft().putAll(Map.of("0:standing", "learner", "0:reverted", "true"));
         assertThat(print(withRing, empty, reverted))
                 .contains("1 of 1 partitions have NO MAJORITY WITH DATA: 0. Nodes [2, 3] came back empty")
-                .contains("build a new cluster from them")
+                .contains("run: ringleader recover --config shop.toml")
                 .containsPattern("node-3 +up, but its data has gone back in time");
     }
 
@@ -194,7 +194,7 @@ class ClusterReportTest {
         for (RingRecord other : List.of(ring(8, 1, 2, 3, 4), ring(9, 1, 2, 3, 4))) {
             ClusterReport report = new ClusterReport(nodes, Optional.of(other));
             StringWriter text = new StringWriter();
-            report.print(new PrintWriter(text), Optional.empty());
+            report.print(new PrintWriter(text), Optional.empty(), "shop.toml");
             assertThat(report.isWell()).isFalse();
             assertThat(report.facts(Optional.empty()).fileDiffers()).isTrue();
             assertThat(text.toString())

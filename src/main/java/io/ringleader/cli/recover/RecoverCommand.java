@@ -1,0 +1,53 @@
+package io.ringleader.cli.recover;
+
+import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Subcommand;
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.ConfigFile;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+
+/** {@code ringleader recover}: lets partitions continue from their best replica after they have lost their majority. */
+@Command(
+        name = "recover",
+        description = {
+            "Lets the cluster continue in place after a majority has lost its data or was put back to snapshots.",
+            "First start every node that you can. The command shows from which replica each partition would continue,"
+                    + " and what may be lost, and asks."
+        },
+        mixinStandardHelpOptions = true)
+public final class RecoverCommand extends Subcommand {
+    @Option(names = "--config", required = true, paramLabel = "FILE", description = "The cluster's configuration file.")
+    private Path file;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean isConfirmed;
+
+    @Override
+    public Integer call() throws ConfigException, InterruptedException {
+        Recovery recovery = new Recovery(ConfigFile.load(file), Outside.REAL);
+        RecoveryPlan plan = recovery.plan();
+        plan.text().lines().forEach(out()::println);
+        if (!isConfirmed) {
+            requireYes("Continue from these replicas?", "nothing has changed");
+            recovery.requireUnchanged(plan);
+        }
+        recovery.carryOut(plan);
+        List<Integer> leaderless = recovery.awaitLeaders(plan);
+        if (!leaderless.isEmpty()) {
+            throw new CommandFailedException("the recovery is on disk, but partitions " + leaderless
+                    + " have no leader yet. See \"ringleader status\".");
+        }
+        out().println(
+                        "The cluster serves again. Until \"ringleader status\" says that all replicas are in step, some data has"
+                                + " only one copy.");
+        if (!plan.absentNodes().isEmpty()) {
+            out().println("Start nodes " + plan.absentNodes() + ", with any directory, or remove them from the ring.");
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,181 @@
+package io.ringleader.cli.recover;
+
+import io.ringleader.cli.client.CasGap;
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.NodeConnection;
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RecoveryOrder;
+import io.ringleader.loop.Reason;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Asks the running nodes of a cluster for their replicas, and orders the steps of a recovery. Each step is on disk
+ * before the next step begins, and the nodes keep all state. So an interrupted recovery can simply begin again.
+ * {@link io.ringleader.node.peer.RecoverySteps} explains the steps.
+ */
+public final class Recovery {
+    private static final int ASK_MILLIS = 5_000;
+    private static final long PAUSE_MILLIS = 250;
+    /** For so many pauses, the command waits for nodes that have just started, and later for the new leaders. */
+    private static final int PAUSES_MAX = 40;
+    /** The lost replicas may have seen this many more elections than the remaining replicas. */
+    private static final long TERMS_AHEAD = 1_000;
+
+    private final ClusterConfig config;
+    private final Outside outside;
+    private final Members members;
+    private final Map<Integer, NodeTarget> targets = new TreeMap<>();
+
+    public Recovery(ClusterConfig config, Outside outside) {
+        this.config = config;
+        this.outside = outside;
+        members = Members.of(config, outside);
+    }
+
+    /**
+     * Finds out what a recovery would do. Changes nothing.
+     *
+     * @throws CommandFailedException if no recovery is needed, or none is possible now
+     */
+    public RecoveryPlan plan() throws InterruptedException {
+        Members.Found found = members.find();
+        found.nodes().forEach(node -> targets.put(node.id(), node));
+        for (int pauses = 0; ; pauses++) {
+            SortedMap<Integer, String> absent = new TreeMap<>();
+            List<Survivor> survivors = askAll(absent);
+            String obstacle = obstacle(survivors, absent);
+            if (obstacle.isEmpty()) {
+                return new RecoveryPlan(found.ring().ring(), survivors, absent);
+            } else if (pauses == PAUSES_MAX) {
+                throw new CommandFailedException(obstacle + ". Nothing has changed.");
+            }
+            outside.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private List<Survivor> askAll(Map<Integer, String> absent) {
+        List<Survivor> survivors = new ArrayList<>();
+        for (NodeTarget target : targets.values()) {
+            try {
+                survivors.add(ask(target));
+            } catch (IOException e) {
+                absent.put(target.id(), Reason.of(e));
+            }
+        }
+        return survivors;
+    }
+
+    private Survivor ask(NodeTarget target) throws IOException {
+        try (NodeConnection node = new NodeConnection(target, members.login(), ASK_MILLIS)) {
+            if (!node.knows("stats recovery")) {
+                throw new CommandFailedException("the node at " + target.name() + " runs a release before 0.5.0."
+                        + " Start it with this release. Nothing has changed.");
+            }
+            Survivor survivor = Survivor.of(node.stats("stats recovery"));
+            if (survivor.node() != target.id()) {
+                throw new IOException("node " + survivor.node() + " answers at its address " + target.name());
+            }
+            return survivor;
+        }
+    }
+
+    /** Returns why the answers of the nodes do not describe one cluster at one moment; empty if they do. */
+    private static String obstacle(List<Survivor> survivors, Map<Integer, String> absent) {
+        List<Integer> running = survivors.stream().map(Survivor::node).toList();
+        for (Survivor node : survivors) {
+            Survivor first = survivors.get(0);
+            if (!node.hasJoined()) {
+                return "node " + node.node() + " has not joined the cluster. Read its log, or stop it";
+            } else if (!node.clusterId().equals(first.clusterId())) {
+                return "nodes " + first.node() + " and " + node.node() + " belong to different clusters."
+                        + " Stop the node that has the wrong data directory";
+            } else if (node.inForce() != first.inForce()) {
+                return "only one of the nodes " + first.node() + " and " + node.node()
+                        + " knows the last recovery, so they do not reach each other. Repair the network";
+            }
+            for (int other : node.reached()) {
+                if (!running.contains(other)) {
+                    return "node " + other + " runs, because node " + node.node() + " reaches it. But this command does"
+                            + " not: " + absent.getOrDefault(other, "neither the file nor the ring names it")
+                            + ". Make its address for clients reachable, or stop it";
+                }
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Checks that the plan still holds, because an operator may think for minutes. Suppose a node with newer data has
+     * started meanwhile: the recovery would give up its replicas.
+     */
+    void requireUnchanged(RecoveryPlan plan) throws InterruptedException {
+        if (!plan().text().equals(plan.text())) {
+            throw new CommandFailedException(
+                    "the cluster is different by now. Nothing has changed. Repeat the command.");
+        }
+    }
+
+    /**
+     * Lets the partitions of the plan continue.
+     *
+     * @throws CommandFailedException if a node fails or refuses a step
+     */
+    public void carryOut(RecoveryPlan plan) {
+        // The Unix time orders two recoveries even if all running nodes were put back to before the first of them.
+        long term = Math.max(outside.wallMillis() / 1_000, plan.highestTerm() + TERMS_AHEAD);
+        long casAbove = CasGap.above(plan.highestCas(), outside.random());
+        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Prepare(term)));
+        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Fence(term)));
+        for (RecoveryPlan.Choice choice : plan.choices()) {
+            Survivor.Replica from = choice.replica();
+            order(
+                    choice.node(),
+                    new RecoveryOrder.Continue(term, choice.partition(), from.lastTerm(), from.lastIndex(), casAbove));
+        }
+    }
+
+    private void order(int id, RecoveryOrder step) {
+        String problem;
+        try (NodeConnection node =
+                new NodeConnection(targets.get(id), members.login(), NodeConnection.PATIENT_MILLIS)) {
+            String reply = node.ask(step.line(config.name(), config.peerSecret()));
+            if (reply.equals("OK")) {
+                return;
+            }
+            problem = reply.replaceFirst("^CLIENT_ERROR ", "");
+        } catch (IOException e) {
+            problem = Reason.of(e);
+        }
+        throw new CommandFailedException("the recovery has stopped at node " + id + ": " + problem
+                + ". Start this node if it is down, and repeat the command.");
+    }
+
+    /** Waits a few seconds until the chosen replicas lead. Returns the partitions that still have no leader. */
+    List<Integer> awaitLeaders(RecoveryPlan plan) throws InterruptedException {
+        List<Integer> leaderless = new ArrayList<>();
+        plan.choices().forEach(choice -> leaderless.add(choice.partition()));
+        for (int pauses = 0; pauses < PAUSES_MAX && !leaderless.isEmpty(); pauses++) {
+            outside.sleep(PAUSE_MILLIS);
+            for (int id : plan.nodes()) {
+                try {
+                    ask(targets.get(id)).replicas().forEach((partition, replica) -> {
+                        if (replica.state() == Survivor.State.LED) {
+                            leaderless.remove(partition);
+                        }
+                    });
+                } catch (IOException e) {
+                    // the partitions of this node stay in the list
+                }
+            }
+        }
+        return leaderless;
+    }
+}

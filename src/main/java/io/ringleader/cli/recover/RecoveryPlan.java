@@ -1,0 +1,192 @@
+package io.ringleader.cli.recover;
+
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.TextTable;
+import io.ringleader.cli.recover.Survivor.Replica;
+import io.ringleader.cli.recover.Survivor.State;
+import io.ringleader.node.Servers;
+import io.ringleader.ring.Ring;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides which partitions have lost their majority, and from which replica each of them continues. Pure. */
+public final class RecoveryPlan {
+    /** The most up-to-date log is the greatest (§5.4.1). The terms of a forked replica are not comparable. */
+    private static final Comparator<Replica> BY_DATA = Comparator.comparing(
+                    (Replica replica) -> replica.lastIndex() > 0 && replica.state() != State.FORKED)
+            .thenComparingLong(Replica::lastTerm)
+            .thenComparingLong(Replica::lastIndex)
+            .thenComparing(Replica::isSound);
+
+    /** A partition without a majority. */
+    public static final class Choice {
+        private final int partition;
+        /** The chosen replica comes first. */
+        private final List<Replica> replicas;
+
+        private Choice(int partition, List<Replica> replicas) {
+            this.partition = partition;
+            this.replicas = replicas;
+        }
+
+        public int partition() {
+            return partition;
+        }
+
+        /** Returns the node from whose replica the partition continues. */
+        public int node() {
+            return replica().node();
+        }
+
+        Replica replica() {
+            return replicas.get(0);
+        }
+    }
+
+    private final Ring ring;
+    private final List<Survivor> survivors;
+    private final SortedMap<Integer, String> absent;
+    private final List<Choice> choices = new ArrayList<>();
+
+    /**
+     * @param absent for each node that does not take part, the reason
+     * @throws CommandFailedException if no recovery is needed, or none is possible
+     */
+    RecoveryPlan(Ring ring, List<Survivor> survivors, SortedMap<Integer, String> absent) {
+        this.ring = ring;
+        this.survivors = survivors;
+        this.absent = absent;
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            List<Replica> replicas = replicasOf(partition);
+            if (replicas.isEmpty()) {
+                throw new CommandFailedException("no running node has a replica of partition " + partition
+                        + ". Start one of the nodes " + ring.replicas(partition)
+                        + ", with an empty directory if its data is lost. Nothing has changed.");
+            } else if (!hasMajority(replicas)) {
+                choices.add(new Choice(partition, replicas));
+            }
+        }
+        if (choices.isEmpty()) {
+            throw new CommandFailedException("every partition has a majority with data, so there is nothing to recover."
+                    + " If the cluster does not serve, see \"ringleader status\". Nothing has changed.");
+        }
+    }
+
+    /** Returns the replicas of the partition on the running nodes, from the best to the worst. */
+    private List<Replica> replicasOf(int partition) {
+        return survivors.stream()
+                .map(node -> node.replicas().get(partition))
+                .filter(Objects::nonNull)
+                .sorted(BY_DATA.reversed())
+                .toList();
+    }
+
+    /** Returns whether the partition has a leader, or can elect one as soon as its nodes reach each other. */
+    private static boolean hasMajority(List<Replica> replicas) {
+        List<Replica> sound = replicas.stream().filter(Replica::isSound).toList();
+        Set<Long> servers = sound.stream().map(Replica::server).collect(Collectors.toSet());
+        return sound.stream().anyMatch(replica -> replica.state() == State.LED)
+                || sound.stream()
+                        .map(Replica::voters)
+                        .filter(voters -> !voters.voters().isEmpty())
+                        .limit(1)
+                        .anyMatch(voters -> voters.isMajority(servers::contains));
+    }
+
+    public List<Choice> choices() {
+        return choices;
+    }
+
+    /** Returns the nodes that take part. */
+    List<Integer> nodes() {
+        return survivors.stream().map(Survivor::node).toList();
+    }
+
+    Set<Integer> absentNodes() {
+        return absent.keySet();
+    }
+
+    /** Returns the highest term or recovery that any running node knows. */
+    long highestTerm() {
+        return Stream.concat(
+                        survivors.stream().map(Survivor::prepared),
+                        allReplicas().map(Replica::term))
+                .reduce(0L, Math::max);
+    }
+
+    long highestCas() {
+        return allReplicas().mapToLong(Replica::lastCas).max().orElse(0);
+    }
+
+    private Stream<Replica> allReplicas() {
+        return survivors.stream().flatMap(node -> node.replicas().values().stream());
+    }
+
+    // ---- for the operator
+
+    String text() {
+        StringWriter text = new StringWriter();
+        print(new PrintWriter(text));
+        return text.toString();
+    }
+
+    private void print(PrintWriter out) {
+        out.println(choices.size() + " of " + ring.partitions() + " partitions have no majority with data:");
+        out.println();
+        TextTable table = new TextTable(Set.of(1, 2, 3), "partition", "continues from", "gives up", "may be lost");
+        for (Choice choice : choices) {
+            String others = choice.replicas.stream()
+                    .skip(1)
+                    .filter(replica -> replica.lastIndex() > 0)
+                    .map(RecoveryPlan::describe)
+                    .collect(Collectors.joining("; "));
+            table.row(
+                    Integer.toString(choice.partition),
+                    describe(choice.replica()),
+                    others.isEmpty() ? "-" : others,
+                    loss(choice));
+        }
+        table.print(out);
+        out.println();
+        out.println("Lost writes may have been acknowledged. A transaction may be left with only some of its writes.");
+        for (Map.Entry<Integer, String> node : absent.entrySet()) {
+            out.println(
+                    "Node " + node.getKey() + " does not take part: " + node.getValue()
+                            + ". If it still has its data, start it first. Otherwise it gives up all its replicas when it returns.");
+        }
+    }
+
+    private static String describe(Replica replica) {
+        return "node " + replica.node()
+                + (replica.lastIndex() == 0
+                        ? ", empty"
+                        : ", entry " + replica.lastIndex() + " of term " + replica.lastTerm())
+                + (replica.isSound() ? "" : ", outdated");
+    }
+
+    private static String loss(Choice choice) {
+        Replica chosen = choice.replica();
+        if (chosen.lastIndex() == 0) {
+            return "ALL ITEMS";
+        }
+        Set<Long> sound = choice.replicas.stream()
+                .filter(Replica::isSound)
+                .map(Replica::server)
+                .collect(Collectors.toSet());
+        Set<Integer> lost = chosen.voters().servers().stream()
+                .filter(server -> !sound.contains(server))
+                .map(Servers::nodeOf)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return "later writes" + (lost.isEmpty() ? "" : " that only nodes " + lost + " had");
+    }
+}

@@ -1,0 +1,117 @@
+package io.ringleader.node.peer;
+
+import io.ringleader.config.RecoveryOrder;
+import io.ringleader.mark.Marks;
+import io.ringleader.net.Peers;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.replica.PartitionGroup;
+import io.ringleader.node.replica.RaftHost;
+import io.ringleader.raft.Raft;
+import io.ringleader.storage.ClusterFile.Recovery;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out this node's part of {@code ringleader recover}, which lets partitions continue without their majority.
+ * The command finishes each step on all running nodes before it begins the next step:
+ *
+ * <ol>
+ *   <li><b>Prepare.</b> The node records that its directory takes part in the recovery.
+ *   <li><b>Fence.</b> The node names the recovery in every handshake from now on. A node that learns of a recovery for
+ *       which it has not prepared silences its replicas before it sends a frame ({@link RevertGuard}). Suppose two of
+ *       three lost nodes return: without the fence, they would elect a second leader.
+ *   <li><b>Continue.</b> One replica of each such partition becomes its only voter. The other nodes then get new
+ *       replicas, as after the loss of their disks.
+ * </ol>
+ *
+ * <p>Only the raft loop uses this class.
+ */
+public final class RecoverySteps {
+    private static final Logger log = LoggerFactory.getLogger(RecoverySteps.class);
+    /** Older releases ignore the fence, so the nodes refuse them. */
+    private static final int FENCE_SINCE_VERSION = 10;
+
+    private final ClusterEntry entry;
+    private final Peers peers;
+    private final RevertGuard guard;
+    private final RaftHost replicas;
+
+    public RecoverySteps(ClusterEntry entry, Peers peers, RevertGuard guard, RaftHost replicas) {
+        this.entry = entry;
+        this.peers = peers;
+        this.guard = guard;
+        this.replicas = replicas;
+    }
+
+    /** @param done receives an empty text when the step is on disk; otherwise the reason why the node refuses it */
+    public void take(RecoveryOrder order, Consumer<String> done) {
+        String mistake = mistake(order);
+        Runnable accept = () -> done.accept("");
+        if (!mistake.isEmpty()) {
+            done.accept(mistake);
+        } else if (order instanceof RecoveryOrder.Continue step) {
+            continueAlone(step, accept);
+        } else if (order instanceof RecoveryOrder.Fence) {
+            fence(order.term());
+            entry.whenKept(accept);
+        } else {
+            entry.setRecovery(new Recovery(entry.recovery().inForce(), order.term()));
+            entry.whenKept(accept);
+        }
+    }
+
+    private String mistake(RecoveryOrder order) {
+        Recovery known = entry.recovery();
+        if (!entry.isEntered()) {
+            return "this node does not belong to a cluster yet";
+        } else if (order.term() < known.prepared()) {
+            return "a later recovery has begun";
+        } else if (order instanceof RecoveryOrder.Continue step) {
+            return order.term() == known.inForce() ? mistake(step) : "this recovery is not in force";
+        }
+        boolean isUnprepared = order instanceof RecoveryOrder.Fence && order.term() != known.prepared();
+        return isUnprepared ? "this node has not prepared for this recovery" : "";
+    }
+
+    /** The operator has agreed to continue from one state, so the replica must still have this state. */
+    private String mistake(RecoveryOrder.Continue step) {
+        PartitionGroup group = replicas.group(step.partition());
+        Raft raft = group == null ? null : group.raft;
+        boolean isSame = raft != null
+                && raft.lastTerm() == step.lastTerm()
+                && raft.lastIndex() == step.lastIndex()
+                && raft.term() < step.term();
+        return isSame && !replicas.hasLeader(group) ? "" : "partition " + step.partition() + " has changed meanwhile";
+    }
+
+    private void fence(long term) {
+        if (term > entry.recovery().inForce()) {
+            log.info("Recovery {} is in force", term);
+            entry.raiseVersion(FENCE_SINCE_VERSION);
+            entry.setRecovery(new Recovery(term, Math.max(term, entry.recovery().prepared())));
+            peers.reconnect("the cluster was recovered");
+        }
+    }
+
+    /** A reverted replica stays silent until its new configuration is on disk, so it never votes in its old one. */
+    private void continueAlone(RecoveryOrder.Continue step, Runnable done) {
+        Marks.reached("a replica continues without its majority");
+        log.warn(
+                "Partition {} continues from the replica of this node. Writes after entry {} are lost",
+                step.partition(),
+                step.lastIndex());
+        PartitionGroup group = replicas.group(step.partition());
+        replicas.continueAlone(group, step.term(), step.casAbove(), () -> guard.trustAgain(group, replicas, done));
+    }
+
+    /** Called when another node knows a later recovery. Returns whether this node has missed it. */
+    boolean onRecovery(int node, long term) {
+        boolean isMissed = entry.recovery().prepared() != term;
+        if (isMissed) {
+            guard.onMissedRecovery(node, replicas); // first, so that no file has the recovery without this verdict
+        }
+        fence(term);
+        return isMissed;
+    }
+}

@@ -1,0 +1,264 @@
+package io.ringleader.cli.recover;
+
+import static io.ringleader.node.OneThreadCluster.setKeys;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.config.RecoveryOrder;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.OneThreadCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the real command against simulated nodes. */
+class RecoveryTest {
+    private static final int KEYS = 40;
+
+    private OneThreadCluster cluster;
+
+    @BeforeEach
+    void start() {
+        start(3, 3);
+    }
+
+    private void start(int nodes, int replicas) {
+        cluster = OneThreadCluster.running(1, options -> {
+            options.nodes = nodes;
+            options.replicas = replicas;
+            options.partitions = 8;
+            options.peerSecret = Optional.of("secret");
+        });
+        cluster.awaitVoters();
+        setKeys(cluster.client(1), KEYS, i -> "old");
+        cluster.runMillis(500);
+    }
+
+    private Recovery command(long millis) {
+        return new Recovery(cluster.config(), new Terminal(cluster, millis));
+    }
+
+    private RecoveryPlan plan() throws InterruptedException {
+        return command(60_000).plan();
+    }
+
+    private void recover() throws InterruptedException {
+        Recovery recovery = command(60_000);
+        RecoveryPlan plan = recovery.plan();
+        recovery.carryOut(plan);
+        assertThat(recovery.awaitLeaders(plan)).isEmpty();
+    }
+
+    private void lose(int... nodes) {
+        for (int node : nodes) {
+            cluster.crash(node);
+        }
+        cluster.runMillis(2_000);
+    }
+
+    private void requireAllKeysAt(int node, String value) {
+        TextClient client = cluster.client(node);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(client.ask("get key" + i)).contains(value);
+        }
+    }
+
+    private void requireHealthy() {
+        cluster.awaitPlacement();
+        cluster.awaitEqualReplicas();
+        cluster.requireNothingLeftBehind();
+    }
+
+    @Test
+    void theLastNodeFillsTwoEmptyDisks() throws InterruptedException {
+        lose(1, 2);
+        cluster.wipe(1);
+        cluster.wipe(2);
+        cluster.start();
+        assertThat(plan().text()).contains("8 of 8 partitions", "node 3, entry", "that only nodes [1, 2] had");
+
+        recover();
+
+        requireHealthy();
+        requireAllKeysAt(1, "old");
+    }
+
+    @Test
+    void machinesFromSnapshotsOfDifferentMomentsContinueFromTheLatest() throws InterruptedException {
+        List<MemoryDisk> snapshots = new ArrayList<>();
+        for (int node : List.of(1, 2, 3)) {
+            setKeys(cluster.client(1), KEYS, i -> "before" + node);
+            cluster.runMillis(12_000);
+            snapshots.add(cluster.disk(node).copy(node));
+        }
+        lose(1, 2, 3);
+        cluster.nodes().forEach(node -> cluster.replaceDisk(node, snapshots.get(node - 1)));
+        cluster.start().runMillis(3_000);
+
+        recover();
+
+        requireHealthy();
+        requireAllKeysAt(1, "before3");
+    }
+
+    @Test
+    void aRevertedReplicaIsChosenIfItHasTheMostData() throws InterruptedException {
+        setKeys(cluster.client(1), KEYS, i -> "new");
+        cluster.runMillis(500);
+        MemoryDisk snapshot = cluster.disk(3).copy(1);
+        cluster.set(1, "later", "lost");
+        cluster.runMillis(2_000);
+        lose(2, 3);
+        cluster.replaceDisk(3, snapshot);
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        lose(1);
+        assertThat(plan().text()).contains(", outdated");
+
+        recover();
+
+        cluster.crash(3);
+        cluster.start(3);
+        requireAllKeysAt(3, "new");
+    }
+
+    @Test
+    void aMajorityThatReturnsWithItsOldDisksChangesNothing() throws InterruptedException {
+        lose(3);
+        setKeys(cluster.client(1), KEYS, i -> "lost");
+        lose(1, 2);
+        cluster.start(3);
+        recover();
+        setKeys(cluster.client(3), KEYS, i -> "new");
+
+        cluster.isolate(3);
+        cluster.start().runMillis(3_000);
+        requireAllKeysAt(1, "lost");
+        cluster.heal();
+        cluster.runMillis(5_000);
+
+        requireHealthy();
+        requireAllKeysAt(1, "new");
+        assertThat(cluster.stats(1, "stats")).containsEntry("trash_removed", "8");
+    }
+
+    @Test
+    void theCasIdOfALostWriteOverwritesNothing() throws InterruptedException {
+        lose(3);
+        cluster.set(1, "key0", "lost");
+        String lostId = cluster.client(1)
+                .ask("gets key0")
+                .lines()
+                .findFirst()
+                .orElseThrow()
+                .split(" ", -1)[4];
+        lose(1, 2);
+        cluster.start(3);
+        recover();
+
+        cluster.set(3, "key0", "new");
+
+        assertThat(cluster.client(3).ask("cas key0 0 0 1 " + lostId + "\r\nx")).isEqualTo("EXISTS");
+    }
+
+    @Test
+    void partitionsWithAMajorityAreLeftAlone() throws InterruptedException {
+        start(5, 3);
+        lose(1, 2);
+        List<Integer> lost = IntStream.range(0, 8)
+                .filter(partition -> cluster.config().ring().replicas(partition).containsAll(List.of(1, 2)))
+                .boxed()
+                .toList();
+
+        assertThat(plan().choices())
+                .map(RecoveryPlan.Choice::partition)
+                .isEqualTo(lost)
+                .hasSizeLessThan(8);
+        recover();
+        requireAllKeysAt(5, "old");
+    }
+
+    @Test
+    void aPartitionWithoutAnyCopyBeginsEmptyOnceItsNodeRuns() throws InterruptedException {
+        start(3, 1);
+        lose(2);
+        assertThatThrownBy(this::plan).hasMessageContaining("Start one of the nodes [2], with an empty directory");
+        cluster.wipe(2);
+        cluster.start().runMillis(1_000);
+        assertThat(plan().text()).contains("node 2, empty", "ALL ITEMS");
+
+        recover();
+
+        setKeys(cluster.client(1), KEYS, i -> "new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 7, 14, 18, 24})
+    void anInterruptedRecoveryCanBeRepeated(int change) throws InterruptedException {
+        lose(1, 2);
+        cluster.wipe(1);
+        cluster.start(1);
+        RecoveryPlan plan = plan();
+        Recovery interrupted = command(60_000);
+        interrupted.plan();
+        cluster.crashAtChange(3, change);
+        assertThatThrownBy(() -> interrupted.carryOut(plan)).hasMessageContaining("repeat the command");
+        cluster.start(3);
+
+        recover();
+
+        cluster.start();
+        requireHealthy();
+        requireAllKeysAt(2, "old");
+    }
+
+    @Test
+    void itRefusesWhileAMajorityServes() {
+        lose(1);
+
+        assertThatThrownBy(this::plan).hasMessageContaining("every partition has a majority with data");
+    }
+
+    @Test
+    void itRefusesIfOnlyTheNetworkSeparatesTheReplicas() {
+        cluster.nodes().forEach(cluster::isolate);
+        cluster.runMillis(3_000);
+
+        assertThatThrownBy(this::plan).hasMessageContaining("every partition has a majority with data");
+    }
+
+    @Test
+    void itRefusesIfOnlyTheCommandCannotReachARunningNode() {
+        lose(1);
+        cluster.world().cutBetween(OneThreadCluster.CLIENTS, OneThreadCluster.host(2));
+
+        assertThatThrownBy(() -> command(600_000).plan())
+                .hasMessageContaining("node 2 runs, because node 3 reaches it");
+    }
+
+    @Test
+    void itStopsIfALostNodeReturnsWhileTheOperatorThinks() throws InterruptedException {
+        start(5, 5);
+        lose(1, 2, 3, 4);
+        Recovery recovery = command(60_000);
+        RecoveryPlan plan = recovery.plan();
+        cluster.start(1);
+
+        assertThatThrownBy(() -> recovery.requireUnchanged(plan)).hasMessageContaining("different by now");
+    }
+
+    @Test
+    void aClientWithoutTheSecretCannotOrderAStep() {
+        String line = new RecoveryOrder.Prepare(5_000).line(cluster.config().name(), Optional.of("guess"));
+
+        assertThat(cluster.client(1).ask(line)).startsWith("CLIENT_ERROR cluster.name or cluster.peer_secret");
+        assertThat(cluster.stats(1, "stats recovery")).containsEntry("prepared", "0");
+    }
+}
