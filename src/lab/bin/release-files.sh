@@ -2,6 +2,7 @@
 # Keeps what this release writes to disk, for the tests of all later releases:
 #   COMMIT.zip            the data directory of a single node with snapshots and a log, and a backup
 #   COMMIT/cluster.zip    the data directories of three nodes
+#   COMMIT/cache.zip      the data directory of a single node that has evicted items and reused files of its log, and a backup
 #   make release-files
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -88,4 +89,29 @@ test "$(grep -c STORED <&3)" = 601
 kill -KILL "${nodes[@]}"
 wait "${nodes[@]}" 2>/dev/null || true
 archive --create --no-manifest --file "$releases/$commit/cluster.zip" -C "$cluster" .
-ls -l "$to" "$releases/$commit/cluster.zip"
+
+# A node gets many more cached items than its memory holds. It continues until the fourth segment of its log, which reuses the
+# file of an earlier segment, and so has old records behind its end. EarlierReleasesTest checks that the archive has all this.
+cache=$work/cache
+mkdir "$cache"
+sed 's/^memory_bytes.*/memory_bytes = 4194304/; s/^snapshot_log_bytes.*/snapshot_log_bytes = 1048576/' "$work/kept.toml" >"$cache/kept.toml"
+printf '[cache]\nprefixes = ["page:"]\n' >>"$cache/kept.toml"
+bin/ringleader serve --config "$cache/kept.toml" --node 1 >"$work/log" &
+nodes=($!)
+until bin/ringleader status --config "$cache/kept.toml" >/dev/null 2>&1; do sleep 0.2; done
+say "set plain 7 0 5\r\nworld\r\n"
+page=$(printf '%050000d' 0)
+pages=0
+store_pages() {
+    for _ in $(seq "$1"); do
+        say "set page:$((++pages)) 0 0 50000\r\n$page\r\n" >/dev/null
+    done
+}
+until [ -e "$cache/data/wal/0000000000000004.log" ]; do store_pages 10; done
+store_pages 30
+say "set page:last 0 0 4\r\nlast\r\n"
+bin/ringleader backup --config "$cache/kept.toml" --out "$cache/kept.backup"
+kill -KILL "${nodes[@]}"
+wait "${nodes[@]}" 2>/dev/null || true
+archive --create --no-manifest --file "$releases/$commit/cache.zip" -C "$cache" data -C "$cache" kept.backup
+ls -l "$to" "$releases/$commit"/*.zip

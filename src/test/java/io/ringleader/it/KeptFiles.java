@@ -27,6 +27,14 @@ public final class KeptFiles {
     }
 
     /**
+     * Returns an archive with {@code data} and {@code kept.backup} of a single node that was killed. The node has
+     * evicted items with the prefix {@code page:}, and has reused the file of a segment. Releases before 0.4.0 have none.
+     */
+    public static Path cache(String commit) {
+        return RELEASES.resolve(commit).resolve("cache.zip");
+    }
+
+    /**
      * Returns an archive for each release. It has {@code data}, the directory of a single node of the cluster "kept",
      * and {@code kept.backup}, a backup of the same items.
      */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,8 +43,23 @@ class OtherReleaseIT {
         }
     }
 
+    @Test
+    @Timeout(120)
+    void aNodeGoesOnWithEvictionsInAReusedSegment() throws IOException {
+        ProcessCluster cluster =
+                ProcessCluster.alone(processes, Map.of("cluster.name", "\"kept\"", "cluster.partitions", 2));
+        Path kept = processes.directory();
+        KeptFiles.unpack(KeptFiles.cache("52385c93"), kept);
+        Files.move(kept.resolve("data"), cluster.node(1).data);
+        try (SocketClient client = cluster.start().node(1).connect()) {
+            assertThat(client.get("plain")).contains("world");
+            assertThat(client.get("page:last")).contains("last");
+            assertThat(client.get("page:958")).as("the log evicts it").isEmpty();
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2"})
+    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2", "52385c93"})
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
         ProcessCluster cluster =

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "6a22e7f2";
+    private static final String LAST_RELEASE = "52385c93";
+    private static final String RELEASE_BEFORE_LAST = "6a22e7f2";
     /** The oldest release that can be upgraded node by node. */
     private static final String OLDEST_RELEASE = "fabe4457";
 
@@ -31,6 +33,9 @@ class UpgradeIT {
     private static final long LONG_SECONDS = 10_000;
     /** An item may live this much longer after a restart of nodes. */
     private static final long GAIN_SECONDS = 60;
+
+    private static final int MEMORY_BYTES = 8 << 20;
+    private static final int PAGE_BYTES = 100_000;
 
     private static final Map<String, Object> SETTINGS = Map.of(
             "limits.snapshot_log_bytes",
@@ -53,7 +58,9 @@ class UpgradeIT {
     @Timeout(400)
     void clientsNoticeNothingOfAnUpgradeWithFaults() throws Exception {
         Path before = EarlierRelease.jar(LAST_RELEASE);
-        cluster = new ProcessCluster(processes, SETTINGS);
+        Map<String, Object> withCache = new HashMap<>(SETTINGS);
+        withCache.putAll(Map.of("cache.prefixes", "[\"page:\"]", "limits.memory_bytes", MEMORY_BYTES));
+        cluster = new ProcessCluster(processes, withCache);
         cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
         long setNanos = System.nanoTime();
@@ -65,6 +72,7 @@ class UpgradeIT {
         upgrade(cluster.node(1));
         awaitLeader(cluster.node(1));
         awaitAnswers(0);
+        requireEvictions("new");
 
         ProcessNode replaced = cluster.node(3);
         step("an old node loses its disk, and a new one fills it", replaced, () -> {
@@ -77,6 +85,7 @@ class UpgradeIT {
         step("a new node dies while it leads, and an old one leads the others", killed, () -> {
             killed.kill();
             awaitAnswers(killed.id);
+            requireEvictions("old");
             killed.start();
         });
 
@@ -98,10 +107,13 @@ class UpgradeIT {
         requireNoWayBack(before);
     }
 
+    /** In the second half, the three nodes run three releases. */
     @Test
-    @Timeout(400)
-    void locksHoldWhenLeadersOfTwoReleasesTakeTurns() throws Exception {
+    @Timeout(600)
+    void locksHoldWhenLeadersOfSeveralReleasesTakeTurns() throws Exception {
         Path before = EarlierRelease.jar(OLDEST_RELEASE);
+        Path beforeLast = EarlierRelease.jar(RELEASE_BEFORE_LAST);
+        Path last = EarlierRelease.jar(LAST_RELEASE);
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
@@ -120,7 +132,10 @@ class UpgradeIT {
         requireLocked("new", "old");
 
         startLoads(load("mixed", 4));
+        install(cluster.node(2), beforeLast);
+        install(cluster.node(3), last);
         upgrade(cluster.node(2));
+        cluster.node(2).awaitLog("All nodes run release 0.4.0 or later");
         upgrade(cluster.node(3));
         requireRightAnswers();
         requireLocked("new", "old");
@@ -130,14 +145,24 @@ class UpgradeIT {
     /** The old release must refuse the data of node 3. With an empty directory, the other nodes must refuse it. */
     private void requireNoWayBack(Path oldJar) throws IOException {
         ProcessNode node = cluster.node(3);
-        node.awaitLog("All nodes run release 0.4.0 or later");
+        node.awaitLog("All nodes run release 0.5.0 or later");
         node.stop();
         node.withJar(oldJar).start();
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.log()).contains("was written by another release of Ringleader");
         Files.move(node.data, node.data.resolveSibling("upgraded"));
         node.start();
-        node.awaitLog("Install release 0.4.0 on that node");
+        node.awaitLog("Install release 0.5.0 on that node");
+    }
+
+    /** Stores more cached items than the memory holds. */
+    private void requireEvictions(String name) throws IOException {
+        try (SocketClient client = cluster.node(2).connect()) {
+            for (int i = 0; i < MEMORY_BYTES / PAGE_BYTES + 20; i++) {
+                assertThat(client.store("set", "page:" + name + i, "x".repeat(PAGE_BYTES)))
+                        .isEqualTo("STORED");
+            }
+        }
     }
 
     /** Takes a lock in each partition. */
@@ -192,9 +217,13 @@ class UpgradeIT {
     }
 
     private void upgrade(ProcessNode node) throws IOException {
-        step("upgrade of " + node, node, () -> {
+        install(node, Processes.JAR);
+    }
+
+    private void install(ProcessNode node, Path jar) throws IOException {
+        step("upgrade of " + node + " to " + jar.getFileName(), node, () -> {
             assertThat(node.stop()).isIn(0, 143);
-            node.withJar(Processes.JAR).start();
+            node.withJar(jar).start();
             awaitAllReplicas();
         });
     }

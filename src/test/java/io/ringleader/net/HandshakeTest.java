@@ -277,7 +277,7 @@ class HandshakeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {7, 8})
+    @ValueSource(bytes = {7, 8, 9})
     void aNodeThatSpeaksOnlyAnOlderVersionIsRecognised(byte version) {
         // such a node answers newer versions with a REFUSAL that has its own version in the header
         byte[] refusal = {'R', 'N', 'G', 'L', version, Handshake.TYPE_REFUSAL, 0, 2, 'n', 'o'};
@@ -303,13 +303,13 @@ class HandshakeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7, 8})
+    @ValueSource(ints = {7, 8, 9})
     void anOlderNodeIsRefusedOnceAllNodesWereUpgraded(int version) {
         Peers.Identity upgraded = identity(2, "s");
-        upgraded.version().raise(9);
+        upgraded.version().raise(10);
         Result result = run(dial(identity(1, "s"), 2, version, random), accept(upgraded));
         assertThat(result.diallerRefused().reason())
-                .contains("all nodes have run release 0.4.0 or later", "Install release 0.5.0 on that node");
+                .contains("all nodes have run release 0.5.0 or later", "Install release 0.5.0 on that node");
         Outcome atDialler =
                 dial(upgraded, 1).receive(ByteBuffer.wrap(KeptBytes.of("handshake " + version + " refusal")));
         assertThat(((Refused) atDialler).problem()).isEqualTo(Problem.VERSION);
@@ -317,7 +317,7 @@ class HandshakeTest {
 
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
     @ParameterizedTest
-    @ValueSource(ints = {7, 8})
+    @ValueSource(ints = {7, 8, 9})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
         IntFunction<Handshake.Newest> newest = node -> new Handshake.Newest(
                 10L * node, node == 2, node == 2 ? "node2:7000" : "", List.of(new LogMark(1, 2, 3, 4)));

@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.backup.BackupReader;
 import io.ringleader.it.KeptFiles;
+import io.ringleader.storage.FileDisk;
+import io.ringleader.storage.LogListing;
+import io.ringleader.storage.LogListing.Kind;
+import io.ringleader.storage.LogListing.LogRecord;
+import io.ringleader.store.CommandBatch;
+import io.ringleader.store.CommandReader;
 import io.ringleader.store.ItemRecord;
+import io.ringleader.store.Op;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,12 +20,14 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that this release reads the files of all earlier releases. */
 class EarlierReleasesTest {
@@ -65,5 +74,66 @@ class EarlierReleasesTest {
         // the time of the partition has not advanced since the node was stopped
         assertThat(found.remove("later")).startsWith("x 0 2147").isNotEqualTo("x 0 2147000000000");
         assertThat(found).isEqualTo(items);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "52385c93")
+    void aLogWithEvictionsInAReusedSegmentHasTheItemsOfItsBackup(String commit) throws IOException {
+        KeptFiles.unpack(KeptFiles.cache(commit), directory);
+        requireEvictionsAndOldRecords(directory.resolve("data"));
+        Map<String, String> items = items(Files.readAllBytes(directory.resolve("kept.backup")));
+        assertThat(items).containsKeys("plain", "page:last");
+
+        ByteArrayOutputStream again = new ByteArrayOutputStream();
+        new StoppedCluster(List.of(directory.resolve("data"))).backUp(again, new PrintWriter(new StringWriter()));
+        assertThat(items(again.toByteArray())).isEqualTo(items);
+    }
+
+    /** Checks the archive itself. Only entries after the last snapshot count, because a node applies no others. */
+    private static void requireEvictionsAndOldRecords(Path data) throws IOException {
+        List<LogRecord> records = records(data);
+        Map<Integer, Long> snapshots = new TreeMap<>();
+        records.stream()
+                .filter(record -> record.kind() == Kind.SNAPSHOT)
+                .forEach(record -> snapshots.put(record.partition(), record.index()));
+        List<byte[]> batches = records.stream()
+                .filter(record -> record.kind() == Kind.COMMANDS && record.index() > snapshots.get(record.partition()))
+                .map(LogRecord::payload)
+                .toList();
+        assertThat(batches.stream().map(batch -> (int) batch[0]))
+                .as("versions of batches")
+                .contains(2);
+        assertThat(batches.stream().anyMatch(EarlierReleasesTest::evicts))
+                .as("an eviction")
+                .isTrue();
+
+        LogRecord last = records.get(records.size() - 1);
+        String segment = text(Files.readAllBytes(Path.of(last.file())));
+        assertThat(segment.indexOf("page:", (int) last.offset() + last.payload().length + 100))
+                .as("an old record behind the end")
+                .isPositive();
+    }
+
+    private static boolean evicts(byte[] batch) {
+        int headerBytes = CommandBatch.headerBytes(batch, 0);
+        CommandReader reader = new CommandReader();
+        reader.reset(batch, headerBytes, batch.length - headerBytes);
+        return reader.next() && reader.op() == Op.EVICT;
+    }
+
+    private static List<LogRecord> records(Path data) throws IOException {
+        List<LogRecord> records = new ArrayList<>();
+        LogListing.read(new FileDisk(data), new LogListing.Listener() {
+            @Override
+            public boolean record(LogRecord record) {
+                return records.add(record);
+            }
+
+            @Override
+            public boolean damage(String file, long offset, String what) {
+                throw new AssertionError(file + " is damaged at " + offset + ": " + what);
+            }
+        });
+        return records;
     }
 }
