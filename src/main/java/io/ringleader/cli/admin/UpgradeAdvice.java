@@ -13,6 +13,9 @@ import java.util.List;
 record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
     /** A follower may lack this many entries, because in a busy cluster some entries are always on their way. */
     private static final long LAG_MAX_ENTRIES = 1_000;
+    /** Compares the lengths first, so that 0.10.0 follows 0.9.0. */
+    private static final Comparator<String> OLDEST_FIRST =
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     /**
      * @param version the release to which the operator upgrades
@@ -37,9 +40,11 @@ record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
                 .anyMatch(partition -> partition.followers().size() < 2)) {
             lines.add("Warning: partitions have fewer than three replicas, so they do not serve while a node is down.");
         }
-        // the node that leads least comes first, because then fewer partitions have to change their leader
+        // The oldest release comes last, because the way back to a release closes when all nodes run later releases.
+        // Among equals, the node that leads least comes first, because then fewer partitions change their leader.
         ClusterFacts.Node next = old.stream()
-                .min(Comparator.comparingLong(ClusterFacts.Node::leads))
+                .min(Comparator.comparing(ClusterFacts.Node::version, OLDEST_FIRST.reversed())
+                        .thenComparingLong(ClusterFacts.Node::leads))
                 .orElseThrow();
         lines.add("You may upgrade one node now, for example node " + next.id() + ".");
         return new UpgradeAdvice(true, lines);

@@ -39,6 +39,12 @@ class UpgradeAdviceTest {
     }
 
     @Test
+    void theOldestReleaseIsUpgradedLast() {
+        nodes.set(1, node(2, "0.2.1", "old"));
+        assertThat(advice(true)).endsWith("for example node 2.");
+    }
+
+    @Test
     void aMissingNodeIsWarnedOfEvenIfAllOtherNodesAreNew() {
         nodes.set(1, node(2, "0.3.0", "new"));
         nodes.set(2, node(3, "", ""));
