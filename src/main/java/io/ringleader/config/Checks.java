@@ -38,6 +38,7 @@ final class Checks {
         checkReplicas();
         checkPartitions();
         checkPeersAreTrusted(secretWritten);
+        checkMove();
         checkTimeouts();
         checkLargeValues();
         checkLease();
@@ -179,6 +180,17 @@ final class Checks {
                         "Set cluster.peer_secret. Or, if only trusted machines are in this network, set"
                                 + " allow_unauthenticated_peers = true.");
             }
+        }
+    }
+
+    private void checkMove() {
+        RingConfig ring = config.ringConfig();
+        if (ring.movesFrom() >= ring.version() && !problems.isWrong(Schema.RING_VERSION.key())) {
+            problems.error(
+                    Schema.MOVES_FROM.key(),
+                    ring.movesFrom() + " is not lower than ring.version (" + ring.version() + ").",
+                    "If the machines move, set moves_from to the version of the ring in force, and version to the next"
+                            + " number. Otherwise remove moves_from.");
         }
     }
 

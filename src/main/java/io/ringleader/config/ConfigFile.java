@@ -135,7 +135,8 @@ public final class ConfigFile {
                         ring.number(Schema.RING_VERSION),
                         (int) ring.number(Schema.VIRTUAL_NODES),
                         ring.decimal("load_factor", Schema.LOAD_FACTOR, Schema.LOAD_FACTOR_MIN, Schema.LOAD_FACTOR_MAX),
-                        ring.text("placement", ConfigFile::layout).orElse(Layout.SPREAD)),
+                        ring.text("placement", ConfigFile::layout).orElse(Layout.SPREAD),
+                        ring.number(Schema.MOVES_FROM)),
                 timeouts(timeouts),
                 new ReadPolicy(cluster.text("reads", ConfigFile::readMode).orElse(ReadPolicy.Mode.INDEX), (int)
                         timeouts.number(Schema.CLOCK_DRIFT)),

@@ -9,5 +9,31 @@ import io.ringleader.ring.Layout;
  * @param virtualNodes number of tokens of each node on the ring
  * @param loadFactor how many partitions a node may store or lead at most, as a multiple of its fair share; at least 1
  * @param layout which nodes may share a partition
+ * @param movesFrom the version of the ring from whose addresses the machines move to the addresses of this file; 0 if
+ *     the file describes no move
  */
-public record RingConfig(long version, int virtualNodes, double loadFactor, Layout layout) {}
+public record RingConfig(long version, int virtualNodes, double loadFactor, Layout layout, long movesFrom) {
+    /** The settings of a file that describes no move. */
+    public RingConfig(long version, int virtualNodes, double loadFactor, Layout layout) {
+        this(version, virtualNodes, loadFactor, layout, 0);
+    }
+
+    /**
+     * Returns whether the operator has said that the machines move away from the addresses of the stored ring. Only
+     * this one version counts. Suppose the line stays in the file after the move, and later gets into the file of a copy
+     * for tests: the copy has stored a later ring, so it still keeps away from the real cluster.
+     */
+    public boolean isMoveFrom(RingRecord stored) {
+        return movesFrom == stored.version() && version > movesFrom;
+    }
+
+    /** Returns what the operator must write into this file if the machines move away from the stored ring. */
+    public String moveAdvice(RingRecord stored) {
+        long inForce = stored.version();
+        String ignored = movesFrom == 0
+                ? ""
+                : "ring.moves_from = " + movesFrom + " does not count, because this node has ring " + inForce + ". ";
+        return ignored + "If this is no copy, and the machines move one after the other, write \"version = "
+                + (inForce + 1) + "\" and \"moves_from = " + inForce + "\" under [ring], and restart this node.";
+    }
+}

@@ -26,6 +26,9 @@ final class Schema {
     static final Number REPLICAS = new Number("cluster", "replicas", 3, 1, 15);
 
     static final Number RING_VERSION = new Number("ring", "version", 1, 1, ANY_MAX);
+    /** The default 0 means that the file describes no move. */
+    static final Number MOVES_FROM = new Number("ring", "moves_from", 0, 1, ANY_MAX);
+
     static final Number VIRTUAL_NODES = new Number("ring", "virtual_nodes", 128, 1, Ring.MAX_VIRTUAL_NODES);
     static final double LOAD_FACTOR = 1.1;
     static final double LOAD_FACTOR_MIN = 1.0;
@@ -77,7 +80,7 @@ final class Schema {
                             "plain_version",
                             "refuse_flush_all"),
             "cache", List.of("prefixes"),
-            "ring", List.of("version", "virtual_nodes", "load_factor", "placement"),
+            "ring", List.of("version", "virtual_nodes", "load_factor", "placement", "moves_from"),
             "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, TRASH, CLOCK_DRIFT),
             "limits",
                     names(

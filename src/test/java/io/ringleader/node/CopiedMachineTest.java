@@ -2,12 +2,17 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes start with a configuration file that names none of the addresses in their data directories. */
 class CopiedMachineTest {
@@ -53,13 +58,91 @@ class CopiedMachineTest {
     @Test
     void allNodesCanMoveToNewAddresses() {
         cluster.nodes().forEach(cluster::kill);
+        cluster.apply(movedRing());
+        cluster.awaitPlacement();
+        assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 3", "1, 3, 2", "2, 1, 3", "2, 3, 1", "3, 1, 2", "3, 2, 1"})
+    void theClusterServesWhileItsMachinesMoveOneAfterTheOther(int first, int second, int third) {
+        RingRecord next = movedRing();
+        for (int node : List.of(first, second, third)) {
+            cluster.kill(node);
+            cluster.awaitLeaders();
+            cluster.set(cluster.otherThan(node), "stopped", "node" + node);
+            startWith(node, next, 2);
+            assertThat(cluster.client(node).ask("get stopped")).contains("node" + node);
+        }
+        cluster.apply(next);
+        cluster.awaitPlacement();
+        assertThat(cluster.ring()).isEqualTo(next);
+        cluster.kill(first);
+        startWith(first, next, 2);
+        assertThat(cluster.client(first).ask("get order")).contains("paid");
+    }
+
+    /** The first start replaces the stored addresses of the other nodes by the addresses in the file. */
+    @Test
+    void aMovedNodeJoinsOnceItsFileSaysThatItMoves() {
+        RingRecord next = movedRing();
+        cluster.kill(1);
+        startWith(1, next, 0);
+        assertThat(cluster.client(1).ask("get order")).startsWith("SERVER_ERROR");
+        cluster.kill(1);
+        startWith(1, next, 2);
+        assertThat(cluster.client(1).ask("get order")).contains("paid");
+    }
+
+    @Test
+    void allNodesCanMoveAtOnceEvenIfTheirFileSaysThatTheyMove() {
+        RingRecord next = movedRing();
+        cluster.nodes().forEach(cluster::kill);
+        cluster.nodes().forEach(node -> startWith(node, next, 2));
+        assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void aCopyStaysOutIfItsFileNamesTheMoveFromAnotherRing(long movesFrom) {
+        RingRecord forTests = movedRing().withVersion(4);
+        cluster.kill(3);
+        startWith(3, forTests, movesFrom);
+        assertThat(cluster.client(3).ask("flush_all")).startsWith("SERVER_ERROR");
+        assertThat(cluster.client(1).ask("get order")).contains("paid");
+    }
+
+    /** Returns the ring after ring 2, with new addresses for all nodes. Running nodes keep their addresses. */
+    private RingRecord movedRing() {
         cluster.nodes().forEach(cluster::moveMachine);
         List<RingRecord.Member> moved =
                 cluster.nodes().stream().map(cluster::member).toList();
-        RingRecord next = cluster.ring().withVersion(3).withNodes(3, moved);
-        cluster.apply(next);
-        cluster.awaitPlacement();
-        assertThat(cluster.client(3).ask("get order")).contains("paid");
+        return cluster.ring().withVersion(3).withNodes(3, moved);
+    }
+
+    /** Starts the node at its address in the ring, and gives it time to connect. */
+    private void startWith(int node, RingRecord ring, long movesFrom) {
+        ClusterConfig file = cluster.file(ring);
+        cluster.use(
+                node,
+                new ClusterConfig(
+                        file.name(),
+                        file.partitions(),
+                        file.replicas(),
+                        file.peerSecret(),
+                        file.previousPeerSecret(),
+                        file.allowUnauthenticatedPeers(),
+                        file.clientAccess(),
+                        new RingConfig(
+                                ring.version(), ring.virtualNodes(), ring.loadFactor(), ring.layout(), movesFrom),
+                        file.timeouts(),
+                        file.reads(),
+                        file.limits(),
+                        file.cache(),
+                        file.nodes(),
+                        file.warnings()));
+        cluster.start(node);
+        cluster.runMillis(5_000);
     }
 
     @Test

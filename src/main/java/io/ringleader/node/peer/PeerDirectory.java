@@ -133,9 +133,11 @@ public final class PeerDirectory {
                                         .equals(node().peer().toDial()));
         boolean isElsewhere = isElsewhere();
         if (isElsewhere && LINE.matcher(file).results().count() > 1) {
-            log.warn("The configuration file names none of the addresses of the other nodes that the data"
-                    + " directory has. This node connects only to the addresses in the file. If all nodes"
-                    + " have moved, use \"ringleader apply\".");
+            log.warn(
+                    "The configuration file names none of the addresses of the other nodes that the data"
+                            + " directory has. So this node acts as a copy, and connects only to the addresses in the file. {}"
+                            + " If all nodes have moved, use \"ringleader apply\".",
+                    config.ringConfig().moveAdvice(entry.ring()));
         }
         LINE.matcher(file).results().forEach(line -> {
             int node = Integer.parseInt(line.group(1));
@@ -151,8 +153,12 @@ public final class PeerDirectory {
      * Returns whether this node must forget the addresses in its data directory. Suppose an operator starts a copy of a
      * machine for a test, with a file that names only test machines: the copy must not connect to the real cluster.
      * But a node that leaves the ring keeps its old file, and must still connect to the machines that replace it.
+     * A machine that moves to another subnet looks like a copy, so its file must say that it moves.
      */
     private boolean isElsewhere() {
+        if (config.ringConfig().isMoveFrom(entry.ring())) {
+            return false;
+        }
         RingRecord file = config.ringRecord();
         boolean isOnlyOld = wasAtHome && file.version() < entry.ring().version();
         return !isOnlyOld && file.isElsewhereThan(entry.ring(), self);
