@@ -10,12 +10,16 @@ public final class ClientHost {
     private final SimCluster cluster;
     private final Tracing tracing;
     final VirtualProcess process;
+    /** Runs on another host, so it also reaches nodes that refuse the checked clients. */
+    private final VirtualProcess strays;
+
     private IntFunction<TextClient.Listener> judges = node -> TextClient.Listener.NONE;
 
     ClientHost(SimCluster cluster, VirtualWorld world, Tracing tracing) {
         this.cluster = cluster;
         this.tracing = tracing;
         process = world.process(SimCluster.CLIENTS);
+        strays = world.process("strays");
         process.onLoopFailure((loop, cause) -> {
             throw cluster.failure("Seen by a client", cause);
         });
@@ -37,6 +41,15 @@ public final class ClientHost {
 
     public TextClient unjudgedClient(int node, boolean logsIn) {
         return client(cluster.configurationInForce(node).node(node).orElseThrow(), 0, TextClient.Listener.NONE, logsIn);
+    }
+
+    /** Connects a client that is outside all promises, see {@link Machine#isUnaware}. */
+    public TextClient strayClient(int node) {
+        TextClient client = new TextClient(cluster.world(), 0);
+        strays.network(strays.loop("client", 0), Long.MAX_VALUE)
+                .connect(cluster.member(node).client().toSocketAddress(), client);
+        cluster.options().login().ifPresent(login -> client.send(login, answer -> {}));
+        return client;
     }
 
     TextClient client(NodeConfig node, long patienceMillis, TextClient.Listener judge, boolean logsIn) {

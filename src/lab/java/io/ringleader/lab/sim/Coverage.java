@@ -3,7 +3,7 @@ package io.ringleader.lab.sim;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Counts the situations that a suite of runs is meant to test. A situation that never occurs is not tested, even if all
@@ -14,10 +14,10 @@ public final class Coverage {
     public static final String MARK = "mark: ";
 
     private final Map<String, Long> counts = new TreeMap<>();
-    private LongConsumer listener = times -> {};
+    private ObjLongConsumer<String> listener = (what, times) -> {};
 
-    /** The listener learns how often the situation that has just occurred has occurred so far. */
-    void onSeen(LongConsumer newListener) {
+    /** The listener learns each situation when it occurs, and how often it has occurred so far. */
+    void onSeen(ObjLongConsumer<String> newListener) {
         listener = newListener;
     }
 
@@ -30,7 +30,7 @@ public final class Coverage {
     }
 
     public void saw(String what, long times) {
-        listener.accept(counts.merge(what, times, Long::sum));
+        listener.accept(what, counts.merge(what, times, Long::sum));
     }
 
     /** Adds the counts of one run. A mark counts once for each run, because one run may reach it again and again. */

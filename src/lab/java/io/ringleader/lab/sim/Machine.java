@@ -10,6 +10,7 @@ import io.ringleader.raft.Message.InstallSnapshot;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.raft.StepObserver;
+import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.storage.DataDirectory;
 import java.io.IOException;
@@ -87,6 +88,9 @@ final class Machine {
     /** The replicas that have gone back in time, see {@link #unlessReverted}. */
     private final Set<Server> reverted = new HashSet<>();
 
+    /** The id of the log with which the node was put back as the only voter of a partition; otherwise 0. */
+    private long soleVoterLog;
+
     private final ClusterOptions options;
 
     Machine(int id, MemoryDisk disk, MachineClock clock, ClusterOptions options, ClusterConfig config) {
@@ -107,6 +111,7 @@ final class Machine {
     Environment boot(VirtualWorld world, String host, Runnable shutdown, IntFunction<StepObserver> observers)
             throws IOException {
         process = world.process(host, clock::trueNanosOf);
+        process.refusesClients = hasSoleVoterLog();
         process.setLookUpMillis(options.lookUpMillis);
         process.waitForDisk(() -> disk.workNanos(syncNanos, options.readNanosPerByte, options.writeNanosPerByte));
         Limits limits = options.limits();
@@ -171,9 +176,30 @@ final class Machine {
         };
     }
 
-    /** Called when the disk was put back to a snapshot. */
-    void revert() {
+    /** Called when the disk was put back to the snapshot. */
+    void revert(MachineSnapshot snapshot) {
         reverted.addAll(everStarted);
+        soleVoterLog = snapshot.hasSoleVoter() ? snapshot.log() : 0;
+    }
+
+    /**
+     * Returns whether the node was put back to a time when it was the only voter of a partition, and no other node has
+     * told it yet. Such a node serves old data and cannot know it, so no checked client gets a connection.
+     */
+    boolean isUnaware() {
+        return isUp() ? process.refusesClients : hasSoleVoterLog();
+    }
+
+    /** A node that notices a revert gives its log a new id. */
+    private boolean hasSoleVoterLog() {
+        try {
+            return soleVoterLog != 0
+                    && ClusterFile.read(disk.copy(0))
+                            .filter(file -> file.foundingServer() == soleVoterLog)
+                            .isPresent();
+        } catch (IOException e) {
+            return false; // the node will set its files aside
+        }
     }
 
     /**

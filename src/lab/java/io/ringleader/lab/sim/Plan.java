@@ -32,6 +32,8 @@ final class Plan {
     /** More than enough space for everything in a command or transaction except its large value. */
     private static final int COMMAND_BYTES = 1 << 10;
 
+    private static final int GROWS_ONE_IN = 12;
+
     private static final long MIB = 1 << 20;
     /** About the heap that a store takes in addition to its items. */
     private static final long EMPTY_STORE_BYTES = 16 << 10;
@@ -76,7 +78,9 @@ final class Plan {
 
     Plan(long seed) {
         Random random = Settings.randomOf(seed);
-        tempo = pick(random, 1, 1, 6);
+        Random ofAccidents = Settings.randomOf(~seed);
+        boolean grows = ofAccidents.nextInt(GROWS_ONE_IN) == 0;
+        tempo = Math.max(pick(random, 1, 1, 6), grows ? 6 : 1);
         faultMillis = 1_000L * pick(random, 1, 2, 4) * tempo;
         faults = new Faults(random, faultMillis, tempo);
         downMeanMillis = pick(random, 50, 300, 1_500);
@@ -85,6 +89,9 @@ final class Plan {
                 : pick(random, Lasting.BEFORE_HEALING, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING);
         clocksApart = random.nextInt(4) == 0;
         drawCluster(random);
+        if (grows) {
+            beginWithOneReplica(ofAccidents);
+        }
         drawLimits(random);
         boolean isFast = drawSpeed(random);
         steady = lasting != Lasting.NEVER || random.nextInt(4) == 0 ? Crowd.Habits.steady(random) : null;
@@ -120,6 +127,15 @@ final class Plan {
         Settings.drawForNodes(random, cluster);
         cluster.reluctant =
                 random.nextInt(4) > 0 ? List.of() : Settings.some(random, List.of(1, 2, 3, 4), 1 + random.nextInt(2));
+    }
+
+    /** The cluster begins with one node or one replica, grows, and its machines are put back to the time before. */
+    private void beginWithOneReplica(Random random) {
+        cluster.nodes = pick(random, 1, 1, 2, 3);
+        cluster.spares = pick(random, 3, 3, 4) - cluster.nodes;
+        cluster.replicas = 1;
+        cluster.layout = Layout.SPREAD;
+        faults.addGrowthAndReverts(faultMillis);
     }
 
     private void drawLimits(Random random) {

@@ -280,9 +280,14 @@ public class SimCluster implements Target {
     }
 
     /** Puts the disk of the node back to an earlier copy. The node must be down. */
-    public void revert(int id, MemoryDisk snapshot) {
-        replaceDisk(id, snapshot);
-        machines.get(id).revert();
+    public void revert(int id, MachineSnapshot snapshot) {
+        replaceDisk(id, snapshot.disk().copy(world.random().nextLong()));
+        machines.get(id).revert(snapshot);
+    }
+
+    /** See {@link Machine#isUnaware}. */
+    public boolean isUnaware(int id) {
+        return machines.get(id).isUnaware();
     }
 
     /** Tells the node to stop in good order, as a SIGTERM does. The node first transfers its leaderships. */
@@ -447,6 +452,10 @@ public class SimCluster implements Target {
     /** Returns whether the node is up and not paused. */
     public boolean isAwake(int id) {
         return isUp(id) && !machines.get(id).process.isStandingStill();
+    }
+
+    Machine machine(int id) {
+        return machines.get(id);
     }
 
     public Node node(int id) {

@@ -56,6 +56,8 @@ public final class Simulation {
     private static final int TRANSFERS_MAX = 3;
     private static final Pattern DIFFERENCE = Pattern.compile("differences [1-9]");
     private static final long CONNECTED_MILLIS = 1_000;
+    /** A node reaches this mark in the handshake. */
+    private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it has gone back in time";
 
     private final Plan plan;
     private final Coverage coverage = new Coverage();
@@ -90,12 +92,19 @@ public final class Simulation {
         heaps = new HeapWatch(cluster);
         history = new MixedWorkload(cluster, plan.mix, coverage, ears);
         cluster.clientHost().judgeWith(answers::at);
-        coverage.onSeen(times -> {
-            String host = cluster.world().runningHost();
-            if (host.startsWith(SimCluster.NODE)) {
-                plan.faults.markReached(Integer.parseInt(host.substring(SimCluster.NODE.length())), times);
+        coverage.onSeen(this::onSeen);
+    }
+
+    private void onSeen(String what, long times) {
+        String host = cluster.world().runningHost();
+        if (host.startsWith(SimCluster.NODE)) {
+            int node = Integer.parseInt(host.substring(SimCluster.NODE.length()));
+            if (what.equals(REVERT_NOTICED) && cluster.isUnaware(node)) {
+                cluster.machine(node).process.refusesClients = false;
+                coverage.saw(Sight.SOLE_VOTER_REVERTED);
             }
-        });
+            plan.faults.markReached(node, times);
+        }
     }
 
     /** Runs the seed to its end or to the first failure. Runs share no state, so many can run at the same time. */
@@ -239,6 +248,7 @@ public final class Simulation {
                     maxMillis,
                     "all commands of " + each.getClass().getSimpleName() + " are answered");
         }
+        scene.operators().putAwayUnaware();
         cluster.awaitLeaders().awaitPlacement();
         if (cluster.ring().version() > 1) {
             coverage.saw(Sight.ANOTHER_RING);

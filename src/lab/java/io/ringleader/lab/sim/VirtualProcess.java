@@ -42,6 +42,8 @@ public final class VirtualProcess {
 
     private LoopFailureHandler failureHandler = VirtualProcess::rethrow;
     private boolean alive = true;
+    /** Whether connections from the host of the checked clients are refused, see {@link Machine#isUnaware}. */
+    boolean refusesClients;
     /** How long the process needs to look up the address of a host. */
     private long lookUpNanos;
     /** The time at which the last look-up so far ends. */

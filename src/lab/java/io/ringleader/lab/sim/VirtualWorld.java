@@ -361,6 +361,7 @@ public final class VirtualWorld implements Clock, World {
         }
         if (listener == null
                 || !listener.process().isAlive()
+                || (listener.process().refusesClients && process.host().equals(SimCluster.CLIENTS))
                 || links.of(process.host(), listener.process().host()).rejects) {
             loop.execute(() -> {
                 handler.onRefused();

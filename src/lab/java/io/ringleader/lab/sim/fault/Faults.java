@@ -98,6 +98,12 @@ public final class Faults {
         longShare = Math.min(0.5, pick(random, 0, 1, 3) / (1 + expected));
     }
 
+    /** Adds frequent changes of the number of replicas, and machines that go back to the time before a change. */
+    public void addGrowthAndReverts(long millis) {
+        planned.add(new Planned(RingChanges.OTHER_REPLICAS, millis / 4));
+        planned.add(new Planned(MachineCopies.REVERTED, millis / 6));
+    }
+
     /** Returns the names under which {@link Coverage} counts the kinds of faults. */
     public static List<String> expectedCoverage() {
         return ALL.stream().map(fault -> PREFIX + fault.name()).toList();
@@ -117,6 +123,9 @@ public final class Faults {
     public void begin(Scene newScene, Coverage counts) {
         scene = newScene;
         coverage = counts;
+        if (planned.stream().anyMatch(each -> each.fault == MachineCopies.REVERTED)) {
+            scene.cluster().nodes().forEach(node -> MachineCopies.takeSnapshot(scene, node));
+        }
         planned.forEach(this::plan);
     }
 

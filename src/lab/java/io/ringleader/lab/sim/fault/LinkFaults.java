@@ -58,7 +58,7 @@ final class LinkFaults {
         hit.others().forEach(other -> cut(hit, isDeaf ? other : hit.node(), isDeaf ? hit.node() : other));
     }
 
-    private static void isolate(Hit hit) {
+    static void isolate(Hit hit) {
         hit.cluster().nodes().stream().filter(other -> other != hit.node()).forEach(other -> cutBothWays(hit, other));
     }
 

@@ -3,30 +3,30 @@ package io.ringleader.lab.sim.fault;
 import static io.ringleader.lab.sim.fault.Fault.Trait.ALONE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 
+import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.net.LogMark;
-import io.ringleader.storage.LogPositions;
-import io.ringleader.storage.NodeRecovery;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.ringleader.lab.sim.TextClient;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Operators take a snapshot of a machine, and start it: on another machine for a test, or later on the same machine.
  */
 final class MachineCopies {
+    static final Fault REVERTED = Fault.of("machine put back to a snapshot", MachineCopies::planRevert);
+
     static final List<Fault> ALL = List.of(
             Fault.of("copy of a machine", MachineCopies::startCopy, ALONE, GLOBAL)
                     .onlyIf(hit -> hit.cluster().ring().has(hit.node())
                             && hit.scene().atlas().isWhole(hit.node())),
-            Fault.of("machine put back to a snapshot", MachineCopies::takeSnapshot)
-                    .onlyIf(hit -> hit.scene().atlas().isWhole(hit.node())
-                            && !hit.cluster().rafts(hit.node()).isEmpty()
-                            && hit.scene().atlas().mayDamage(hit.node())));
+            REVERTED);
 
     private static final long LOOK_MILLIS = 300;
+    private static final int SNAPSHOTS_MAX = 3;
+    private static final int ALONE_MAX_MILLIS = 4_000;
+    private static final long STRAY_MILLIS = 20;
 
     private MachineCopies() {}
 
@@ -42,18 +42,29 @@ final class MachineCopies {
         hit.scene().later(hit.random().nextLong(hit.millis() % Hit.FOREVER + 1), copy.sender("flush_all\r\n"));
     }
 
-    private static void takeSnapshot(Hit hit) {
-        SimCluster cluster = hit.cluster();
-        MemoryDisk snapshot = hit.disk().copy(hit.random().nextLong());
-        try {
-            NodeRecovery.Seen seen = NodeRecovery.look(snapshot);
-            revertLater(
-                    hit, snapshot, seen.cluster().foundingServer(), seen.log().positions());
-        } catch (IOException e) {
-            throw cluster.failure("The snapshot of machine " + hit.node() + " cannot be read", e);
+    /** Keeps a snapshot of the machine. A machine keeps its first snapshot and a few of its latest snapshots. */
+    static void takeSnapshot(Scene scene, int node) {
+        if (scene.atlas().isWhole(node) && !scene.cluster().rafts(node).isEmpty()) {
+            List<MachineSnapshot> kept = snapshotsOf(scene, node);
+            if (kept.size() == SNAPSHOTS_MAX) {
+                kept.remove(1);
+            }
+            kept.add(MachineSnapshot.of(scene.cluster(), node));
         }
+    }
+
+    private static List<MachineSnapshot> snapshotsOf(Scene scene, int node) {
+        return scene.snapshots.computeIfAbsent(scene.cluster().member(node), first -> new ArrayList<>());
+    }
+
+    private static void planRevert(Hit hit) {
+        takeSnapshot(hit.scene(), hit.node());
+        List<MachineSnapshot> kept = snapshotsOf(hit.scene(), hit.node());
         if (hit.isUp() && hit.random().nextBoolean()) {
             NodeFaults.restart(hit); // the upgrade for which the snapshot was taken
+        }
+        if (!kept.isEmpty()) {
+            revertWhenNoticed(hit, hit.scene().oneOf(kept));
         }
     }
 
@@ -61,34 +72,51 @@ final class MachineCopies {
      * Puts the machine back as soon as all other nodes have a later state of its log on their disks. Before that, the
      * cluster promises nothing, see docs/operations.md.
      */
-    private static void revertLater(Hit hit, MemoryDisk snapshot, long log, LogPositions positions) {
+    private static void revertWhenNoticed(Hit hit, MachineSnapshot snapshot) {
         SimCluster cluster = hit.cluster();
         int node = hit.node();
-        hit.scene().later(LOOK_MILLIS, () -> {
-            boolean isNoticed = cluster.nodes().stream()
-                    .filter(other -> other != node)
-                    .allMatch(other -> marksOn(cluster.disk(other)).stream()
-                            .anyMatch(mark -> mark.log() == log
-                                    && positions.lacks(
-                                            new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))));
-            if (!isNoticed
-                    || !cluster.nodes().contains(node)
-                    || !hit.scene().atlas().mayDamage(node)) {
-                revertLater(hit, snapshot, log, positions);
-                return;
-            }
-            cluster.note("machine " + node + " is put back to its snapshot");
-            if (hit.isUp()) {
-                cluster.crash(node);
-            }
-            cluster.revert(node, snapshot);
-            hit.staysDown();
-        });
+        if (cluster.nodes().contains(node)
+                && cluster.member(node).equals(snapshot.machine())
+                && cluster.nodes().stream()
+                        .allMatch(other -> other == node || snapshot.isOlderThanMarkOn(cluster.disk(other)))
+                && hit.scene().atlas().mayDamage(node)) {
+            revert(hit, snapshot);
+        } else {
+            hit.scene().later(LOOK_MILLIS, () -> revertWhenNoticed(hit, snapshot));
+        }
     }
 
-    private static List<LogMark> marksOn(MemoryDisk disk) {
-        boolean isSettled = disk.exists("nodes") && !disk.exists("nodes.tmp");
-        String file = isSettled ? new String(disk.content("nodes"), StandardCharsets.UTF_8) : "";
-        return LogMark.allIn(file);
+    private static void revert(Hit hit, MachineSnapshot snapshot) {
+        SimCluster cluster = hit.cluster();
+        int node = hit.node();
+        boolean hasOldFile = hit.random().nextBoolean();
+        cluster.note(
+                "machine " + node + " is put back to a snapshot" + (snapshot.hasSoleVoter() ? " of a sole voter" : "")
+                        + (hasOldFile
+                                ? ", with the file of ring "
+                                        + snapshot.file().ringConfig().version()
+                                : ""));
+        if (hit.isUp()) {
+            cluster.crash(node);
+        }
+        cluster.revert(node, snapshot);
+        if (hasOldFile) {
+            cluster.configure(node, snapshot.file());
+        }
+        hit.staysDown();
+        if (hit.random().nextBoolean()) {
+            LinkFaults.isolate(hit.longer(hit.random().nextInt(ALONE_MAX_MILLIS)));
+        }
+        writeWhileUnaware(hit.scene(), node);
+    }
+
+    /** Clients outside the promise write to the old data, so that its log grows beyond the logs of the other nodes. */
+    private static void writeWhileUnaware(Scene scene, int node) {
+        SimCluster cluster = scene.cluster();
+        if (cluster.isUnaware(node)) {
+            TextClient client = cluster.clientHost().strayClient(node);
+            client.sendWithin(LOOK_MILLIS, TextClient.set("stray", 0, "x"), answer -> client.close());
+            scene.later(scene.aboutMillis(STRAY_MILLIS), () -> writeWhileUnaware(scene, node));
+        }
     }
 }

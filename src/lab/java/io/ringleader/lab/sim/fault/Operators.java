@@ -141,6 +141,7 @@ public final class Operators {
     /**
      * Renews the file of a node that is about to start, if the file names none of the other members of the ring. With
      * such a file, the node would take itself for a copy in a test, and would not connect to the cluster.
+     * But nobody renews the file of a reverted machine that takes itself for the only voter, because its node serves.
      */
     void renewUselessFile(int node) {
         RingRecord ring = cluster.ring();
@@ -148,7 +149,7 @@ public final class Operators {
                 cluster.configurationOf(node).ringRecord().nodes();
         List<RingRecord.Member> members = new ArrayList<>(
                 ring.nodes().stream().filter(member -> member.id() != node).toList());
-        if (!members.isEmpty() && Collections.disjoint(members, named)) {
+        if (!members.isEmpty() && Collections.disjoint(members, named) && !cluster.isUnaware(node)) {
             members.add(cluster.member(node));
             cluster.configure(
                     node,
@@ -157,6 +158,13 @@ public final class Operators {
                                     ? ring
                                     : ring.withVersion(ring.version() + 1).withNodes(ring.replicas(), members)));
         }
+    }
+
+    /** Puts away each reverted machine that has left the ring and does not know it, because no node may call it. */
+    public void putAwayUnaware() {
+        cluster.nodes().stream()
+                .filter(node -> cluster.isUnaware(node) && !cluster.ring().has(node))
+                .forEach(cluster::putAway);
     }
 
     /** Puts every machine of the newest ring into use and starts its node. Skips machines that are in use already. */

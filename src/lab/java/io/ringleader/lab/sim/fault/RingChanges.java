@@ -7,6 +7,7 @@ import io.ringleader.ring.Layout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The ways in which operators change the nodes of a cluster. */
 final class RingChanges {
@@ -107,14 +108,18 @@ final class RingChanges {
         return Optional.of(withTrueAddresses(scene, now));
     });
 
-    /** Changes the number of replicas of each partition. */
+    /** Changes the number of replicas of each partition, and adds machines if the ring has too few. */
     static final Fault OTHER_REPLICAS = ordered("another number of replicas", RingChanges::withOtherReplicas);
 
     private static Optional<RingRecord> withOtherReplicas(Scene scene, RingRecord now) {
         int replicas = scene.oneOf(NUMBERS_OF_REPLICAS);
-        return replicas == now.replicas() || replicas > now.nodes().size()
+        List<Integer> nodes = Stream.concat(now.nodeIds().stream(), scene.cluster().spares().stream())
+                .distinct()
+                .limit(Math.max(replicas, now.nodes().size()))
+                .toList();
+        return replicas == now.replicas() || replicas > nodes.size()
                 ? Optional.empty()
-                : Optional.of(next(scene, now, replicas, now.nodeIds()));
+                : Optional.of(next(scene, now, replicas, nodes));
     }
 
     /** Changes the placement from spread to copysets, or back. */

@@ -1,6 +1,8 @@
 package io.ringleader.lab.sim.fault;
 
+import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.FaultAtlas;
+import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +32,9 @@ public final class Scene {
     private final Operators operators;
     private final List<Trouble> troubles = new ArrayList<>();
     private final List<Trouble> active = new ArrayList<>();
+    /** The snapshots that operators keep of each machine, the oldest first. */
+    final Map<RingRecord.Member, List<MachineSnapshot>> snapshots = new HashMap<>();
+
     private boolean isFrozen;
     /** Whether the hold of a backup may still keep transactions from beginning. */
     public BooleanSupplier mayBeHeld = () -> false;

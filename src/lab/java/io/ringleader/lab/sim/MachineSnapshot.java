@@ -1,0 +1,63 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.backup.StoppedNode;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.net.LogMark;
+import io.ringleader.storage.LogPositions;
+import io.ringleader.storage.NodeRecovery;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The disk and the configuration file of a machine at one moment.
+ *
+ * @param log the id of the node's log
+ * @param hasSoleVoter whether the node was the only voter of a partition
+ */
+public record MachineSnapshot(
+        RingRecord.Member machine,
+        MemoryDisk disk,
+        ClusterConfig file,
+        long log,
+        LogPositions positions,
+        boolean hasSoleVoter) {
+
+    /** The node must have a replica, and its disk must have no damage. */
+    public static MachineSnapshot of(SimCluster cluster, int node) {
+        MemoryDisk disk = cluster.disk(node).copy(0);
+        try {
+            NodeRecovery.Seen seen = NodeRecovery.look(disk);
+            StoppedNode stopped = read(cluster, node, disk);
+            return new MachineSnapshot(
+                    cluster.member(node),
+                    disk,
+                    cluster.file(cluster.configurationOf(node).ringRecord()),
+                    seen.cluster().foundingServer(),
+                    seen.log().positions(),
+                    IntStream.range(0, stopped.partitions())
+                            .anyMatch(each ->
+                                    seen.groups().containsKey(each) && stopped.isMajority(each, List.of(stopped))));
+        } catch (IOException e) {
+            throw cluster.failure("The snapshot of machine " + node + " cannot be read", e);
+        }
+    }
+
+    /** Reads a copy of the disk, as if the node was killed at this moment. */
+    public static StoppedNode read(SimCluster cluster, int node, MemoryDisk disk) throws IOException {
+        return new StoppedNode(
+                Path.of(SimCluster.host(node)), disk.copy(0), cluster.config().name(), node, () -> {});
+    }
+
+    /** Returns whether the disk of another node has the mark of a later state of the log. */
+    public boolean isOlderThanMarkOn(MemoryDisk other) {
+        boolean isSettled = other.exists("nodes") && !other.exists("nodes.tmp");
+        String marks = isSettled ? new String(other.content("nodes"), StandardCharsets.UTF_8) : "";
+        return LogMark.allIn(marks).stream()
+                .anyMatch(mark -> mark.log() == log
+                        && positions.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset())));
+    }
+}
