@@ -190,6 +190,20 @@ final class Machine {
         return isUp() ? process.refusesClients : hasSoleVoterLog();
     }
 
+    /**
+     * Called when the node notices a revert. It also silences the replicas that it has created since the revert, and
+     * deletes them without a step of Raft, so they count as lost, too. Returns whether the node was unaware.
+     */
+    boolean onRevertNoticed() {
+        if (!reverted.isEmpty()) {
+            reverted.addAll(everStarted);
+            rafts.clear();
+        }
+        boolean wasUnaware = process.refusesClients;
+        process.refusesClients = false;
+        return wasUnaware;
+    }
+
     /** A node that notices a revert gives its log a new id. */
     private boolean hasSoleVoterLog() {
         try {

@@ -99,8 +99,7 @@ public final class Simulation {
         String host = cluster.world().runningHost();
         if (host.startsWith(SimCluster.NODE)) {
             int node = Integer.parseInt(host.substring(SimCluster.NODE.length()));
-            if (what.equals(REVERT_NOTICED) && cluster.isUnaware(node)) {
-                cluster.machine(node).process.refusesClients = false;
+            if (what.equals(REVERT_NOTICED) && cluster.machine(node).onRevertNoticed()) {
                 coverage.saw(Sight.SOLE_VOTER_REVERTED);
             }
             plan.faults.markReached(node, times);
