@@ -61,6 +61,7 @@ public final class ClusterOptions implements Cloneable {
 
     public long commandTimeoutMillis = 3_000;
     public long stopMillis = 3_000;
+    public long trashMillis = Settings.DAY_MILLIS;
     public long memoryBytes = 64L << 20;
     /** How much heap the items may take, with their holes and old versions; 0 for no limit. */
     public long itemHeapBytes;
@@ -242,7 +243,8 @@ public final class ClusterOptions implements Cloneable {
                         electionTimeoutMillis,
                         2 * electionTimeoutMillis,
                         commandTimeoutMillis,
-                        stopMillis),
+                        stopMillis,
+                        trashMillis),
                 reads,
                 limits(),
                 new CacheConfig(cachePrefixes),

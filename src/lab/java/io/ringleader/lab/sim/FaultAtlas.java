@@ -6,6 +6,7 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.Trash;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -131,12 +132,14 @@ public final class FaultAtlas {
 
     /**
      * Returns whether the disk of the node has no damage. Damage to the log costs the node all its replicas. Damage to
-     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way.
+     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way. A node never reads its trash.
      */
     private boolean isReadable(int node) {
         MemoryDisk disk = cluster.disk(node);
         return !disk.isAboutToLie()
-                && disk.damages().stream().allMatch(damage -> DamagedFiles.isSetAside(damage.path()));
+                && disk.damages().stream()
+                        .allMatch(damage -> DamagedFiles.isSetAside(damage.path())
+                                || damage.path().startsWith(Trash.DIRECTORY + "/"));
     }
 
     /** Returns whether the disk of the node still has everything that the node has promised to keep. */

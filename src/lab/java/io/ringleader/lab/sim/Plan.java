@@ -92,6 +92,7 @@ final class Plan {
         if (grows) {
             beginWithOneReplica(ofAccidents);
         }
+        cluster.trashMillis = pick(ofAccidents, 0L, 3_000L, Settings.DAY_MILLIS, Settings.DAY_MILLIS);
         drawLimits(random);
         boolean isFast = drawSpeed(random);
         steady = lasting != Lasting.NEVER || random.nextInt(4) == 0 ? Crowd.Habits.steady(random) : null;

@@ -32,6 +32,8 @@ public final class Settings {
     /** More connections than the workloads need, but so few that a fault can take all of them. */
     public static final int FEW_CONNECTIONS = 350;
 
+    static final long DAY_MILLIS = 86_400_000;
+
     private Settings() {}
 
     /** Returns the configuration of a file that sets only what it must. */
@@ -109,7 +111,8 @@ public final class Settings {
                 + Math.min(options.nodes, options.replicas) + " replicas, " + options.layout.word() + ", "
                 + options.zones + " zones, "
                 + (options.reluctant.isEmpty() ? "" : options.reluctant + " do not lead, ") + options.loopThreads
-                + " loop threads, command timeout " + options.commandTimeoutMillis + " ms, "
+                + " loop threads, command timeout " + options.commandTimeoutMillis + " ms, trash for "
+                + options.trashMillis + " ms, "
                 + (options.reads.reliesOnClocks()
                         ? options.reads.mode().word() + " reads for a drift of " + options.reads.clockDriftMaxPercent()
                                 + " %, "

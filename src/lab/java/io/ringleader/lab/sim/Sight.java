@@ -38,6 +38,7 @@ public enum Sight {
     ITEM_EXPIRED("times to live: an item ended when it should"),
     BACKUP("backup: one was made while the cluster served"),
     BACKUP_OF_DISKS("backup: one was made from the disks"),
+    FLUSH_UNDONE("backup: one had the state before the last flush, from the trash"),
     RESTORE("backup: one was restored in a new cluster"),
     KEYS_LISTED("lists of keys: one was complete"),
     OVERWRITTEN("own keys: a client gave up a paused node, and overwrote its keys elsewhere"),

@@ -10,6 +10,7 @@ import io.ringleader.lab.sim.check.SafetyChecks;
 import io.ringleader.lab.sim.check.SpecChecks;
 import io.ringleader.lab.sim.check.Stamps;
 import io.ringleader.lab.sim.check.ZoneWatch;
+import io.ringleader.lab.sim.disaster.FlushUndo;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
 import io.ringleader.lab.sim.fault.Scene;
@@ -62,6 +63,7 @@ public final class Simulation {
     private final Plan plan;
     private final Coverage coverage = new Coverage();
     private final SpecChecks spec = new SpecChecks();
+    private final FlushUndo flushUndo = new FlushUndo();
     private final DrawnSizes sizes;
     private final SimCluster cluster;
     private final Scene scene;
@@ -84,6 +86,9 @@ public final class Simulation {
         }
         if (!plan.faults.has(Fault.Trait.FAST_CLOCK)) {
             checks.add(new Stamps(this::nowMillis, plan.faults.has(Fault.Trait.LATE)));
+        }
+        if (plan.mix.flushes() > 0 && plan.cluster.trashMillis == Settings.DAY_MILLIS) {
+            checks.add(flushUndo);
         }
         cluster = new SimCluster(seed, plan.cluster, recorder, checks.toArray(NodeObserver[]::new));
         scene = new Scene(cluster);
@@ -143,6 +148,7 @@ public final class Simulation {
                 requireProgress();
                 requireRest();
                 requireDurability();
+                requireFlushUndo();
             });
         } catch (SimulationFailure e) {
             failure = Optional.of(e);
@@ -303,6 +309,13 @@ public final class Simulation {
         clients.forEach(each -> cluster.nodes().forEach(each::verify));
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
+    }
+
+    private void requireFlushUndo() {
+        if (scene.harmSince(0).stream().noneMatch(trouble -> trouble.is(Fault.Trait.COSTS_FILES))
+                && flushUndo.check(cluster)) {
+            coverage.saw(Sight.FLUSH_UNDONE);
+        }
     }
 
     private long nowMillis() {

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.fault;
 
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,6 +27,8 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
         FAST_CLOCK,
         /** A wall clock is wrong, so Unix times in commands mean other moments. */
         WRONG_CLOCK,
+        /** The node may lose files or lack room for them, so its trash may be incomplete. */
+        COSTS_FILES,
         /** The fault concerns the whole cluster, so it never hits several nodes at once. */
         GLOBAL,
         /** The fault ends before any other fault begins. */
@@ -43,6 +46,12 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
 
     Fault onlyIf(Predicate<Hit> condition) {
         return new Fault(name, effect, isPossible.and(condition), traits);
+    }
+
+    Fault and(Trait trait) {
+        Set<Trait> more = new HashSet<>(traits);
+        more.add(trait);
+        return new Fault(name, effect, isPossible, more);
     }
 
     public boolean is(Trait trait) {

@@ -15,7 +15,8 @@ import java.util.List;
  * Operators take a snapshot of a machine, and start it: on another machine for a test, or later on the same machine.
  */
 final class MachineCopies {
-    static final Fault REVERTED = Fault.of("machine put back to a snapshot", MachineCopies::planRevert);
+    static final Fault REVERTED =
+            Fault.of("machine put back to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES);
 
     static final List<Fault> ALL = List.of(
             Fault.of("copy of a machine", MachineCopies::startCopy, ALONE, GLOBAL)

@@ -96,17 +96,21 @@ final class RingChanges {
      * not find each other.
      */
     static final Fault MACHINE_REPLACED = ordered("machine replaced", (scene, now) -> {
-        SimCluster cluster = scene.cluster();
-        int node = scene.oneOf(now.nodes()).id();
-        boolean areAllFound = now.nodes().stream().allMatch(member -> member.equals(cluster.member(member.id())));
-        if (!areAllFound || !cluster.nodes().contains(node) || !scene.atlas().mayDamage(node)) {
-            return Optional.empty();
-        }
-        cluster.putAway(node);
-        scene.operators().empty(node);
-        cluster.moveMachine(node);
-        return Optional.of(withTrueAddresses(scene, now));
-    });
+                SimCluster cluster = scene.cluster();
+                int node = scene.oneOf(now.nodes()).id();
+                boolean areAllFound =
+                        now.nodes().stream().allMatch(member -> member.equals(cluster.member(member.id())));
+                if (!areAllFound
+                        || !cluster.nodes().contains(node)
+                        || !scene.atlas().mayDamage(node)) {
+                    return Optional.empty();
+                }
+                cluster.putAway(node);
+                scene.operators().empty(node);
+                cluster.moveMachine(node);
+                return Optional.of(withTrueAddresses(scene, now));
+            })
+            .and(Fault.Trait.COSTS_FILES);
 
     /** Changes the number of replicas of each partition, and adds machines if the ring has too few. */
     static final Fault OTHER_REPLICAS = ordered("another number of replicas", RingChanges::withOtherReplicas);

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.fault;
 
 import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.fault.Fault.Trait.COSTS_FILES;
 
 import io.ringleader.lab.sim.DiskFault;
 import io.ringleader.lab.sim.DiskFaults;
@@ -14,7 +15,7 @@ final class StorageFaults {
     /** Tasks that need the disk must wait, and all other work of the node must continue. */
     static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang);
 
-    static final Fault FULL = Fault.of("full disk", StorageFaults::fill);
+    static final Fault FULL = Fault.of("full disk", StorageFaults::fill, COSTS_FILES);
     static final Fault FAILED_READ = Fault.of("failed read", StorageFaults::failRead);
     static final List<Fault> ALL = List.of(
             HANGING,
@@ -26,8 +27,9 @@ final class StorageFaults {
             FAILED_READ,
             Fault.of("failed write", hit -> strike(hit, DiskFault.FAILED_WRITE)),
             Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ)),
-            Fault.of("damage of what is durable", StorageFaults::damage).onlyIf(StorageFaults::mayLoseData),
-            Fault.of("disk lost", StorageFaults::loseDisk).onlyIf(StorageFaults::mayLoseData));
+            Fault.of("damage of what is durable", StorageFaults::damage, COSTS_FILES)
+                    .onlyIf(StorageFaults::mayLoseData),
+            Fault.of("disk lost", StorageFaults::loseDisk, COSTS_FILES).onlyIf(StorageFaults::mayLoseData));
 
     private StorageFaults() {}
 

@@ -3,11 +3,11 @@ package io.ringleader.lab.sim.workload;
 import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.backup.BackupReader;
-import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.backup.RunningCluster;
 import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
@@ -143,8 +143,7 @@ final class Backups extends PausingClients<SimCluster> {
                 nodes.stream().map(node -> Path.of(SimCluster.host(node))).toList();
         StoppedCluster.Opener copy = name -> {
             int node = nodes.get(names.indexOf(name));
-            return new StoppedNode(
-                    name, cluster.disk(node).copy(0), cluster.config().name(), node, () -> {});
+            return MachineSnapshot.read(cluster, node, cluster.disk(node));
         };
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         StringWriter warnings = new StringWriter();
