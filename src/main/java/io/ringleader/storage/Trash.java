@@ -31,7 +31,10 @@ public final class Trash {
 
     private static final Logger log = LoggerFactory.getLogger(Trash.class);
     private static final String PREFIX = DIRECTORY + "/";
-    private static final long TIDY_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
+    private static final long TIDY_MILLIS = 1_000;
+    /** After a start, a replica stays at least this long if the trash is on, because the wall clock may be wrong. */
+    private static final long AFTER_START_MILLIS = 3_600_000;
+
     private static final int REPLICAS_MAX = 10_000;
     /** The trash is at most this many times as large as the free space beyond the reserve. Other programs need room. */
     private static final int BYTES_PER_FREE_BYTE = 4;
@@ -58,7 +61,8 @@ public final class Trash {
         }
     }
 
-    private record Kept(TrashFile file, long bytes) {}
+    /** @param untilMillis the value of {@link #passedMillis} at which the time of the replica is over */
+    private record Kept(TrashFile file, long bytes, long untilMillis) {}
 
     private final Disk disk;
     private final Options options;
@@ -69,6 +73,8 @@ public final class Trash {
     private final ArrayDeque<Kept> replicas = new ArrayDeque<>();
 
     private volatile Summary summary = new Summary(0, 0, 0);
+    /** Counts the calls of {@link #tidy}, so that no jump of a clock empties the trash. */
+    private long passedMillis;
 
     /**
      * Finds the replicas in the trash, and deletes incomplete ones. Called before the loops run.
@@ -81,7 +87,7 @@ public final class Trash {
         this.options = options;
         this.clock = clock;
         this.owner = owner;
-        tidying = new Ticker(loop, TIDY_NANOS, this::tidy);
+        tidying = new Ticker(loop, TIDY_MILLIS * Clock.NANOS_PER_MILLI, this::tidy);
         try {
             open();
         } catch (IOException e) {
@@ -98,11 +104,16 @@ public final class Trash {
             Optional<TrashFile> file = TrashFile.named(name);
             if (file.isPresent()) {
                 complete.add(file.get().snapshotName());
-                add(new Kept(file.get(), bytesOf(name) + bytesOf(file.get().snapshotName())));
+                add(new Kept(file.get(), bytesOf(name) + bytesOf(file.get().snapshotName()), leftMillis(file.get())));
             } else if (name.endsWith(Segment.TEMPORARY_SUFFIX) || (name.endsWith(".snap") && !complete.remove(name))) {
                 disk.delete(PREFIX + name);
             }
         }
+    }
+
+    private long leftMillis(TrashFile found) {
+        long leftMillis = options.keepMillis() - (clock.wallMillis() - found.millis());
+        return Math.min(options.keepMillis(), Math.max(AFTER_START_MILLIS, leftMillis));
     }
 
     private long bytesOf(String name) throws IOException {
@@ -132,27 +143,38 @@ public final class Trash {
     // ---- keeping
 
     /**
-     * Puts a replica into the trash, durably, if there is room.
+     * Puts a replica into the trash, durably, if there is room. Tries twice, because a read may fail only once.
      *
      * @param commitIndex see {@link TrashFile.Head}
+     * @return false if no file can be opened now, so that the caller should try again later
      */
-    public void keep(Cause cause, StoredReplica replica, long commitIndex) {
+    public boolean keep(Cause cause, StoredReplica replica, long commitIndex) {
         TrashFile file = nextFile(cause, replica);
-        if (file == null) {
-            return;
+        TrashFile.Head head = new TrashFile.Head(owner.get(), replica.snapshot(), commitIndex);
+        for (int attempt = 1; file != null; attempt++) {
+            try {
+                add(new Kept(file, write(file, replica, head), passedMillis + options.keepMillis()));
+                Marks.reached("a replica is put into the trash");
+                log.info(
+                        "Partition {}: its earlier state is in {}",
+                        file.partition(),
+                        disk.describe(PREFIX + file.logName()));
+                tidying.start();
+                break;
+            } catch (IOException e) {
+                delete(file, false);
+                if (e instanceof NoDescriptorException) {
+                    return false;
+                } else if (e instanceof DiskFullException || attempt == 2) {
+                    log.warn(
+                            "Partition {}: its earlier state is NOT kept in the trash. {}",
+                            file.partition(),
+                            Reason.of(e));
+                    break;
+                }
+            }
         }
-        try {
-            add(new Kept(file, write(file, replica, new TrashFile.Head(owner.get(), replica.snapshot(), commitIndex))));
-            Marks.reached("a replica is put into the trash");
-            log.info(
-                    "Partition {}: its earlier state is in {}",
-                    file.partition(),
-                    disk.describe(PREFIX + file.logName()));
-        } catch (IOException e) {
-            log.warn("Partition {}: its earlier state is NOT kept in the trash. {}", file.partition(), Reason.of(e));
-            delete(file, false);
-        }
-        tidying.start();
+        return true;
     }
 
     /**
@@ -209,9 +231,9 @@ public final class Trash {
     /** Returns whether the trash still has replicas. */
     private synchronized boolean tidy() {
         forgetDeleted();
-        long oldestMillis = isOn() ? clock.wallMillis() - options.keepMillis() : Long.MAX_VALUE;
-        while (!replicas.isEmpty()
-                && (replicas.getFirst().file().millis() < oldestMillis || replicas.size() > REPLICAS_MAX)) {
+        passedMillis += TIDY_MILLIS;
+        while (replicas.size() > REPLICAS_MAX
+                || (!replicas.isEmpty() && replicas.getFirst().untilMillis() < passedMillis)) {
             deleteOldest(true);
         }
         shrink(0);

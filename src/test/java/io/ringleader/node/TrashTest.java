@@ -3,6 +3,7 @@ package io.ringleader.node;
 import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.DiskFaults;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
@@ -15,6 +16,7 @@ class TrashTest {
         options.nodes = 1;
         options.replicas = 1;
         options.partitions = 1;
+        options.trashMillis = 100_000;
     });
     private final MemoryDisk disk = cluster.disk(1);
 
@@ -44,19 +46,37 @@ class TrashTest {
     }
 
     @Test
-    void aFlushedStateStaysForADayEvenIfTheNodeRestarts() {
+    void aFlushedStateStaysForItsTimeWhateverTheWallClockSays() {
         fillAndFlush();
-        cluster.crash(1);
-        cluster.start(1);
-        cluster.skew(1, TimeUnit.HOURS.toMillis(23));
-        cluster.runMillis(3_000);
+        cluster.skew(1, TimeUnit.DAYS.toMillis(30));
+        cluster.runMillis(98_000);
         assertThat(stat("trash_flushed")).isEqualTo(1);
         assertThat(stat("trash_bytes")).isGreaterThan(300_000);
 
-        cluster.skew(1, TimeUnit.HOURS.toMillis(25));
-        cluster.runMillis(3_000);
+        cluster.runMillis(4_000);
         assertThat(files()).isEmpty();
         assertThat(stat("trash_bytes")).isZero();
+    }
+
+    @Test
+    void aNodeThatStartsWithTheTrashTurnedOffEmptiesItAndKeepsNothing() {
+        fillAndFlush();
+        cluster.kill(1);
+        cluster.configure(1, cluster.file(cluster.ring(), options -> options.trashMillis = 0));
+        cluster.start(1);
+        cluster.runMillis(2_000);
+        fillAndFlush();
+
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void oneFailedReadDoesNotCostTheState() {
+        disk.faults().failReads(DiskFaults.once(read -> read.path().startsWith("wal/")));
+        fillAndFlush();
+
+        assertThat(disk.faults().hits()).isEqualTo(1);
+        assertThat(stat("trash_flushed")).isEqualTo(1);
     }
 
     @Test

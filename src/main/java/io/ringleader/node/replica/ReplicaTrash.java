@@ -16,8 +16,9 @@ record ReplicaTrash(RaftLinks links, LogGate gate, Loop loop) {
      * replica run in the order of the calls.
      *
      * @param lastIndex the trash needs no entries after this index
+     * @param later runs instead of {@code giveUp} if the process has no file descriptor left
      */
-    void keep(PartitionGroup group, Cause cause, long lastIndex, Runnable giveUp) {
+    void keep(PartitionGroup group, Cause cause, long lastIndex, Runnable giveUp, Runnable later) {
         Trash trash = links.trash();
         if (!trash.isOn()) {
             giveUp.run();
@@ -31,8 +32,8 @@ record ReplicaTrash(RaftLinks links, LogGate gate, Loop loop) {
                 () -> links.log().run(writer -> {
                     Optional<StoredReplica> found = writer.locateReplica(partition, lastIndex);
                     links.snapshots().loop().execute(() -> {
-                        found.ifPresent(replica -> trash.keep(cause, replica, commitIndex));
-                        loop.execute(giveUp);
+                        boolean isDone = found.isEmpty() || trash.keep(cause, found.get(), commitIndex);
+                        loop.execute(isDone ? giveUp : later);
                     });
                 }));
     }
