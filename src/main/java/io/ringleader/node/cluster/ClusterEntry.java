@@ -400,7 +400,13 @@ public final class ClusterEntry {
         return recovery;
     }
 
+    /**
+     * Records a step of a recovery. If a recovery comes into force, the log gets a new id. Suppose the cluster continues
+     * from a snapshot of this machine, and a lost node later returns a mark from after the snapshot: this node must not
+     * silence the recovered replicas.
+     */
     public void setRecovery(ClusterFile.Recovery next) {
+        server = next.inForce() > recovery.inForce() ? Servers.draw(self, random) : server;
         recovery = next;
         isChanged = true;
         writeChanges();

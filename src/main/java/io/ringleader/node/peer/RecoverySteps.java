@@ -1,11 +1,13 @@
 package io.ringleader.node.peer;
 
 import io.ringleader.config.RecoveryOrder;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.Peers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
+import io.ringleader.node.routing.Router;
 import io.ringleader.raft.Raft;
 import io.ringleader.storage.ClusterFile.Recovery;
 import java.util.function.Consumer;
@@ -36,12 +38,15 @@ public final class RecoverySteps {
     private final Peers peers;
     private final RevertGuard guard;
     private final RaftHost replicas;
+    private final LoopRef<Router> router;
 
-    public RecoverySteps(ClusterEntry entry, Peers peers, RevertGuard guard, RaftHost replicas) {
+    public RecoverySteps(
+            ClusterEntry entry, Peers peers, RevertGuard guard, RaftHost replicas, LoopRef<Router> router) {
         this.entry = entry;
         this.peers = peers;
         this.guard = guard;
         this.replicas = replicas;
+        this.router = router;
     }
 
     /** @param done receives an empty text when the step is on disk; otherwise the reason why the node refuses it */
@@ -90,6 +95,7 @@ public final class RecoverySteps {
             log.info("Recovery {} is in force", term);
             entry.raiseVersion(FENCE_SINCE_VERSION);
             entry.setRecovery(new Recovery(term, Math.max(term, entry.recovery().prepared())));
+            router.run(Router::forgetIndexes);
             peers.reconnect("the cluster was recovered");
         }
     }
@@ -98,7 +104,7 @@ public final class RecoverySteps {
     private void continueAlone(RecoveryOrder.Continue step, Runnable done) {
         Marks.reached("a replica continues without its majority");
         log.warn(
-                "Partition {} continues from the replica of this node. Writes after entry {} are lost",
+                "Partition {} continues from the replica of this node. Any writes after entry {} are lost",
                 step.partition(),
                 step.lastIndex());
         PartitionGroup group = replicas.group(step.partition());

@@ -149,6 +149,23 @@ class RecoveryTest {
         assertThat(cluster.stats(1, "stats")).containsEntry("trash_removed", "8");
     }
 
+    /** Node 1 has seen a later state of node 3 than the snapshot from which the cluster continues. */
+    @Test
+    void aNodeThatReturnsDoesNotSilenceTheSnapshotThatWasChosen() throws InterruptedException {
+        MemoryDisk snapshot = cluster.disk(3).copy(1);
+        setKeys(cluster.client(1), KEYS, i -> "lost");
+        cluster.runMillis(12_000);
+        lose(1, 2, 3);
+        cluster.replaceDisk(3, snapshot);
+        cluster.start(3);
+        recover();
+
+        cluster.start();
+
+        requireHealthy();
+        requireAllKeysAt(1, "old");
+    }
+
     @Test
     void theCasIdOfALostWriteOverwritesNothing() throws InterruptedException {
         lose(3);
