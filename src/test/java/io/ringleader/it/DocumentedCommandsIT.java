@@ -126,7 +126,8 @@ class DocumentedCommandsIT {
     @Test
     void theDocumentedBackupsAndRestoresWork() throws IOException {
         List<String> commands = lines(section("docs/operations.md", "## Backups"), "bin/ringleader");
-        assertThat(commands).hasSize(8);
+        List<String> trash = lines(section("docs/operations.md", "## The trash"), "bin/ringleader");
+        assertThat(commands).hasSize(6);
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         ProcessCluster shop = ProcessCluster.started(processes, Map.of("cluster.name", "\"shop\""));
         Files.copy(shop.directory.resolve("cluster.toml"), directory.resolve("shop.toml"));
@@ -147,8 +148,8 @@ class DocumentedCommandsIT {
         }
         shop.awaitEqualReplicas();
         shop.node(3).stop();
-        assertThat(type(commands.get(6))).contains("before.backup has 1 items");
-        assertThat(type(commands.get(7))).contains("1 items are restored");
+        assertThat(type(trash.get(1))).contains("before.backup has 1 items");
+        assertThat(type(trash.get(2))).contains("1 items are restored");
 
         shop.killAll();
         assertThat(type(commands.get(4))).contains("rest.backup has 1 items");

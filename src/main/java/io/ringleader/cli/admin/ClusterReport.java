@@ -12,7 +12,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +26,7 @@ import java.util.stream.IntStream;
 public final class ClusterReport {
     private static final String NONE = "-";
     private static final int NUMBERS_SHOWN = 10;
-    private static final double MIB = 1 << 20;
+    private static final long MIB = 1 << 20;
 
     private final List<NodeReport> nodes;
     private final List<Partition> partitions;
@@ -292,7 +291,7 @@ public final class ClusterReport {
         trash(out, NodeReport::keepsRemoved, "removed or replaced replicas");
         long trashBytes = nodes.stream().mapToLong(NodeReport::trashBytes).max().orElse(0);
         if (trashBytes > 0) {
-            out.printf(Locale.ROOT, "The trash takes up to %,.1f MiB on a node%n", trashBytes / MIB);
+            out.println("The trash takes up to " + (trashBytes + MIB - 1) / MIB + " MiB on a node");
         }
     }
 

@@ -353,7 +353,7 @@ class StoppedClusterTest {
         return said.toString();
     }
 
-    /** Follows "Damaged files" in docs/operations.md. */
+    /** Follows "Backups of directories" in docs/operations.md. */
     @Test
     void dataThatAllNodesHaveSetAsideCanBeRead() throws IOException {
         SimCluster cluster = filled(1);
