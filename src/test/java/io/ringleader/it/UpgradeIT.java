@@ -34,8 +34,8 @@ class UpgradeIT {
     /** An item may live this much longer after a restart of nodes. */
     private static final long GAIN_SECONDS = 60;
 
-    private static final int MEMORY_BYTES = 8 << 20;
-    private static final int PAGE_BYTES = 100_000;
+    private static final int MEMORY_BYTES = 2 << 20;
+    private static final int PAGE_BYTES = 50_000;
 
     private static final Map<String, Object> SETTINGS = Map.of(
             "limits.snapshot_log_bytes",
@@ -59,7 +59,13 @@ class UpgradeIT {
     void clientsNoticeNothingOfAnUpgradeWithFaults() throws Exception {
         Path before = EarlierRelease.jar(LAST_RELEASE);
         Map<String, Object> withCache = new HashMap<>(SETTINGS);
-        withCache.putAll(Map.of("cache.prefixes", "[\"page:\"]", "limits.memory_bytes", MEMORY_BYTES));
+        withCache.putAll(Map.of(
+                "cache.prefixes",
+                "[\"page:\"]",
+                "limits.memory_bytes",
+                MEMORY_BYTES,
+                "limits.item_max_bytes",
+                PAGE_BYTES));
         cluster = new ProcessCluster(processes, withCache);
         cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
