@@ -81,6 +81,9 @@ final class Machine {
      */
     final Map<Integer, Raft> rafts = new TreeMap<>();
 
+    /** By partition: the observers that check the steps of the latest replica. */
+    final Map<Integer, List<StepObserver>> checks = new TreeMap<>();
+
     /** A replica. The first replicas of a node have the same id. */
     private record Server(int partition, long id) {}
 
@@ -180,6 +183,12 @@ final class Machine {
     void revert(MachineSnapshot snapshot) {
         reverted.addAll(everStarted);
         soleVoterLog = snapshot.hasSoleVoter() ? snapshot.log() : 0;
+    }
+
+    /** Ends the checks of the running replicas. From now on, {@link #rafts} also has reverted replicas. */
+    void endChecks() {
+        checks.values().forEach(List::clear);
+        reverted.clear();
     }
 
     /**

@@ -33,6 +33,7 @@ final class Plan {
     private static final int COMMAND_BYTES = 1 << 10;
 
     private static final int GROWS_ONE_IN = 12;
+    private static final int DISASTER_ONE_IN = 3;
 
     private static final long MIB = 1 << 20;
     /** About the heap that a store takes in addition to its items. */
@@ -73,6 +74,8 @@ final class Plan {
     final double smallShare;
 
     final CachePlan cache;
+    /** The checks after a disaster need room for their writes, so runs with a full memory have no disaster. */
+    final boolean hasDisaster;
 
     private boolean mayFill;
 
@@ -112,6 +115,7 @@ final class Plan {
                         workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : 0,
                         greedy == null ? COMMAND_BYTES : Math.max(COMMAND_BYTES, greedy.valueBytes())));
         cache = CachePlan.draw(random, this);
+        hasDisaster = !mayFill && ofAccidents.nextInt(DISASTER_ONE_IN) == 0;
     }
 
     private void drawCluster(Random random) {
@@ -251,6 +255,6 @@ final class Plan {
                 + load + cache + ", tempo " + tempo + ", lasting " + lasting + ", " + workloads
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
-                + "; " + faultMillis + " ms of faults: " + faults;
+                + (hasDisaster ? ", a disaster" : "") + "; " + faultMillis + " ms of faults: " + faults;
     }
 }

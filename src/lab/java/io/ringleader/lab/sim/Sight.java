@@ -44,6 +44,9 @@ public enum Sight {
     OVERWRITTEN("own keys: a client gave up a paused node, and overwrote its keys elsewhere"),
     EVICTED("caches: a page was evicted"),
     ANOTHER_RING("another ring in force, and all replicas where it wants them"),
+    RECOVERED("disaster: recover has finished"),
+    RECOVER_INTERRUPTED("disaster: recover was interrupted"),
+    LOST_NODES_RETURN("disaster: absent nodes have returned"),
     FLIPPED_BIT_REPAIRED("a replica with a flipped bit was replaced");
 
     private final String text;

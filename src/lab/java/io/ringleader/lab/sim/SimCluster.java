@@ -61,6 +61,7 @@ public class SimCluster implements Target {
     private final ArrayDeque<String> log = new ArrayDeque<>();
     private final ClientHost clients;
     private final Tracing tracing;
+    private boolean checksRaft = true;
     IntConsumer whenEndedByDisk = node -> {};
 
     /** Creates the cluster without starting any node: see {@link #start()}. */
@@ -168,14 +169,22 @@ public class SimCluster implements Target {
     }
 
     private StepObserver observersOf(Machine machine, int partition) {
+        List<StepObserver> checks = new ArrayList<>(List.of(leaseHolders.of(machine, partition)));
+        observers.forEach(observer -> checks.add(observer.of(machine.id, partition)));
         List<StepObserver> all = new ArrayList<>();
         all.add(machine.observer(
                 partition,
                 () -> stallLoop(machine.id, "snapshot", world.random().nextLong(options.loadMaxMillis))));
         all.add(tracing.of(machine, partition));
-        all.add(leaseHolders.of(machine, partition));
-        observers.forEach(observer -> all.add(observer.of(machine.id, partition)));
+        all.add(new StepObservers(partition, checks, raft -> checksRaft));
+        machine.checks.put(partition, checks);
         return machine.unlessReverted(partition, all);
+    }
+
+    /** Ends all checks of the steps of Raft, because a disaster breaks the assumptions of Raft. */
+    public void endRaftChecks() {
+        checksRaft = false;
+        machines.values().forEach(Machine::endChecks);
     }
 
     private void failed(Machine machine, String loop, Throwable cause) {

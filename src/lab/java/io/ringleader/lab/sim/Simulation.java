@@ -10,6 +10,7 @@ import io.ringleader.lab.sim.check.SafetyChecks;
 import io.ringleader.lab.sim.check.SpecChecks;
 import io.ringleader.lab.sim.check.Stamps;
 import io.ringleader.lab.sim.check.ZoneWatch;
+import io.ringleader.lab.sim.disaster.Disaster;
 import io.ringleader.lab.sim.disaster.FlushUndo;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
@@ -30,8 +31,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs a whole cluster once. One seed decides the cluster, its clients and its faults ({@link Plan}). Every run has the
- * same four phases:
+ * Runs a whole cluster once. One seed decides the cluster, its clients and its faults ({@link Plan}). A run has these
+ * phases:
  *
  * <ol>
  *   <li>Faults: clients work while faults begin and end.
@@ -40,9 +41,10 @@ import java.util.stream.Stream;
  *       transfer its leadership, every node must have given back all that it took, and a damaged replica must be
  *       replaced.
  *   <li>Durability: all nodes lose their power at once. Every acknowledged write must be there at every node.
+ *   <li>Disaster, in some runs: more is lost than Raft survives, and {@code recover} must help, see {@link Disaster}.
  * </ol>
  *
- * <p>In all phases, the run checks every step of every replica, every answer ({@link Answers}), the zones
+ * <p>Until the disaster, the run checks every step of every replica, every answer ({@link Answers}), the zones
  * ({@link ZoneWatch}) and the heaps ({@link HeapWatch}).
  */
 public final class Simulation {
@@ -149,6 +151,7 @@ public final class Simulation {
                 requireRest();
                 requireDurability();
                 requireFlushUndo();
+                requireRecovery();
             });
         } catch (SimulationFailure e) {
             failure = Optional.of(e);
@@ -315,6 +318,13 @@ public final class Simulation {
         if (scene.harmSince(0).stream().noneMatch(trouble -> trouble.is(Fault.Trait.COSTS_FILES))
                 && flushUndo.check(cluster)) {
             coverage.saw(Sight.FLUSH_UNDONE);
+        }
+    }
+
+    private void requireRecovery() {
+        if (plan.hasDisaster) {
+            zones.stop();
+            new Disaster(cluster, scene.reseed("disaster"), coverage).run(plan.mix.plansFlushes());
         }
     }
 
