@@ -370,7 +370,7 @@ public final class ClusterReport {
         return partitions.stream().allMatch(partition -> partition.leader() > 0)
                 ? "The other nodes copy the data back. " + keep + " until all partitions have all replicas in step"
                 : "Partitions without a leader cannot copy their data back. " + keep
-                        + ", and read \"Damaged files\" in docs/operations.md";
+                        + ", and read \"After a disaster\" in docs/operations.md";
     }
 
     private void printNodes(PrintWriter out) {
