@@ -86,12 +86,14 @@ public final class Disaster {
         }
         drawAbsent();
         strike();
-        Map<String, String> best = Disks.items(cluster, running(), 0, Writer.nullWriter());
+        Map<String, String> best = ends().stream().allMatch(end -> end.index() == 0)
+                ? new TreeMap<>()
+                : Disks.items(cluster, running(), 0, Writer.nullWriter());
         for (int times = pick(random, 0, 0, 1, 2); times > 0; times--) {
             recoverWithInterruption();
         }
         try {
-            recover(PATIENCE_MILLIS);
+            recover(PATIENCE_MILLIS, () -> {});
         } catch (CommandFailedException | InterruptedException | Terminal.Killed e) {
             throw cluster.failure("The command recover fails: " + e);
         }
@@ -231,8 +233,12 @@ public final class Disaster {
 
     // ---- the command
 
-    /** Does nothing if the command refuses. Then the later checks show whether the cluster serves without it. */
-    private void recover(long millis) throws InterruptedException {
+    /**
+     * Does nothing if the command refuses. Then the later checks show whether the cluster serves without it.
+     *
+     * @param agreed runs when the operator has agreed to the plan
+     */
+    private void recover(long millis, Runnable agreed) throws InterruptedException {
         Recovery recovery = new Recovery(cluster.file(cluster.ring()), new Terminal(cluster, millis));
         RecoveryPlan plan;
         try {
@@ -245,28 +251,34 @@ public final class Disaster {
             cluster.note("recover chooses node " + choice.node() + " for partition " + choice.partition());
             recovered.add(choice.partition());
         });
+        agreed.run();
         recovery.carryOut(plan);
         coverage.saw(Sight.RECOVERED);
     }
 
-    /** The operator kills the command, or a node loses its power and starts again. */
+    /**
+     * The operator kills the command, or a node loses its power and starts again. No node crashes before the plan is
+     * shown, because the operator would not agree to a plan that gives up this node.
+     */
     private void recoverWithInterruption() {
-        long millis = 1 + random.nextInt(pick(random, 10, 50, 300, 3_000));
-        long endMillis = cluster.nowMillis() + millis + LOOK_MILLIS;
+        long millis = 1 + random.nextInt(pick(random, 10, 30, 100, 1_000));
+        int node = Settings.some(random, running(), 1).get(0);
         boolean crashes = random.nextBoolean();
-        if (crashes) {
-            int node = Settings.some(random, running(), 1).get(0);
-            cluster.world().after(millis, () -> cluster.crash(node));
-            cluster.world().after(millis + LOOK_MILLIS, () -> cluster.start(node));
-        }
         try {
-            recover(crashes ? PATIENCE_MILLIS : millis);
+            recover(crashes ? PATIENCE_MILLIS : millis, () -> {
+                if (crashes) {
+                    cluster.world().after(millis, () -> cluster.crash(node));
+                }
+            });
         } catch (CommandFailedException | InterruptedException | Terminal.Killed e) {
             cluster.note("recover is interrupted: " + e);
             coverage.saw(Sight.RECOVER_INTERRUPTED);
         }
-        cluster.runMillis(Math.max(0, endMillis - cluster.nowMillis())
-                + (crashes ? CONNECTED_MILLIS + cluster.options().lookUpsMillis() : 0));
+        cluster.runMillis(crashes ? millis + 1 : random.nextLong(LOOK_MILLIS));
+        if (!cluster.isUp(node)) {
+            cluster.start(node);
+            cluster.runMillis(random.nextLong(CONNECTED_MILLIS));
+        }
     }
 
     private void requireRefusal() {
