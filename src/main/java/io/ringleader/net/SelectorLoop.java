@@ -86,11 +86,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     /** The number of connections at the beginning of {@link #toFlush} that {@link #sendEarly} has already handled. */
     private int sentEarly;
 
-    /**
-     * Resolves host names on a thread of its own, because this may block; null until the first name must be resolved.
-     */
-    private ThreadLoop resolver;
-
     private boolean stopping;
     /**
      * True if the next turn must not wait, because the last turn may have left work that is not in the queue of tasks.
@@ -163,17 +158,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
 
     Selector selector() {
         return selector;
-    }
-
-    /**
-     * Runs a task that looks up a host name. It runs on a separate thread, because it may block. Must be called on the
-     * loop.
-     */
-    void resolve(Runnable task) {
-        if (resolver == null) {
-            resolver = new ThreadLoop(name + "-resolver", failureHandler).start();
-        }
-        resolver.execute(task);
     }
 
     public boolean isLoopThread() {
@@ -413,9 +397,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
             });
         }
         closeQuietly(selector);
-        if (resolver != null) {
-            resolver.execute(() -> resolver.close()); // not on this thread, which would wait for a blocked look-up
-        }
     }
 
     private void closeSockets() {
