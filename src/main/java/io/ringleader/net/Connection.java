@@ -19,6 +19,12 @@ public interface Connection extends Prefetchable {
     long pendingOutputBytes();
 
     /**
+     * Offers the pending output to the kernel again, so that {@link #pendingOutputBytes} soon shows how much the other
+     * end has read. Linux reports room only when a third of the send buffer is free, which takes a slow reader seconds.
+     */
+    default void retryOutput() {}
+
+    /**
      * Turns reading on or off. While reading is off, {@link ConnectionHandler#onBytes} is not called, and TCP soon
      * stops the other end from sending. When reading is turned on again, a later task first gives the handler the bytes
      * that are already in the buffer of this connection.

@@ -164,6 +164,22 @@ class SelectorLoopTest extends SelectorLoopHarness {
         eventually(loop, () -> network.stats().buffersInUseBytes() == 0);
     }
 
+    /** The client reads much less than a third of the send buffer, so the kernel does not report the room. */
+    @Test
+    void aRetryShowsThatTheOtherEndHasRead() throws Exception {
+        TestHandler handler = onInput(connection -> connection.write(new byte[8 * MIB], 0, 8 * MIB));
+        SelectorLoop loop = serve(LIMITS, () -> handler);
+        Socket socket = client();
+        socket.getOutputStream().write('a');
+        assertThat(socket.getInputStream().read()).isZero();
+        long pendingBytes = on(loop, () -> handler.connection.pendingOutputBytes());
+        socket.getInputStream().skipNBytes(300_000);
+        eventually(loop, () -> {
+            handler.connection.retryOutput();
+            return handler.connection.pendingOutputBytes() < pendingBytes;
+        });
+    }
+
     @Test
     void moreOutputThanTheHardLimitClosesTheConnection() throws Exception {
         TestHandler handler = onInput(connection -> {
