@@ -3,6 +3,7 @@ package io.ringleader.node.routing;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
+import io.ringleader.store.CommandReader;
 import io.ringleader.store.Encodable;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -185,32 +186,34 @@ final class PartitionQueue {
     }
 
     /**
-     * Puts the unanswered reads of the batch that was under way behind all waiting reads, and returns true. So a client
-     * that reads many large values does not hold up other clients. Suppose a client gets 1,000 values of 1 MB. The
-     * partition answers in about 500 parts, and the reads of other clients wait for only one of these parts.
+     * Puts the unanswered reads of one client behind all waiting reads. The reads of other clients
+     * keep their places. Suppose a client gets 1,000 values of 1 MB. The partition answers in about 500 parts, and the
+     * reads of other clients wait for only one of these parts.
      *
-     * <p>Returns false and changes nothing if no reads wait, or if some of them belong to a client of this batch. The
-     * reads of one client must keep their order. Otherwise a later result could have an older value than an earlier
-     * result.
+     * <p>Changes nothing if that client has later reads in this queue. The reads of one client must keep their order.
+     * Otherwise a later result could have an older value than an earlier result.
+     *
+     * @param rest the batch in flight, after the partition has answered a part of it
+     * @param client the client that has had its turn
+     * @return whether the whole batch has moved, so that no batch is in flight any more
      */
-    boolean letOthersPass(Batch rest) {
-        if (write || (sealed.isEmpty() && !isGathering())) {
-            return false;
-        }
-        if (hasClientOf(rest, null)) {
+    boolean letOthersPass(Batch rest, ResultHandler client, CommandReader cursor) {
+        int own = write ? 0 : Collections.frequency(rest.waitingHandlers(), client);
+        boolean isWhole = own == rest.commandCount();
+        if (own == 0 || (isWhole && sealed.isEmpty() && !isGathering()) || hasClientOf(List.of(client), null)) {
             return false;
         }
         if (isGathering()) {
             sealed.add(seal());
         }
-        sealed.add(rest);
-        inFlight = null;
-        return true;
+        sealed.add(isWhole ? rest : rest.takeOut(each -> each == client, cursor, 0));
+        inFlight = isWhole ? null : rest;
+        return isWhole;
     }
 
-    /** Returns whether a client of the batch has a command that waits in this queue, or is in {@code other}. */
-    private boolean hasClientOf(Batch batch, Batch other) {
-        Set<ResultHandler> clients = new HashSet<>(batch.waitingHandlers());
+    /** Returns whether one of the clients has a command that waits in this queue, or is in {@code other}. */
+    private boolean hasClientOf(List<ResultHandler> handlers, Batch other) {
+        Set<ResultHandler> clients = new HashSet<>(handlers);
         return Stream.concat(Stream.of(other, gathering), sealed.stream())
                 .anyMatch(each -> each != null && !Collections.disjoint(clients, each.waitingHandlers()));
     }
@@ -223,7 +226,7 @@ final class PartitionQueue {
     boolean holdsBack(Batch batch, boolean isForThisNode) {
         boolean waits = deferred != null
                 && (deferred.inFlight != null || deferred.isGathering() || !deferred.sealed.isEmpty())
-                && (!isForThisNode || deferred.hasClientOf(batch, deferred.inFlight));
+                && (!isForThisNode || deferred.hasClientOf(batch.waitingHandlers(), deferred.inFlight));
         if (waits) {
             Marks.reached("reads wait for deferred reads");
             sealed.addFirst(batch);

@@ -404,6 +404,46 @@ class RouterTest extends RouterHarness {
         assertThat(side.next().request().commandCount()).as("the rest").isEqualTo(2);
     }
 
+    /** Two clients ask while an earlier read is in flight, so that their reads share the next batch. */
+    private void shareABatch(String first, Client second) {
+        side.client().says("get " + key + "\r\n");
+        Asked earlier = side.next();
+        client.says(first);
+        second.says("get " + key + "\r\n");
+        side.answer(earlier, Result.MISS);
+    }
+
+    @Test
+    void aClientThatWasNotServedYetKeepsItsPlace() {
+        Client older = side.client();
+        shareABatch("get " + key + "\r\n", older);
+        Client newer = side.client().says("get " + key + "\r\n");
+        answerFirstRead();
+        side.answer(side.next(), Result.MISS);
+        assertThat(older.heard()).isEqualTo("END\r\n");
+        assertThat(newer.heard()).isEmpty();
+    }
+
+    @Test
+    void aReadPassesTheRestOfALargeGetInItsOwnBatch() {
+        Client other = side.client();
+        shareABatch("get " + key + " " + side.key(0, 1) + " " + side.key(0, 2) + "\r\n", other);
+        answerFirstRead();
+        side.answer(side.next(), Result.MISS);
+        assertThat(other.heard()).isEqualTo("END\r\n");
+        assertThat(side.next().request().commandCount()).as("the rest").isEqualTo(2);
+    }
+
+    @Test
+    void aReadPassesAReadWhoseKeyIsLocked() {
+        Client other = side.client();
+        shareABatch("get " + side.key(0, 1) + "\r\n", other);
+        side.respond(BatchResult.ok(side.next().request().id(), 0, new byte[0]));
+        side.answer(side.next(), Result.MISS);
+        assertThat(other.heard()).isEqualTo("END\r\n");
+        assertThat(client.heard()).isEmpty();
+    }
+
     @Test
     void theRestOfAGetComesBeforeLaterReadsOfItsClient() {
         getThree();
