@@ -46,8 +46,13 @@ public interface Disk {
         try (DiskFile from = openToRead(existing);
                 DiskFile to = create(second)) {
             ByteBuffer piece = ByteBuffer.allocate((int) Math.min(from.size(), 1 << 20));
+            ByteBuffer again = ByteBuffer.allocate(piece.capacity());
             for (long at = 0; from.read(at, piece.clear()) > 0; at += piece.limit()) {
-                to.write(at, piece.flip());
+                from.read(at, again.clear());
+                if (!piece.flip().equals(again.flip())) {
+                    throw new IOException("Two reads of " + describe(existing) + " give different bytes.");
+                }
+                to.write(at, piece);
                 to.sync();
             }
         }

@@ -30,6 +30,8 @@ public final class Trash {
     public static final String DIRECTORY = "trash";
 
     private static final Logger log = LoggerFactory.getLogger(Trash.class);
+
+    private static final int ATTEMPTS = 4;
     private static final String PREFIX = DIRECTORY + "/";
     private static final long TIDY_MILLIS = 1_000;
     /** After a start, a replica stays at least this long if the trash is on, because the wall clock may be wrong. */
@@ -143,7 +145,7 @@ public final class Trash {
     // ---- keeping
 
     /**
-     * Puts a replica into the trash, durably, if there is room. Tries twice, because a read may fail only once.
+     * Puts a replica into the trash, durably, if there is room. Tries again after an error, which may be transient.
      *
      * @param commitIndex see {@link TrashFile.Head}
      * @return false if no file can be opened now, so that the caller should try again later
@@ -165,7 +167,7 @@ public final class Trash {
                 delete(file, false);
                 if (e instanceof NoDescriptorException) {
                     return false;
-                } else if (e instanceof DiskFullException || attempt == 2) {
+                } else if (e instanceof DiskFullException || attempt == ATTEMPTS) {
                     log.warn(
                             "Partition {}: its earlier state is NOT kept in the trash. {}",
                             file.partition(),
