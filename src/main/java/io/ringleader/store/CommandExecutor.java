@@ -57,6 +57,10 @@ final class CommandExecutor {
      * is true afterwards, the command has changed nothing, and the caller must discard its result.
      */
     void execute(CommandReader c, ByteWriter results) {
+        if (isOverLimit(c)) {
+            ResultWriter.code(results, Result.OVER_LIMIT);
+            return;
+        }
         switch (c.op()) {
             case Op.GET, Op.GAT -> get(c, results);
             case Op.SET, Op.ADD, Op.REPLACE, Op.CAS, Op.APPEND, Op.PREPEND, Op.STORE -> general.store(c, results);
@@ -71,6 +75,11 @@ final class CommandExecutor {
             case Op.LOOK -> look(c, results);
             default -> throw new IllegalStateException("There is no execution for " + Op.name(c.op()) + ".");
         }
+    }
+
+    private boolean isOverLimit(CommandReader c) {
+        Item item = c.valueLimit() == Integer.MAX_VALUE ? null : visible(c);
+        return item != null && item.valueLength() > c.valueLimit();
     }
 
     private void get(CommandReader c, ByteWriter results) {

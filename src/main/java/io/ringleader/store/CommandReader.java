@@ -10,6 +10,7 @@ package io.ringleader.store;
  */
 public final class CommandReader extends ByteCursor {
     private byte op;
+    private int valueLimit;
     private int keyOffset;
     private int keyLength;
     private int clientFlags;
@@ -53,6 +54,7 @@ public final class CommandReader extends ByteCursor {
             return false;
         }
         need(2);
+        valueLimit = buffer[position] == Op.LIMIT ? readLimit() : Integer.MAX_VALUE;
         op = buffer[position];
         if (!Op.isKnown(op)) {
             throw new MalformedBytesException("There is an " + Op.name(op) + " at offset " + position + ".");
@@ -70,6 +72,17 @@ public final class CommandReader extends ByteCursor {
         position += keyLength;
         readOperands();
         return true;
+    }
+
+    private int readLimit() {
+        int at = position++;
+        int limit = readInt();
+        need(2);
+        if (limit < 0 || (buffer[position] != Op.GAT && buffer[position] != Op.FETCH)) {
+            throw new MalformedBytesException(
+                    "The LIMIT at offset " + at + " is negative, or is not followed by a GAT or FETCH.");
+        }
+        return limit;
     }
 
     private void readOperands() {
@@ -178,6 +191,11 @@ public final class CommandReader extends ByteCursor {
 
     public byte op() {
         return op;
+    }
+
+    /** Returns the {@link Op#LIMIT} of the command; {@code Integer.MAX_VALUE} if it has none. */
+    public int valueLimit() {
+        return valueLimit;
     }
 
     public int keyOffset() {

@@ -28,6 +28,8 @@ public final class CommandWriter {
     /** Longest key, in bytes. */
     public static final int MAX_KEY_BYTES = 250;
 
+    public static final int LIMIT_BYTES = 1 + Integer.BYTES;
+
     private CommandWriter() {}
 
     public static void get(ByteWriter w, byte[] key, int keyOffset, int keyLength) {
@@ -85,6 +87,12 @@ public final class CommandWriter {
 
     public static void delete(ByteWriter w, byte[] key, int keyOffset, int keyLength) {
         key(w, Op.DELETE, key, keyOffset, keyLength);
+    }
+
+    /** Appends an {@link Op#LIMIT}. A GAT or FETCH must follow. */
+    public static void limit(ByteWriter w, int valueBytes) {
+        w.putByte(Op.LIMIT);
+        w.putInt(valueBytes);
     }
 
     /** Appends a GAT or TOUCH with an exptime, an INCR or DECR with an unsigned delta, or an EVICT with a cas id. */

@@ -69,6 +69,13 @@ public final class Op {
      */
     public static final byte EVICT = 30;
 
+    /**
+     * A prefix that limits the value which the following GAT or FETCH may return. If the item has a longer value, the
+     * command changes nothing, and its result is {@link Result#OVER_LIMIT}. {@link CommandReader} reads both as one
+     * command, so this code is not {@linkplain #isKnown known} as an operation.
+     */
+    static final byte LIMIT = 31;
+
     /** The names of the operations, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("GET GAT SET ADD REPLACE CAS APPEND PREPEND DELETE INCR DECR TOUCH FLUSH_ALL FETCH STORE REMOVE "

@@ -56,16 +56,19 @@ public final class Result {
     /** The replica cannot answer this read at once. Only the router of the same node gets this result. */
     public static final byte DEFERRED = 20;
 
+    /** Nothing changed, because the value is longer than the {@link Op#LIMIT} of the command. */
+    public static final byte OVER_LIMIT = 21;
+
     /** The names of the results, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("STORED NOT_STORED EXISTS NOT_FOUND DELETED TOUCHED OK VALUE MISS NUMBER TOO_LARGE OUT_OF_MEMORY "
-                            + "NON_NUMERIC ITEM NEEDS_LOG VOTE LOCKED LOOKED RAN DEFERRED")
+                            + "NON_NUMERIC ITEM NEEDS_LOG VOTE LOCKED LOOKED RAN DEFERRED OVER_LIMIT")
                     .split(" ");
 
     private Result() {}
 
     public static boolean isKnown(byte code) {
-        return code >= STORED && code <= DEFERRED;
+        return code >= STORED && code <= OVER_LIMIT;
     }
 
     public static String name(byte code) {

@@ -9,8 +9,8 @@ import io.ringleader.store.RunExecutor;
  * size is known until the client has read its reply:
  *
  * <ul>
- *   <li>A write that returns a value, such as {@code gat}, cannot be repeated. So the session claims room for the
- *       largest value before it sends the write.
+ *   <li>A write that returns a value, such as {@code gat}, cannot be repeated once it has taken effect. So the
+ *       session first claims room for its {@link ValueLimit}, or for the largest value if the write has no limit.
  *   <li>A read is sent without a claim. If its result has no room, the session remembers only its size, claims that
  *       much, and reads again. It does so for all keys of a get together, so that they are read at one moment.
  * </ul>

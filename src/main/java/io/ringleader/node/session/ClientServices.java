@@ -49,6 +49,7 @@ public record ClientServices(
         IntSupplier sessionNumbers,
         Admission admission,
         ClientMemory memory,
+        ValueLimit valueLimit,
         StopDetector stops,
         Optional<Credentials> credentials,
         Optional<Runnable> shutdown) {
@@ -64,6 +65,7 @@ public record ClientServices(
             KeyDumps dumps,
             Watchers watchers,
             Supplier<CachePrefixes> cached,
+            ValueLimit valueLimit,
             ClientStats stats) {
         ClientAccess access = config.clientAccess();
         return new ClientServices(
@@ -89,6 +91,7 @@ public record ClientServices(
                         env.clientLoop(),
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
                         router),
+                valueLimit,
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),
