@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.backup.StoppedNode;
+import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.LogMark;
@@ -31,7 +32,7 @@ public record MachineSnapshot(
         MemoryDisk disk = cluster.disk(node).copy(0);
         try {
             NodeRecovery.Seen seen = NodeRecovery.look(disk);
-            StoppedNode stopped = read(cluster, node, disk);
+            StoppedNode stopped = read(cluster, node);
             return new MachineSnapshot(
                     cluster.member(node),
                     disk,
@@ -46,10 +47,21 @@ public record MachineSnapshot(
         }
     }
 
-    /** Reads a copy of the disk, as if the node was killed at this moment. */
-    public static StoppedNode read(SimCluster cluster, int node, MemoryDisk disk) throws IOException {
+    /** Reads a copy of the node's disk, as if the node was killed at this moment. */
+    public static StoppedNode read(SimCluster cluster, int node) throws IOException {
         return new StoppedNode(
-                Path.of(SimCluster.host(node)), disk.copy(0), cluster.config().name(), node, () -> {});
+                Path.of(SimCluster.host(node)),
+                cluster.disk(node).copy(0),
+                cluster.config().name(),
+                node,
+                () -> {});
+    }
+
+    /** Returns the command {@code backup --data} for copies of the disks of these nodes. */
+    public static StoppedCluster stopped(SimCluster cluster, List<Integer> nodes, int beforeFlush) {
+        List<Path> names =
+                nodes.stream().map(node -> Path.of(SimCluster.host(node))).toList();
+        return new StoppedCluster(names, beforeFlush, name -> read(cluster, nodes.get(names.indexOf(name))));
     }
 
     /** Returns whether the disk of another node has the mark of a later state of the log. */

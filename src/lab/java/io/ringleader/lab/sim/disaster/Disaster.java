@@ -15,8 +15,8 @@ import io.ringleader.lab.sim.Terminal;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
+import io.ringleader.store.PartitionStore;
 import java.io.IOException;
-import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -86,9 +86,7 @@ public final class Disaster {
         }
         drawAbsent();
         strike();
-        Map<String, String> best = ends().stream().allMatch(end -> end.index() == 0)
-                ? new TreeMap<>()
-                : Disks.items(cluster, running(), 0, Writer.nullWriter());
+        Contents best = bestContents();
         for (int times = pick(random, 0, 0, 1, 2); times > 0; times--) {
             recoverWithInterruption();
         }
@@ -97,14 +95,13 @@ public final class Disaster {
         } catch (CommandFailedException | InterruptedException | Terminal.Killed e) {
             throw cluster.failure("The command recover fails: " + e);
         }
-        clients.requireItems(best, "The best remaining replica is not used");
-        // A reverted partition that needs no recovery gives its cas ids again, see docs/operations.md.
-        Map<String, String> written = clients.overwrite(snapshots.isEmpty() ? Set.copyOf(partitions()) : recovered);
+        Map<String, String> items = clients.requireItems(best, "The best remaining replica is not used");
+        // A reverted partition that needs no recovery gives its cas ids again.
+        items.putAll(clients.overwrite(snapshots.isEmpty() ? Set.copyOf(partitions()) : recovered));
         bringBackAbsent();
         cluster.awaitLeaders().awaitPlacement();
         cluster.awaitEqualReplicas();
-        best.putAll(written);
-        clients.requireItems(best, "A recovery does not last");
+        clients.requireItems(new Contents(items, items), "A recovery does not last");
         cluster.requireNothingLeftBehind();
         requireRefusal();
     }
@@ -198,22 +195,41 @@ public final class Disaster {
         }
     }
 
-    /** Returns the end of the most up-to-date log of each partition, on the disks of the nodes that are not absent. */
-    private List<StoppedNode.End> ends() {
+    /** Returns for each partition the disk with the most up-to-date log, of all nodes that are not absent. */
+    private List<StoppedNode> bestDisks() {
         List<StoppedNode> disks = new ArrayList<>();
         for (int node : running()) {
             try {
                 if (cluster.disk(node).exists("wal")) {
-                    disks.add(MachineSnapshot.read(cluster, node, cluster.disk(node)));
+                    disks.add(MachineSnapshot.read(cluster, node));
                 }
             } catch (IOException e) {
                 throw cluster.failure("The disk of node " + node + " cannot be read", e);
             }
         }
         return partitions().stream()
-                .map(each -> Collections.max(
-                        disks.stream().map(disk -> disk.end(each)).toList()))
+                .map(each -> Collections.max(disks, Comparator.comparing(disk -> disk.end(each))))
                 .toList();
+    }
+
+    private List<StoppedNode.End> ends() {
+        List<StoppedNode> disks = bestDisks();
+        return partitions().stream().map(each -> disks.get(each).end(each)).toList();
+    }
+
+    private Contents bestContents() {
+        List<StoppedNode> disks = bestDisks();
+        List<PartitionStore> stores = new ArrayList<>();
+        for (int partition : partitions()) {
+            try {
+                if (disks.get(partition).end(partition).index() > 0) {
+                    stores.add(disks.get(partition).load(partition, Long.MAX_VALUE));
+                }
+            } catch (IOException e) {
+                throw cluster.failure("Partition " + partition + " cannot be read", e);
+            }
+        }
+        return Contents.of(stores);
     }
 
     /** The absent nodes start together. Sometimes they first reach only each other, and may elect leaders. */

@@ -1,5 +1,7 @@
 package io.ringleader.lab.sim.disaster;
 
+import io.ringleader.backup.BackupReader;
+import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.NodeObserver;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.raft.Durable;
@@ -10,13 +12,12 @@ import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.raft.StepObserver;
 import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CaptureItems;
-import io.ringleader.store.Item;
-import io.ringleader.store.ItemRecord;
-import io.ringleader.store.LastVotes;
 import io.ringleader.store.PartitionStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -85,11 +86,9 @@ public final class FlushUndo implements NodeObserver {
         }
         cluster.nodes().forEach(node -> cluster.rafts(node).keySet().forEach(cluster.node(node)::takeSnapshot));
         cluster.runMillis(SNAPSHOTS_MILLIS);
-        Map<String, String> expected = itemsOf(stores);
-        List<Integer> machines = Stream.concat(cluster.nodes().stream(), cluster.spares().stream())
-                .toList();
+        Map<String, String> expected = Contents.of(stores).decided();
         StringWriter warnings = new StringWriter();
-        Map<String, String> found = Disks.items(cluster, machines, 1, warnings);
+        Map<String, String> found = backUp(cluster, warnings);
         List<String> wrong = Stream.concat(expected.keySet().stream(), found.keySet().stream())
                 .filter(key -> !Objects.equals(expected.get(key), found.get(key)))
                 .distinct()
@@ -108,19 +107,19 @@ public final class FlushUndo implements NodeObserver {
         return store;
     }
 
-    private static Map<String, String> itemsOf(List<PartitionStore> stores) {
-        LastVotes votes = new LastVotes();
-        stores.forEach(votes::add);
-        Map<String, String> all = new TreeMap<>();
-        for (PartitionStore store : stores) {
-            votes.decide(store);
-            CaptureItems items = new CaptureItems(store.beginCapture(), 0);
-            for (Item item = items.next(); item != null; item = items.next()) {
-                ByteWriter record = new ByteWriter();
-                ItemRecord.write(item, 0, record);
-                Disks.add(ItemRecord.read(ByteBuffer.wrap(record.toByteArray())), all);
-            }
+    /** Also reads the machines that were put away, because a partition may have moved since its flush. */
+    private static Map<String, String> backUp(SimCluster cluster, StringWriter warnings) {
+        List<Integer> nodes = Stream.concat(cluster.nodes().stream(), cluster.spares().stream())
+                .filter(node -> cluster.disk(node).exists("wal"))
+                .toList();
+        Map<String, String> items = new TreeMap<>();
+        try {
+            ByteArrayOutputStream file = new ByteArrayOutputStream();
+            MachineSnapshot.stopped(cluster, nodes, 1).backUp(file, new PrintWriter(warnings));
+            BackupReader.read(new ByteArrayInputStream(file.toByteArray()), item -> Contents.add(item, items));
+        } catch (IOException e) {
+            throw cluster.failure("A flush cannot be undone: " + e);
         }
-        return all;
+        return items;
     }
 }

@@ -5,6 +5,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,9 @@ final class Witnesses {
     private final List<String> keys = new ArrayList<>();
     /** By partition: the highest cas id that a client has seen before the disaster. */
     private final Map<Integer, Long> lastCas = new HashMap<>();
+
+    /** The values of the writes that were not acknowledged. */
+    private final Set<String> unanswered = new HashSet<>();
 
     private int values;
     private boolean isStopped;
@@ -62,7 +66,13 @@ final class Witnesses {
             return;
         }
         List<String> some = Settings.some(random, keys, Settings.pick(random, 1, 2, 4));
-        client.send(command(some, "before" + ++values), answer -> {});
+        String value = "before" + ++values;
+        unanswered.add(value);
+        client.send(command(some, value), answer -> {
+            if (answer.equals("STORED")) {
+                unanswered.remove(value);
+            }
+        });
         client.send("gets " + some.get(0), answer -> {
             TextClient.items(answer)
                     .forEach(item -> lastCas.merge(cluster.partitionOf(item.key()), casOf(item), Math::max));
@@ -80,21 +90,36 @@ final class Witnesses {
         return some.size() == 1 ? sets : TextClient.transaction(sets + "\r\n");
     }
 
-    /** Requires that the keys of these clients, and some of the other keys that are never evicted, have these values. */
-    void requireItems(Map<String, String> expected, String check) {
-        List<String> others = expected.keySet().stream()
+    /**
+     * Reads the keys of these clients, and some of the other keys that are never evicted. A prepared transaction that
+     * was not acknowledged may be missing, but only as a whole: its coordinator may have withdrawn it.
+     *
+     * @return all items that the cluster must have from now on
+     */
+    Map<String, String> requireItems(Contents expected, String check) {
+        Map<String, String> items = new TreeMap<>(expected.decided());
+        List<String> others = items.keySet().stream()
                 .filter(TEXT_KEY.asMatchPredicate())
                 .filter(key -> cluster.options().cachePrefixes.stream().noneMatch(key::startsWith))
                 .toList();
+        Map<String, Boolean> isWithdrawn = new HashMap<>();
         for (String key : Stream.concat(keys.stream(), Settings.some(random, others, OTHER_KEYS_MAX).stream())
                 .toList()) {
             String answer = insist("get " + key);
-            String value = answer.equals("END") ? null : TextClient.valueOf(answer);
-            if (!Objects.equals(value, expected.get(key))) {
-                throw cluster.failure(check + ": " + key + " of partition " + cluster.partitionOf(key) + " is " + value
-                        + " instead of " + expected.get(key));
+            String found = answer.equals("END") ? null : TextClient.valueOf(answer);
+            String decided = expected.decided().get(key);
+            String undecided = expected.undecided().get(key);
+            if (unanswered.contains(decided)
+                    && !decided.equals(undecided)
+                    && isWithdrawn.computeIfAbsent(decided, first -> !decided.equals(found))) {
+                items.compute(key, (same, value) -> undecided);
+            }
+            if (!Objects.equals(found, items.get(key))) {
+                throw cluster.failure(check + ": " + key + " of partition " + cluster.partitionOf(key) + " is " + found
+                        + " instead of " + items.get(key));
             }
         }
+        return items;
     }
 
     /**

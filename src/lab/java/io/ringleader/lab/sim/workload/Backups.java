@@ -4,7 +4,6 @@ import static io.ringleader.lab.sim.Settings.pick;
 
 import io.ringleader.backup.BackupReader;
 import io.ringleader.cli.backup.RunningCluster;
-import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.MachineSnapshot;
@@ -139,16 +138,10 @@ final class Backups extends PausingClients<SimCluster> {
         if (nodes.isEmpty() || !cluster.nodes().stream().allMatch(scene.atlas()::isWhole)) {
             return;
         }
-        List<Path> names =
-                nodes.stream().map(node -> Path.of(SimCluster.host(node))).toList();
-        StoppedCluster.Opener copy = name -> {
-            int node = nodes.get(names.indexOf(name));
-            return MachineSnapshot.read(cluster, node, cluster.disk(node));
-        };
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         StringWriter warnings = new StringWriter();
         try {
-            new StoppedCluster(names, 0, copy).backUp(file, new PrintWriter(warnings));
+            MachineSnapshot.stopped(cluster, nodes, 0).backUp(file, new PrintWriter(warnings));
             if (!warnings.toString().matches("(?s).*(all items are|writes may be) missing.*")) {
                 judge(file.toByteArray(), judges(false));
                 coverage.saw(Sight.BACKUP_OF_DISKS);
