@@ -93,7 +93,7 @@ final class DirectoryTree {
         return content;
     }
 
-    /** Returns the sum of the sizes of all files. After a power loss, a file may have two names. It counts once. */
+    /** Returns the sum of the sizes of all files. A file with two names counts once. */
     long usedBytes() {
         return files.values().stream().distinct().mapToLong(SectorFile::size).sum();
     }

@@ -55,6 +55,8 @@ public final class MemoryDisk implements Disk {
     private final Random random;
     private DirectoryTree tree;
     private final DiskFaults faults;
+    /** Most file systems have hard links. */
+    private final boolean hasLinks;
 
     private long changes;
     private long syncs;
@@ -81,6 +83,7 @@ public final class MemoryDisk implements Disk {
         random = new Random(seed);
         faults = new DiskFaults(random, this::usedBytes);
         this.tree = tree;
+        hasLinks = Math.floorMod(seed, 4) != 3;
     }
 
     // ---- faults
@@ -313,6 +316,24 @@ public final class MemoryDisk implements Disk {
         tree.requireFile(from);
         tree.requireDirectory(DirectoryTree.parent(to));
         tree.rename(from, to);
+        change();
+    }
+
+    /** Both names share the bytes, and so their damage. Planned faults still know the file by its first name. */
+    @Override
+    public void link(String existing, String second) throws IOException {
+        if (!hasLinks) {
+            Disk.super.link(existing, second);
+            return;
+        }
+        requirePower();
+        SectorFile content = tree.requireFile(existing);
+        tree.requireDirectory(DirectoryTree.parent(second));
+        if (tree.file(second) != null) {
+            throw new FileAlreadyExistsException(second);
+        }
+        tree.create(second, content);
+        content.path = existing;
         change();
     }
 
