@@ -2,31 +2,61 @@ package io.ringleader.lab.sim.disaster;
 
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CaptureItems;
+import io.ringleader.store.CommandBatch;
 import io.ringleader.store.Item;
 import io.ringleader.store.ItemRecord;
 import io.ringleader.store.LastVotes;
+import io.ringleader.store.Op;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.TransactionCommands;
+import io.ringleader.store.Unsettled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The values of the items that never expire, by key.
  *
  * @param undecided without the transactions that are still prepared
  * @param decided with each prepared transaction for which all participants have voted
+ * @param committed with all prepared transactions
  */
-record Contents(Map<String, String> undecided, Map<String, String> decided) {
-    /** Ends the prepared transactions in the stores. */
-    static Contents of(List<PartitionStore> stores) {
+record Contents(Map<String, String> undecided, Map<String, String> decided, Map<String, String> committed) {
+    /** @param load returns new stores at each call */
+    static Contents of(Supplier<List<PartitionStore>> load) {
+        List<PartitionStore> stores = load.get();
         Map<String, String> undecided = itemsOf(stores);
+        if (stores.stream().allMatch(store -> store.lockedKeys() == 0)) {
+            return new Contents(undecided, undecided, undecided);
+        }
+        stores.forEach(Contents::commitAll);
+        return new Contents(undecided, decided(load.get()), itemsOf(stores));
+    }
+
+    /** Ends the prepared transactions as {@code backup --data} does, and returns the items. */
+    static Map<String, String> decided(List<PartitionStore> stores) {
         LastVotes votes = new LastVotes();
         stores.forEach(votes::add);
         stores.forEach(votes::decide);
-        return new Contents(undecided, itemsOf(stores));
+        return itemsOf(stores);
+    }
+
+    private static void commitAll(PartitionStore store) {
+        List<Unsettled> prepared =
+                store.unsettled().stream().filter(Unsettled::holdsKeys).toList();
+        ByteWriter commits = new ByteWriter();
+        CommandBatch.begin(commits);
+        prepared.forEach(each -> TransactionCommands.about(commits, Op.COMMIT, each.id()));
+        byte[] batch = commits.toByteArray();
+        CommandBatch.session(
+                batch, CommandBatch.TRANSACTION_SESSIONS + CommandBatch.MAX_SESSION_NODE, 1, 1, prepared.size());
+        byte[] entry = CommandBatch.stamp(
+                batch, 0, batch.length, store.stateTimeMillis(), Long.MAX_VALUE, CommandBatch.MAX_ITEM_MAX_BYTES);
+        store.apply(store.appliedIndex() + 1, entry, new ByteWriter());
     }
 
     private static Map<String, String> itemsOf(List<PartitionStore> stores) {

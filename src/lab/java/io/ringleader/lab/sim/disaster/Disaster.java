@@ -86,7 +86,7 @@ public final class Disaster {
         }
         drawAbsent();
         strike();
-        Contents best = bestContents();
+        Contents best = Contents.of(this::bestStores);
         for (int times = pick(random, 0, 0, 1, 2); times > 0; times--) {
             recoverWithInterruption();
         }
@@ -101,7 +101,7 @@ public final class Disaster {
         bringBackAbsent();
         cluster.awaitLeaders().awaitPlacement();
         cluster.awaitEqualReplicas();
-        clients.requireItems(new Contents(items, items), "A recovery does not last");
+        clients.requireItems(new Contents(items, items, items), "A recovery does not last");
         cluster.requireNothingLeftBehind();
         requireRefusal();
     }
@@ -217,7 +217,7 @@ public final class Disaster {
         return partitions().stream().map(each -> disks.get(each).end(each)).toList();
     }
 
-    private Contents bestContents() {
+    private List<PartitionStore> bestStores() {
         List<StoppedNode> disks = bestDisks();
         List<PartitionStore> stores = new ArrayList<>();
         for (int partition : partitions()) {
@@ -229,7 +229,7 @@ public final class Disaster {
                 throw cluster.failure("Partition " + partition + " cannot be read", e);
             }
         }
-        return Contents.of(stores);
+        return stores;
     }
 
     /** The absent nodes start together. Sometimes they first reach only each other, and may elect leaders. */

@@ -86,7 +86,7 @@ public final class FlushUndo implements NodeObserver {
         }
         cluster.nodes().forEach(node -> cluster.rafts(node).keySet().forEach(cluster.node(node)::takeSnapshot));
         cluster.runMillis(SNAPSHOTS_MILLIS);
-        Map<String, String> expected = Contents.of(stores).decided();
+        Map<String, String> expected = Contents.decided(stores);
         StringWriter warnings = new StringWriter();
         Map<String, String> found = backUp(cluster, warnings);
         List<String> wrong = Stream.concat(expected.keySet().stream(), found.keySet().stream())
@@ -118,7 +118,7 @@ public final class FlushUndo implements NodeObserver {
             MachineSnapshot.stopped(cluster, nodes, 1).backUp(file, new PrintWriter(warnings));
             BackupReader.read(new ByteArrayInputStream(file.toByteArray()), item -> Contents.add(item, items));
         } catch (IOException e) {
-            throw cluster.failure("A flush cannot be undone: " + e);
+            throw cluster.failure("A flush cannot be undone: " + e + ". " + warnings);
         }
         return items;
     }

@@ -92,7 +92,8 @@ final class Witnesses {
 
     /**
      * Reads the keys of these clients, and some of the other keys that are never evicted. A prepared transaction that
-     * was not acknowledged may be missing, but only as a whole: its coordinator may have withdrawn it.
+     * was not acknowledged may be missing, but only as a whole: its coordinator may have withdrawn it. A prepared
+     * transaction may also take effect although a participant has lost its vote, if its coordinator knows this vote.
      *
      * @return all items that the cluster must have from now on
      */
@@ -113,6 +114,8 @@ final class Witnesses {
                     && !decided.equals(undecided)
                     && isWithdrawn.computeIfAbsent(decided, first -> !decided.equals(found))) {
                 items.compute(key, (same, value) -> undecided);
+            } else if (Objects.equals(found, expected.committed().get(key))) {
+                items.compute(key, (same, value) -> found);
             }
             if (!Objects.equals(found, items.get(key))) {
                 throw cluster.failure(check + ": " + key + " of partition " + cluster.partitionOf(key) + " is " + found
