@@ -221,10 +221,28 @@ class SelectorLoopTest extends SelectorLoopHarness {
         assertThat(on(loop, () -> ledger.exceeded() + ledger.held())).isEmpty();
     }
 
+    /** The budget has room for only two of the announced requests. */
+    @Test
+    void aPausedRequestKeepsOnlyTheRoomForWhatHasArrived() throws Exception {
+        serve(tight(2 * PATIENCE_NANOS), RequestEcho::new);
+        byte[] request = request(1_000_000);
+        List<Socket> paused = List.of(client(), client(), client());
+        for (Socket socket : paused) {
+            socket.getOutputStream().write(request, 0, 100_000);
+        }
+        Socket other = client();
+        other.getOutputStream().write(request);
+        assertThat(other.getInputStream().readNBytes(request.length)).isEqualTo(request);
+        for (Socket socket : paused) {
+            socket.getOutputStream().write(request, 100_000, request.length - 100_000);
+            assertThat(socket.getInputStream().readNBytes(request.length)).isEqualTo(request);
+        }
+    }
+
     @Test
     void connectionsThatDoNotFinishTheirRequestsAreClosedWhileOthersWait() throws Exception {
         SelectorLoop loop = serve(tight(200_000_000), RequestEcho::new);
-        byte[] unfinished = Arrays.copyOf(request(1_000_000), 100_000);
+        byte[] unfinished = Arrays.copyOf(request(1_000_000), 600_000);
         for (int i = 0; i < 6; i++) {
             client().getOutputStream().write(unfinished);
         }
