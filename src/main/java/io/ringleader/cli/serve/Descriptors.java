@@ -1,5 +1,6 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.config.ClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,13 @@ record Descriptors(long max, long reserved, long passing) {
      */
     int connectionsBeyondClients() {
         return (int) (BEYOND_CLIENTS_MIN + passing / 8);
+    }
+
+    /** Returns how many of the descriptors that the clients leave over are for a backup: one for each partition. */
+    int forBackup(ClusterConfig config) {
+        return (int) Math.min(
+                config.partitions(),
+                Math.max(0, max - reserved - config.limits().maxConnections()));
     }
 
     /**

@@ -132,7 +132,8 @@ public final class NodeProcess implements AutoCloseable {
         Loop readLoop = threadLoop("read");
         Loop logLoop = loopThreads == 1 ? diskLoop(raftLoop, config) : threadLoop("log");
         peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
-        NetLimits forClients = clientLimits(config, descriptors.connectionsBeyondClients());
+        NetLimits forClients =
+                clientLimits(config, descriptors.connectionsBeyondClients() + descriptors.forBackup(config));
         clientNetwork = new TcpNetwork(clientLoop, forClients, FULL, socketLoops(config));
         ExecutorService snapshotReaders =
                 Executors.newFixedThreadPool(snapshotReaders(), task -> daemon("snapshot-reader", task));
@@ -187,7 +188,7 @@ public final class NodeProcess implements AutoCloseable {
                             clientNetwork::stats,
                             peerNetwork::stats),
                     SystemClock.INSTANCE,
-                    descriptors.forHttp(config.limits().maxConnections()),
+                    descriptors.forHttp(config.limits().maxConnections() + descriptors.forBackup(config)),
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
         }
         node.start();

@@ -38,11 +38,15 @@ public final class Admission {
     private static final int LOG_SECONDS = 10;
 
     private final long clientsMax;
+    private final int ofBackupsMax;
     private final LogLimiter logLimiter = new LogLimiter(LOG_SECONDS * 1_000_000_000L);
     /** The clients that must still log in, oldest first, with the times at which they connected. */
     private final Map<ClientSession, Long> anonymous = new LinkedHashMap<>();
 
     private final Set<ClientSession> guests = new LinkedHashSet<>();
+
+    /** The guests that belong to backups. They do not count towards {@link #GUESTS_MAX}. */
+    private final Set<ClientSession> ofBackups = new HashSet<>();
     /** Sessions that were refused or have lost their place, but whose connections are still open. */
     private final Set<ClientSession> refused = new HashSet<>();
 
@@ -54,7 +58,9 @@ public final class Admission {
      */
     private boolean loggedFull;
 
-    public Admission(long clientsMax) {
+    /** @param ofBackupsMax how many connections a backup needs at one node */
+    public Admission(long clientsMax, int ofBackupsMax) {
+        this.ofBackupsMax = ofBackupsMax;
         this.clientsMax = clientsMax;
     }
 
@@ -66,10 +72,20 @@ public final class Admission {
             return;
         }
         guests.add(session);
-        if (guests.size() > GUESTS_MAX) {
-            ClientSession oldest = guests.iterator().next();
+        if (guests.size() - ofBackups.size() > GUESTS_MAX) {
+            ClientSession oldest = guests.stream()
+                    .filter(guest -> !ofBackups.contains(guest))
+                    .findFirst()
+                    .orElseThrow();
             refuse(oldest);
             oldest.end(true);
+        }
+    }
+
+    /** Called when a session receives a command of a backup, which keeps a connection open for each replica. */
+    void onBackup(ClientSession session) {
+        if (guests.contains(session) && ofBackups.size() < ofBackupsMax) {
+            ofBackups.add(session);
         }
     }
 
@@ -81,6 +97,7 @@ public final class Admission {
         if (guests.isEmpty() || !guests.contains(session)) {
             return;
         }
+        ofBackups.remove(session);
         if (takePlace(0, nowNanos)) { // this guest has logged in, if that is required
             guests.remove(session);
         } else {
@@ -154,6 +171,7 @@ public final class Admission {
 
     void leave(ClientSession session) {
         anonymous.remove(session);
+        ofBackups.remove(session);
         if (!guests.remove(session) && !refused.remove(session)) {
             clients--;
             loggedFull &= clients > clientsMax - clientsMax / 10;

@@ -84,7 +84,7 @@ public record ClientServices(
                 ByteWriter.keeping(config.limits().budgets().keptBytes()),
                 new LinkedHashSet<>(),
                 new AtomicInteger()::incrementAndGet,
-                new Admission(config.limits().maxConnections()),
+                new Admission(config.limits().maxConnections(), config.partitions() + 1),
                 new ClientMemory(
                         config.limits().budgets().commands(),
                         config.limits().budgets().answers(),

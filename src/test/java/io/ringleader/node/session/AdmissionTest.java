@@ -49,6 +49,15 @@ class AdmissionTest {
     }
 
     @Test
+    void newGuestsDoNotReplaceTheConnectionOfABackup() {
+        connect(CLIENTS_MAX);
+        TextClient backup = cluster.client(1);
+        assertThat(backup.ask("backup hold 77 1000")).isEqualTo("OK");
+        connect(3 * Admission.GUESTS_MAX);
+        assertThat(backup.ask("backup hold 77 0")).isEqualTo("OK");
+    }
+
+    @Test
     void clientsBeyondTheLimitAreRefusedData() {
         connect(CLIENTS_MAX);
         assertThat(cluster.client(1).ask("get a")).isEqualTo(NO_ROOM);
