@@ -285,6 +285,7 @@ class ArchitectureTest {
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.net.SelectorLoop",
                         "io.ringleader.net.DiskLoop",
+                        "io.ringleader.net.HostNames",
                         "io.ringleader.storage.GradualDeletion",
                         "io.ringleader.bench.",
                         "io.ringleader.embedded.",
