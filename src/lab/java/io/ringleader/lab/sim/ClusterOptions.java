@@ -147,15 +147,15 @@ public final class ClusterOptions implements Cloneable {
 
     /**
      * Returns the longest time for which a healthy node may be busy with slow work: it loads received snapshots of all
-     * partitions, and looks up the addresses of all other nodes, one after the other.
+     * partitions, and looks up the addresses of all other nodes.
      */
     public long slowWorkMillis() {
         return partitions * loadMaxMillis + lookUpsMillis();
     }
 
-    /** Returns how long a node that has just started needs to look up the addresses of all other nodes. */
+    /** Returns how long two nodes may need for look-ups: an attempt that was in flight fails, and the next succeeds. */
     public long lookUpsMillis() {
-        return (nodes + spares) * lookUpMillis;
+        return 2 * lookUpMillis;
     }
 
     /** Applies the change to a copy of these options, and returns the configuration for the copy. */

@@ -110,6 +110,7 @@ final class Plan {
         boolean isLight = greedy == null || (heapBytes > 0 && greedy.clients() <= 30 && !greedy.isRude());
         load = new Answers.Load(
                 isFast && isLight,
+                syncMillis,
                 mayFill,
                 Math.max(
                         workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : 0,

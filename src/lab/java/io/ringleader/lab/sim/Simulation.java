@@ -159,6 +159,7 @@ public final class Simulation {
             failure = Optional.of(cluster.failure("Something escaped: " + e, e));
         }
         spec.count(coverage);
+        answers.count(coverage);
         return new Outcome(
                 seed,
                 cluster.traceHash(),

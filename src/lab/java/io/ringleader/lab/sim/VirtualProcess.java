@@ -46,8 +46,6 @@ public final class VirtualProcess {
     boolean refusesClients;
     /** How long the process needs to look up the address of a host. */
     private long lookUpNanos;
-    /** The time at which the last look-up so far ends. */
-    private long lookedUpNanos;
 
     /** Returns a number that grows by the time that each use of the disk takes. */
     private LongSupplier diskNanos = () -> 0;
@@ -118,7 +116,7 @@ public final class VirtualProcess {
         return alive;
     }
 
-    /** Sets how long the process needs to look up the address of a host, one after the other, before it connects. */
+    /** Sets how long the process needs to look up the address of a host before it connects. */
     void setLookUpMillis(long millis) {
         lookUpNanos = millis * 1_000_000;
     }
@@ -220,10 +218,8 @@ public final class VirtualProcess {
 
             @Override
             public void connect(InetSocketAddress address, ConnectionHandler handler) {
-                lookedUpNanos = Math.max(lookedUpNanos, world.elapsedNanos()) + lookUpNanos;
                 var dialler = new VirtualWorld.Endpoint(VirtualProcess.this, loop, outputMaxBytes, () -> handler);
-                world.at(
-                        lookedUpNanos - world.elapsedNanos(), dialler.process(), () -> world.connect(address, dialler));
+                world.at(lookUpNanos, dialler.process(), () -> world.connect(address, dialler));
             }
         };
     }

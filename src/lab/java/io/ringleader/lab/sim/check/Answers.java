@@ -1,23 +1,22 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.Limits;
+import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
-import io.ringleader.lab.sim.fault.Trouble;
 import io.ringleader.node.replica.RaftTimes;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Judges every answer that any client gets, whatever its workload. An error is accepted only if the manual allows it in
- * the present situation, and each answer must come in time. The workloads check the contents of the answers.
+ * Judges every answer that any client gets, whatever its workload. An error is accepted only if the manual allows it and
+ * there is an {@link Excuse}, and each answer must come in time. The workloads check the contents of the answers.
  */
 public final class Answers {
     private static final String ERROR = "SERVER_ERROR ";
@@ -28,29 +27,44 @@ public final class Answers {
 
     private static final Pattern SILENT = Pattern.compile(" (noreply|q)\r\n");
     private static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
+    private static final Pattern NEEDS_LOCKS = Pattern.compile("(?m)^(append ringleader:transaction|commit|flush_all)");
 
-    /** A trouble is a reason for errors until this long after its end. */
+    /** A trouble is a reason for a lack of memory, or for a very late answer, until this long after its end. */
     private static final long UNREST_MILLIS = 10_000;
-    /** A command timeout of this length is enough for several elections in a row. */
-    private static final long GENEROUS_MILLIS = 4_000;
 
     private static final long HEALTHY_WAIT_MAX_MILLIS = 1_000;
     /** In a healthy cluster, each command without an answer may delay the next answer by one commit. */
-    private static final long COMMIT_MILLIS = 10;
+    static final long COMMIT_MILLIS = 10;
 
     private static final long SLACK_MILLIS = 300;
+
+    /** The smallest batches and messages have about this size. */
+    private static final int BYTES_OF_COMMAND = 512;
 
     /**
      * What the plan of a run allows.
      *
-     * @param keepsUp whether the nodes are fast enough for their clients. Otherwise they may be busy without any fault
+     * @param keepsUp whether the nodes are fast enough for their clients. Otherwise a full budget or a backlog is an
+     *     {@link Excuse}
+     * @param syncMillis how long each healthy disk needs for a sync
      * @param mayFill whether the clients can fill the memory
      * @param valueMaxBytes the largest value that a client reads by a get of several keys
      */
-    public record Load(boolean keepsUp, boolean mayFill, long valueMaxBytes) {}
+    public record Load(boolean keepsUp, long syncMillis, boolean mayFill, long valueMaxBytes) {}
 
     /** @param silent how many commands without an answer come directly before this command */
-    private record Asked(String command, int silent) {}
+    private record Asked(String command, int silent) {
+        /** Returns how many short commands cause at least as much work. A transaction shares no batch. */
+        long work() {
+            int lineEnd = command.indexOf('\r');
+            boolean hasKeys = command.startsWith("g") && lineEnd > 0;
+            long keys = hasKeys
+                    ? command.chars().limit(lineEnd).filter(each -> each == ' ').count()
+                    : 1;
+            return (keys + silent + command.length() / BYTES_OF_COMMAND)
+                    * (TRANSACTION.matcher(command).lookingAt() ? Excuses.COMMANDS_OF_BATCH : 1);
+        }
+    }
 
     private final Scene scene;
     private final SimCluster cluster;
@@ -58,12 +72,9 @@ public final class Answers {
     private final Predicate<String> isSmall;
     private final IntConsumer onCommand;
     private final Refusals refusals;
+    private final Excuses excuses;
+    private final Coverage verdicts = new Coverage();
     private long acknowledged;
-    /** These nodes must serve all partitions whatever troubles last, see {@link Progress}. */
-    private Set<Integer> promised = Set.of();
-
-    private long promisedMillis;
-
     /**
      * @param isSmall whether the run has drawn a small value for the size with this name
      * @param onCommand learns the node to which a client has just sent a command
@@ -75,6 +86,7 @@ public final class Answers {
         this.load = load;
         this.onCommand = onCommand;
         refusals = new Refusals(cluster);
+        excuses = new Excuses(scene, load);
     }
 
     /** Returns the number of commands that were answered without an error. */
@@ -84,37 +96,17 @@ public final class Answers {
 
     /** From now on, the troubles that last are no reason for errors at these nodes. */
     public void promise(Set<Integer> nodes) {
-        promised = nodes;
-        promisedMillis = cluster.nowMillis();
+        excuses.promise(nodes);
+    }
+
+    /** Adds how many answers and errors had each {@link Excuse}. */
+    public void count(Coverage coverage) {
+        coverage.add(verdicts);
     }
 
     /** Returns the judge of one connection to the node. */
     public TextClient.Listener at(int node) {
         return new Judge(node);
-    }
-
-    /** Returns the troubles that may concern a command that was sent to the node at this time. */
-    private List<Trouble> reasons(int node, long sentMillis) {
-        List<Trouble> reasons = scene.harmSince(sentMillis - UNREST_MILLIS);
-        boolean isPromised = promised.contains(node) && sentMillis > promisedMillis;
-        return reasons.stream()
-                .filter(trouble -> !isPromised || trouble.beganMillis >= promisedMillis)
-                .toList();
-    }
-
-    private boolean mustServe(int node, long sentMillis) {
-        if (!load.keepsUp || !cluster.ring().nodeIds().contains(node)) {
-            return false;
-        }
-        List<Trouble> reasons = reasons(node, sentMillis);
-        return reasons.isEmpty()
-                || (reasons.stream().allMatch(each -> each.hit == reasons.get(0).hit)
-                        && reasons.get(0).is(Fault.Trait.MASKED)
-                        && reasons.get(0).hit.node() != node
-                        && scene.harm().stream().allMatch(reasons::contains)
-                        && cluster.ring().version() == 1
-                        && cluster.config().replicas() >= 3
-                        && cluster.options().commandTimeoutMillis >= GENEROUS_MILLIS);
     }
 
     /** A node answers a larger get in parts. */
@@ -154,6 +146,7 @@ public final class Answers {
             sentMillis = waiting.isEmpty() ? cluster.nowMillis() : sentMillis;
             if (isAnswered) {
                 waiting.add(new Asked(text, silent));
+                excuses.onWork(node, waiting.getLast().work());
                 silent = 0;
             }
             onCommand.accept(node);
@@ -167,31 +160,42 @@ public final class Answers {
 
         @Override
         public void answered(String answer, long waitedMillis) {
+            excuses.onWork(node, -waiting.element().work());
             judge(waiting.poll(), answer, waitedMillis);
         }
 
         @Override
         public void answered(String command, int silentBefore, String answer, long waitedMillis) {
+            excuses.onWork(node, 0);
             judge(new Asked(command, silentBefore), answer, waitedMillis);
         }
 
         @Override
         public void lost() {
-            if (!waiting.isEmpty() && !mayBeClosed && mustServe(node, sentMillis)) {
+            excuses.onWork(node, -waiting.stream().mapToLong(Asked::work).sum());
+            if (!waiting.isEmpty() && !mayBeClosed && excuseOf(waiting.peek(), sentMillis) == Excuse.NONE) {
                 throw failure("A connection is closed without a reason", waiting.peek(), TextClient.LOST);
             }
+            waiting.clear();
+        }
+
+        private Excuse excuseOf(Asked asked, long askedMillis) {
+            return excuses.of(
+                    node, askedMillis, NEEDS_LOCKS.matcher(asked.command).find());
         }
 
         private void judge(Asked asked, String answer, long waitedMillis) {
             long askedMillis = cluster.nowMillis() - waitedMillis;
             refusals.look();
+            Excuse excuse = excuseOf(asked, askedMillis);
+            verdicts.saw(excuse.ofAnswers());
             int lastLine = answer.startsWith("VA ") ? 0 : answer.lastIndexOf('\n') + 1;
             if (!answer.startsWith(ERROR, lastLine)) {
                 acknowledged++;
             } else if (!asked.command.startsWith("backup")) {
                 mayBeClosed = true;
                 String error = answer.substring(lastLine + ERROR.length());
-                if (!isAllowed(asked.command, error, askedMillis)) {
+                if (!isAllowed(asked.command, error, askedMillis, excuse)) {
                     throw failure("An error has no reason", asked, error);
                 }
             }
@@ -206,7 +210,7 @@ public final class Answers {
         }
 
         /** These are the errors of docs/compatibility.md and docs/transactions.md. */
-        private boolean isAllowed(String command, String error, long askedMillis) {
+        private boolean isAllowed(String command, String error, long askedMillis, Excuse excuse) {
             Limits limits = cluster.config().limits();
             if (error.startsWith("out of memory")) {
                 return load.mayFill && refusals.isJustified(command, scene.harmSince(askedMillis - UNREST_MILLIS));
@@ -233,7 +237,8 @@ public final class Answers {
                     || error.equals("too many open connections")
                     || error.startsWith("this node serves nothing now")
                     || (error.equals("this node is stopping") && command.startsWith("version"));
-            return isKnown && !mustServe(node, askedMillis);
+            verdicts.saw(excuse.ofErrors());
+            return isKnown && excuse != Excuse.NONE;
         }
 
         /**
@@ -244,9 +249,7 @@ public final class Answers {
             boolean isHeld = TRANSACTION.matcher(asked.command).lookingAt() && scene.mayBeHeld.getAsBoolean();
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
-            } else if (load.keepsUp
-                    && !isHeld
-                    && scene.harmSince(askedMillis - UNREST_MILLIS).isEmpty()) {
+            } else if (load.keepsUp && !isHeld && excuses.troubles(askedMillis).isEmpty()) {
                 return true;
             }
             boolean isByKey =

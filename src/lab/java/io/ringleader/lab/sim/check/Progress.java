@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.check;
 
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Progress {
-    /** The time for connections, elections and catching up, if disks are fast. */
+    /** The time for slow fail-overs, for catching up, and for leaders to return to their preferred nodes. */
     private static final long BOUND_MILLIS = 15_000;
     /** The bound grows by the time of this many syncs. */
     private static final int BOUND_SYNCS = 30;
@@ -50,6 +51,8 @@ public final class Progress {
     private static final int REPLAYED = 100;
     /** A replica finds out that there is no memory only when it executes a committed write. */
     private static final Set<String> AGREED = Set.of("STORED", "SERVER_ERROR out of memory storing object");
+
+    private static final String NO_SERVICE = " does not serve: ";
 
     private static final Pattern OVERLOADED = Pattern.compile("is behind with what was asked|earlier commands for it");
 
@@ -83,6 +86,11 @@ public final class Progress {
         this.keepsUp = keepsUp;
     }
 
+    /** Returns within what time a healthy majority serves, by docs/failover.md. */
+    static long promisedMillis(ClusterOptions options, long syncMillis) {
+        return PROMISED_TIMEOUTS * options.electionTimeoutMillis + options.slowWorkMillis() + BOUND_SYNCS * syncMillis;
+    }
+
     /** Chooses a core, heals it, and waits until the cluster has settled. */
     public void healCore() {
         drawCore();
@@ -91,6 +99,8 @@ public final class Progress {
         long boundMillis = BOUND_MILLIS + cluster.options().slowWorkMillis() + BOUND_SYNCS * syncMillis;
         long changedMillis = cluster.nowMillis();
         Map<Raft, Long> lagged = lagging();
+        boolean isUsual = isUsualFailover();
+        long usualMillis = promisedMillis(cluster.options(), syncMillis);
         for (long wellMillis = changedMillis; cluster.nowMillis() - wellMillis < SETTLED_MILLIS; ) {
             long askedMillis = cluster.nowMillis();
             List<Long> before = terms;
@@ -101,6 +111,9 @@ public final class Progress {
                     healCore();
                     return;
                 }
+            }
+            if (isUsual && wrong.contains(NO_SERVICE) && askedMillis > changedMillis + usualMillis) {
+                throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
             }
             if (wrong.isEmpty() && !terms.equals(before)) {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
@@ -125,6 +138,15 @@ public final class Progress {
             wellMillis = wrong.isEmpty() && !mayStepDown ? wellMillis : cluster.nowMillis();
         }
         answers.promise(core);
+    }
+
+    /** Whether the manual promises ten election timeouts. It allows more if disks are slow, or voters must catch up. */
+    private boolean isUsualFailover() {
+        return keepsUp
+                && lagging().isEmpty()
+                && cluster.ring().version() == 1
+                && scene.harmSince(cluster.nowMillis() - BOUND_MILLIS).stream()
+                        .noneMatch(trouble -> trouble.is(Fault.Trait.SLOW_FAILOVER));
     }
 
     /** Lets time pass in the settled cluster, and requires that it keeps serving. */
@@ -260,8 +282,8 @@ public final class Progress {
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";
                 if (!AGREED.contains(answer) && !answer.endsWith("END")) {
-                    wrong = core.contains(node) ? "A healthy majority does not serve: " + what : wrong;
-                    wrong = wrong.isEmpty() ? "A node that reaches a healthy majority does not serve: " + what : wrong;
+                    wrong = core.contains(node) ? "A healthy majority" + NO_SERVICE + what : wrong;
+                    wrong = wrong.isEmpty() ? "A node that reaches a healthy majority" + NO_SERVICE + what : wrong;
                 } else if (wrong.isEmpty() && isFast && core.contains(node) && waitedMillis > WAIT_MAX_MILLIS) {
                     wrong = "A healthy majority lets clients wait: " + what;
                 }

@@ -21,6 +21,10 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
         HARMLESS,
         /** If the fault hits one of three replicas, clients of the other nodes get no error. */
         MASKED,
+        /** A backup prevents new transactions. This is no reason for errors of other commands. */
+        HOLDS,
+        /** A fail-over may take more than the usual ten election timeouts, see docs/failover.md. */
+        SLOW_FAILOVER,
         /** The node may answer its clients late. */
         LATE,
         /** A monotonic clock runs ahead, so items may expire early. */

@@ -6,6 +6,7 @@ import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
+import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_FAILOVER;
 
 import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.SimCluster;
@@ -22,7 +23,8 @@ public final class NodeFaults {
     public static final Fault PAUSED =
             Fault.ofProcess("pause that begins at the client loop", NodeFaults::pauseSlowly, LATE);
 
-    static final Fault STORE_HANGS = Fault.ofProcess("store loop stands still", hit -> stall(hit, "store"), LATE);
+    static final Fault STORE_HANGS =
+            Fault.ofProcess("store loop stands still", hit -> stall(hit, "store"), LATE, SLOW_FAILOVER);
 
     static final List<Fault> ALL = List.of(
             KILLED,
@@ -30,10 +32,13 @@ public final class NodeFaults {
             Fault.ofProcess("pause", hit -> pause(hit, hit.cluster()::pause), LATE),
             STORE_HANGS,
             Fault.ofProcess(
-                    "one loop stands still", hit -> stall(hit, pick(hit.random(), "raft", "snapshot", "read")), LATE),
+                    "one loop stands still",
+                    hit -> stall(hit, pick(hit.random(), "raft", "snapshot", "read")),
+                    LATE,
+                    SLOW_FAILOVER),
             Fault.ofProcess("stop in good order", hit -> down(hit, hit.cluster()::stop), MASKED),
             Fault.ofProcess("restart", NodeFaults::restart, MASKED),
-            Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly),
+            Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly, SLOW_FAILOVER),
             Fault.ofProcess("power loss", hit -> down(hit, hit.cluster()::crash), MASKED),
             Fault.ofProcess("power loss without resets", hit -> down(hit, hit.cluster()::crashSilently), MASKED, LATE),
             Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange),

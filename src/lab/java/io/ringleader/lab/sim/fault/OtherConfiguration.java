@@ -12,7 +12,8 @@ import java.util.function.Consumer;
  */
 final class OtherConfiguration {
     /** A node with a damaged disk may refuse to start because of the damage, and the check would blame the file. */
-    static final Fault FAULT = Fault.ofProcess("another configuration", OtherConfiguration::inject)
+    static final Fault FAULT = Fault.ofProcess(
+                    "another configuration", OtherConfiguration::inject, Fault.Trait.SLOW_FAILOVER)
             .onlyIf(hit -> hit.scene().atlas().isWhole(hit.node()));
 
     private enum Kind {

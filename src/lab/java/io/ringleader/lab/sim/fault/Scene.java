@@ -90,9 +90,9 @@ public final class Scene {
         end(troubles.get(troubles.size() - 1));
     }
 
-    /** Records that clients have given other clients a reason for errors, for example with the hold of a backup. */
-    public void disturb(String name) {
-        record(new Hit(this, Fault.of(name, hit -> {}), 0, List.of(), 0, 0));
+    /** Records that clients or the simulation have given other clients a reason for errors, such as a hold. */
+    public void disturb(String name, Fault.Trait... traits) {
+        record(new Hit(this, Fault.of(name, hit -> {}, traits), 0, List.of(), 0, 0));
     }
 
     private void end(Trouble trouble) {

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.fault;
 
 import static io.ringleader.lab.sim.Settings.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.COSTS_FILES;
+import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_FAILOVER;
 
 import io.ringleader.lab.sim.DiskFault;
 import io.ringleader.lab.sim.DiskFaults;
@@ -13,14 +14,14 @@ import java.util.stream.Stream;
 /** Faults of disks. */
 final class StorageFaults {
     /** Tasks that need the disk must wait, and all other work of the node must continue. */
-    static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang);
+    static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang, SLOW_FAILOVER);
 
     static final Fault FULL = Fault.of("full disk", StorageFaults::fill, COSTS_FILES);
     static final Fault FAILED_READ = Fault.of("failed read", StorageFaults::failRead);
     static final List<Fault> ALL = List.of(
             HANGING,
-            Fault.of("slow syncs", StorageFaults::slowSyncs),
-            Fault.of("disk with delays", StorageFaults::delay),
+            Fault.of("slow syncs", StorageFaults::slowSyncs, SLOW_FAILOVER),
+            Fault.of("disk with delays", StorageFaults::delay, SLOW_FAILOVER),
             FULL,
             Fault.of("no file descriptors", StorageFaults::useUpDescriptors),
             Fault.of("failed sync", StorageFaults::failSync),

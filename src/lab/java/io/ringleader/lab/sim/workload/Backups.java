@@ -11,6 +11,7 @@ import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
 import io.ringleader.lab.sim.workload.PartitionAges.Age;
@@ -97,7 +98,7 @@ final class Backups extends PausingClients<SimCluster> {
             long beganMillis = cluster.nowMillis();
             backUpDisks();
             List<Consumer<Map<String, Content>>> judges = judges(true);
-            scene.disturb("backup");
+            scene.disturb("backup", Fault.Trait.HOLDS);
             try {
                 backup = backUp(new Terminal(cluster, pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000)));
                 judge(backup, judges);
@@ -112,7 +113,7 @@ final class Backups extends PausingClients<SimCluster> {
                 }
             }
             forgotten.add(hold(BACKUP_HOLD_MILLIS)); // each attempt that has failed may have left its hold
-            scene.disturb("backup");
+            scene.disturb("backup", Fault.Trait.HOLDS);
         }
     }
 
@@ -178,7 +179,7 @@ final class Backups extends PausingClients<SimCluster> {
             rest(client);
             return;
         }
-        scene.disturb("hold");
+        scene.disturb("hold", Fault.Trait.HOLDS);
         Hold hold = hold(1 + random.nextInt(HELD_MAX_MILLIS));
         TextClient holder = cluster.client(cluster.anyNode(random));
         holder.send("backup hold " + (1 + random.nextInt(1_000_000)) + " " + hold.millis, answer -> {
@@ -221,7 +222,7 @@ final class Backups extends PausingClients<SimCluster> {
         for (String answer = ""; !answer.equals("STORED"); cluster.runMillis(AGAIN_MILLIS)) {
             ages.look(); // a restart may just have set the time back
             boolean areOver = forgotten.stream().allMatch(this::isOver) || cluster.nowMillis() > deadlineMillis;
-            scene.disturb("hold");
+            scene.disturb("hold", Fault.Trait.HOLDS);
             TextClient client = cluster.client(node);
             answer = client.ask(transaction());
             client.close();
