@@ -2,6 +2,7 @@ package io.ringleader.bench;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** A text protocol: each answer begins with a line, and answers come in the order of the requests. */
 abstract class LineDialect implements Dialect {
@@ -76,5 +77,18 @@ abstract class LineDialect implements Dialect {
             throw new ProtocolException("a value of no length: " + Decimal.text(in, at, lineEnd));
         }
         return (int) length;
+    }
+
+    /** Returns the length of a value, which is the last word of the line. */
+    static int lastNumber(byte[] in, int at, int lineEnd) throws ProtocolException {
+        int lengthAt = lineEnd - 2;
+        while (lengthAt > at && in[lengthAt - 1] != ' ') {
+            lengthAt--;
+        }
+        return valueBytes(in, lengthAt, at, lineEnd);
+    }
+
+    static boolean startsWith(byte[] in, int at, int to, byte[] start) {
+        return to - at >= start.length && Arrays.equals(in, at, at + start.length, start, 0, start.length);
     }
 }

@@ -48,10 +48,20 @@ public final class LoadGenerator {
     private final BenchOptions options;
     private final Observer observer;
     private final Contents contents;
+    private final Application application;
 
     /** @throws BenchException if an option has an impossible value */
     public LoadGenerator(BenchOptions options, Observer observer) throws BenchException {
+        this(options, null, observer);
+    }
+
+    /**
+     * @param application the commands to send to servers with memcached's protocol; null for plain gets and sets
+     * @throws BenchException if an option has an impossible value
+     */
+    public LoadGenerator(BenchOptions options, Application application, Observer observer) throws BenchException {
         options.check();
+        this.application = application;
         this.options = options;
         this.observer = observer;
         contents = new Contents(options.valueMinBytes(), options.valueMaxBytes());
@@ -88,6 +98,9 @@ public final class LoadGenerator {
     }
 
     private Dialect dialect(int pipeline, boolean preload) {
+        if (application != null && !preload) {
+            return new ApplicationDialect(application, contents, options.verify(), options.keys());
+        }
         // A request to Redis counts as answered only after the next WAIT. Usually, the generator sends a WAIT after
         // each full pipeline. At a fixed rate or during a preload, it sends a WAIT after each request, because the last
         // pipeline may never become full.

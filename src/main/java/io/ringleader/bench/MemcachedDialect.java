@@ -1,7 +1,6 @@
 package io.ringleader.bench;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** memcached's text protocol: {@code get} and {@code set}, or transactions of sets. */
 final class MemcachedDialect extends LineDialect {
@@ -109,11 +108,7 @@ final class MemcachedDialect extends LineDialect {
      * incomplete.
      */
     private int value(byte[] in, int at, int lineEnd, int to, long sequence, Answers answers) throws ProtocolException {
-        int lengthAt = lineEnd - 2;
-        while (lengthAt > at && in[lengthAt - 1] != ' ') {
-            lengthAt--;
-        }
-        int length = valueBytes(in, lengthAt, at, lineEnd);
+        int length = lastNumber(in, at, lineEnd);
         int valueEnd = lineEnd + length;
         int end = valueEnd + CRLF.length + END.length;
         if (end > to) {
@@ -137,9 +132,5 @@ final class MemcachedDialect extends LineDialect {
                 right ? AnswerKind.HIT : AnswerKind.WRONG_ANSWER,
                 right ? null : Decimal.text(in, at, lineEnd));
         return end;
-    }
-
-    private static boolean startsWith(byte[] in, int at, int to, byte[] start) {
-        return to - at >= start.length && Arrays.equals(in, at, at + start.length, start, 0, start.length);
     }
 }
