@@ -163,7 +163,7 @@ jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, W
 
 ROUNDS ?= 5
 MEASURE = $(LAB).compare
-bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH for more than 90 minutes, or only some rows (ROWS=regex), or beside an older build (OLD=path); SECONDS=10, ROUNDS=5
+bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH for more than 90 minutes, or only some rows (ROWS=regex), or beside older builds (OLD=path,path); SECONDS=10, ROUNDS=5
 	@$(MEASURE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)
 

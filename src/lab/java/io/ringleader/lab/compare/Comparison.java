@@ -6,10 +6,13 @@ import io.ringleader.ring.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -35,7 +38,9 @@ final class Comparison implements Callable<Integer> {
     @Option(names = "--rows", description = "Only rows in whose titles this regular expression is found.")
     private String regex = "";
 
-    @Option(names = "--old", description = "A jar or a checkout of an earlier build, to measure beside this build.")
+    @Option(
+            names = "--old",
+            description = "Jars or checkouts of earlier builds, with commas between, to measure beside this build.")
     private String old;
 
     @Option(
@@ -87,7 +92,7 @@ final class Comparison implements Callable<Integer> {
     private int measureMemoryAndFailOver() throws InterruptedException {
         Rounds measured = new Rounds(List.of(), List.of(), seconds, work);
         measured.memoryAndFailOver();
-        List<Candidate> systems = all(null);
+        List<Candidate> systems = all(List.of());
         Rounds.say("\n" + new Page("", measured.figures, systems, Map.of(), List.of(), 1).table());
         return measured.problems.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
@@ -100,7 +105,11 @@ final class Comparison implements Callable<Integer> {
 
     /** Returns the systems to measure. */
     private List<Candidate> systems(List<Row> rows) throws IOException {
-        List<Candidate> all = all(old == null ? null : EarlierBuild.copy(old, work.resolve("old")));
+        List<String> oldPrograms = new ArrayList<>();
+        for (String path : old == null ? new String[0] : old.split(",", -1)) {
+            oldPrograms.add(EarlierBuild.copy(path, work.resolve("old" + (oldPrograms.size() + 1))));
+        }
+        List<Candidate> all = all(oldPrograms);
         List<Candidate> named = all.stream()
                 .filter(system -> only.isEmpty()
                         // to compare two builds, one kind of cluster for each row is enough
@@ -108,6 +117,7 @@ final class Comparison implements Callable<Integer> {
                                 || system.shape().equals(all.get(0).shape())
                                 || system.shape()
                                         .equals(Ringleader.withAllThreads(3).shape())
+                                || system.shape().equals(Ringleader.asCache(3).shape())
                         : only.stream().anyMatch(part -> isNamed(system, part)))
                 .toList();
         require(!named.isEmpty(), "No name of a system contains one of " + only + ". The systems are:" + names(all));
@@ -125,15 +135,20 @@ final class Comparison implements Callable<Integer> {
         return systems.stream().map(system -> "\n  " + system.name).collect(Collectors.joining());
     }
 
-    /** @param oldProgram starts the old build; null if there is none */
-    private static List<Candidate> all(String oldProgram) {
+    /** @param oldPrograms the scripts that start the old builds */
+    private static List<Candidate> all(List<String> oldPrograms) {
+        int olds = oldPrograms.size();
+        List<String> programs = Stream.concat(oldPrograms.stream(), Stream.of(Ringleader.PROGRAM))
+                .toList();
+        IntFunction<String> name = build -> build == olds ? "new" : olds == 1 ? "old" : "old " + (build + 1);
         Stream<Ringleader> clusters = Stream.of(
                 new Ringleader(3),
                 Ringleader.withOneLeader(3),
                 Ringleader.withClientsAtLeader(3),
                 new Ringleader(1),
                 Ringleader.withAllThreads(3),
-                Ringleader.withAllThreads(1));
+                Ringleader.withAllThreads(1),
+                Ringleader.asCache(3));
         Stream<Candidate> others = Stream.of(
                 new Memcached(1024),
                 new Redis(false),
@@ -141,14 +156,16 @@ final class Comparison implements Callable<Integer> {
                 Redis.valkey(false),
                 Redis.valkey(true),
                 new Etcd());
-        Stream<Candidate> builds = clusters.flatMap(cluster -> oldProgram == null
+        Stream<Candidate> builds = clusters.flatMap(cluster -> olds == 0
                 ? Stream.of(cluster)
-                : Stream.of(cluster.of("old", oldProgram), cluster.of("new", Ringleader.PROGRAM)));
+                : IntStream.rangeClosed(0, olds)
+                        .mapToObj(build -> cluster.of(name.apply(build), programs.get(build), olds - build)));
         // an old build may not know copysets
         Stream<Candidate> scaled = ScaledCluster.ALL.stream()
-                .flatMap(cluster -> oldProgram == null || cluster.layout != Layout.SPREAD
+                .flatMap(cluster -> olds == 0 || cluster.layout != Layout.SPREAD
                         ? Stream.of(cluster)
-                        : Stream.of(cluster.of("old", oldProgram), cluster.of("new", Ringleader.PROGRAM)));
+                        : IntStream.rangeClosed(0, olds)
+                                .mapToObj(build -> cluster.of(name.apply(build), programs.get(build))));
         return Stream.of(builds, others, scaled).flatMap(systems -> systems).toList();
     }
 

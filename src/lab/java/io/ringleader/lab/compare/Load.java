@@ -1,5 +1,6 @@
 package io.ringleader.lab.compare;
 
+import io.ringleader.bench.Application;
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchOptions.Protocol;
 import io.ringleader.bench.BenchResult;
@@ -25,6 +26,17 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
     /** The size of all values together, if they are large. */
     private static final int LARGE_VALUES_BYTES = 100_000_000;
 
+    /** The number of sessions or counters of an application. */
+    private static final int USERS = 10_000;
+    /** Each short session chooses its key among this many keys, so that no key is chosen twice. */
+    private static final long SESSION_IDS = 1_000_000_000_000L;
+
+    private static final int SESSION_BYTES = 200;
+    private static final int POPULAR_PAGE_BYTES = 100_000;
+    private static final int CACHED_PAGE_BYTES = 5_000;
+    /** The first backup needs this time to start, before the measurement begins. */
+    private static final double BACKUP_LEAD_SECONDS = 2;
+
     private static final int WARM_CONNECTIONS = 50;
     private static final int WARM_PIPELINE = 16;
 
@@ -42,7 +54,40 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
         /** The two keys are chosen among a few keys, so that transactions often conflict. */
         HOT_TRANSACTIONS,
         /** The two keys are in the same partition. */
-        TRANSACTIONS_IN_A_PARTITION
+        TRANSACTIONS_IN_A_PARTITION,
+        SESSION_GATS,
+        SESSION_SETS,
+        SESSION_GATS_AND_SETS,
+        SHORT_SESSIONS,
+        RATE_LIMITER,
+        POPULAR_PAGE,
+        GETS_OF_MANY_KEYS,
+        /** Sets of more pages than fit. During a measurement, one backup follows the other. */
+        FULL_CACHE;
+
+        /** Returns null if the clients send plain gets and writes. */
+        Application application() {
+            return switch (this) {
+                case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS -> Application.SLIDING_SESSIONS;
+                case SHORT_SESSIONS -> Application.SHORT_SESSIONS;
+                case RATE_LIMITER -> Application.RATE_LIMITER;
+                case GETS_OF_MANY_KEYS -> Application.GETS_OF_MANY_KEYS;
+                default -> null;
+            };
+        }
+
+        boolean hasLargeSets() {
+            return this == SETS_OF_10_KB || this == SETS_OF_500_KB;
+        }
+
+        /** Whether the keys of this load must be stored before its warm-up. */
+        boolean needsOwnItems() {
+            return switch (this) {
+                case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS, POPULAR_PAGE, GETS_OF_MANY_KEYS, FULL_CACHE ->
+                    true;
+                default -> false;
+            };
+        }
     }
 
     /** One figure of a measurement. */
@@ -66,7 +111,8 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
                 "per byte",
                 false,
                 meter -> meter.diskBytesPerByte(meter.result().options().valueMaxBytes())),
-        LOCKED(", attempts that met a lock", "%", false, Meter::lockedPercent);
+        LOCKED(", attempts that met a lock", "%", false, Meter::lockedPercent),
+        ERRORS(", errors", "count", false, Meter::errors);
 
         private final String title;
         private final String unit;
@@ -113,6 +159,9 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
         if (quantities.contains(Quantity.BUSIEST_THREAD)) {
             return hasAllThreads || candidate.protocol == Protocol.REDIS || candidate instanceof Memcached;
         }
+        if (candidate instanceof Ringleader cluster && cluster.isCache()) {
+            return kind == Kind.FULL_CACHE && cluster.isAtLeast040();
+        }
         return !hasAllThreads
                 && switch (kind) {
                     case SETS -> true;
@@ -122,6 +171,14 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
                     case TRANSACTIONS, HOT_TRANSACTIONS ->
                         !candidate.hasOnlyWrites() && !(candidate instanceof Memcached);
                     case TRANSACTIONS_IN_A_PARTITION -> !candidate.hasOnlyWrites() && candidate instanceof Ringleader;
+                    case SESSION_GATS,
+                            SESSION_SETS,
+                            SESSION_GATS_AND_SETS,
+                            SHORT_SESSIONS,
+                            RATE_LIMITER,
+                            POPULAR_PAGE,
+                            GETS_OF_MANY_KEYS -> candidate instanceof Ringleader cluster && cluster.isSpread();
+                    case FULL_CACHE -> false;
                 };
     }
 
@@ -129,29 +186,60 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
     Load warmUp() {
         Kind warm = switch (kind) {
             case SETS, GETS, GETS_AND_SETS -> Kind.GETS_AND_SETS;
-            case SETS_OF_10_KB, SETS_OF_500_KB, MIXED_WRITES -> kind;
             case TRANSACTIONS, HOT_TRANSACTIONS, TRANSACTIONS_IN_A_PARTITION -> Kind.TRANSACTIONS;
+            case SESSION_GATS, SESSION_SETS -> Kind.SESSION_GATS_AND_SETS;
+            default -> kind;
         };
         int clients = valueBytes() > VALUE_BYTES ? connections : Math.max(connections, WARM_CONNECTIONS);
         return of("warm-up", warm, clients, Math.min(pipeline, WARM_PIPELINE));
     }
 
-    private int valueBytes() {
-        return kind == Kind.SETS_OF_10_KB ? 10_000 : kind == Kind.SETS_OF_500_KB ? 500_000 : VALUE_BYTES;
+    int valueBytes() {
+        return switch (kind) {
+            case SETS_OF_10_KB -> 10_000;
+            case SETS_OF_500_KB -> 500_000;
+            case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS, SHORT_SESSIONS -> SESSION_BYTES;
+            case POPULAR_PAGE -> POPULAR_PAGE_BYTES;
+            case FULL_CACHE -> CACHED_PAGE_BYTES;
+            default -> VALUE_BYTES;
+        };
+    }
+
+    long keys() {
+        return switch (kind) {
+            case HOT_TRANSACTIONS -> HOT_KEYS;
+            case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS, RATE_LIMITER, GETS_OF_MANY_KEYS -> USERS;
+            case SHORT_SESSIONS -> SESSION_IDS;
+            case POPULAR_PAGE -> 1;
+            // the pages are as large as the whole heap, so they cannot all fit
+            case FULL_CACHE -> (Ringleader.CACHE_HEAP_MIB << 20) / CACHED_PAGE_BYTES;
+            default -> Math.min(KEYS, LARGE_VALUES_BYTES / valueBytes());
+        };
+    }
+
+    private double getRatio() {
+        return switch (kind) {
+            case GETS, SESSION_GATS, POPULAR_PAGE, GETS_OF_MANY_KEYS -> 1;
+            case GETS_AND_SETS, SESSION_GATS_AND_SETS -> 0.5;
+            default -> 0;
+        };
     }
 
     BenchOptions.Builder options(Candidate candidate, double seconds) {
         BenchOptions.Builder options = new BenchOptions.Builder(candidate.protocol, candidate.servers)
                 .connections(connections, pipeline)
-                .keys(kind == Kind.HOT_TRANSACTIONS ? HOT_KEYS : Math.min(KEYS, LARGE_VALUES_BYTES / valueBytes()))
+                .keys(keys())
                 .valueBytes(valueBytes(), valueBytes())
-                .getRatio(kind == Kind.GETS ? 1 : kind == Kind.GETS_AND_SETS ? 0.5 : 0)
+                .getRatio(getRatio())
                 .seconds(Math.max(0.5, seconds / 5), seconds);
         return switch (kind) {
-            case SETS, GETS, GETS_AND_SETS, SETS_OF_10_KB, SETS_OF_500_KB -> options;
             case MIXED_WRITES -> options.mixedWrites(true);
             case TRANSACTIONS, HOT_TRANSACTIONS -> options.transactions(2, 0);
             case TRANSACTIONS_IN_A_PARTITION -> options.transactions(2, ClusterConfig.DEFAULT_PARTITIONS);
+            // each run needs other keys, because the run before it has left unfinished sessions
+            case SHORT_SESSIONS -> options.seed(System.nanoTime());
+            case FULL_CACHE -> options.seconds(BACKUP_LEAD_SECONDS, seconds);
+            default -> options;
         };
     }
 

@@ -27,6 +27,7 @@ final class Meter implements LoadGenerator.Observer {
     private double lockedPercent;
     private double diskBytes;
     private BenchResult result;
+    private int failedBackups;
 
     /** Create the meter right before the load. Busy nodes answer "stats" late, so their counters include the lead-in. */
     Meter(Candidate candidate, Path data) throws IOException {
@@ -64,6 +65,15 @@ final class Meter implements LoadGenerator.Observer {
 
     BenchResult result() {
         return result;
+    }
+
+    void backupFailed() {
+        failedBackups++;
+    }
+
+    /** Returns the number of commands and backups that have failed. */
+    double errors() {
+        return result.errors() + failedBackups;
     }
 
     private double commands() {

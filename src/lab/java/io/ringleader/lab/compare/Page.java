@@ -71,7 +71,8 @@ record Page(
                 One system runs at a time, and begins each round with an empty directory. Systems in Java warm up for
                 %d seconds, and for %d before each further kind of load; other systems for an eighth of this time.
                 There are 100,000 keys of 20 bytes, chosen evenly, and values of 100 bytes, which are checked when they are
-                read. Large values have 100 MB together. A cluster has spread leaders unless its name says otherwise; "all
+                read. Large values have 100 MB together. docs/performance.md describes the loads of the "app" rows.
+                A cluster has spread leaders unless its name says otherwise; "all
                 threads" means eight socket loops. Connections are spread over all nodes; with Redis, all lead to the primary. At a fixed rate, latency
                 counts from when a request was due. etcd is asked by gRPC, with a stream for each request of a pipeline. It
                 also keeps old versions, leases and watches.
@@ -113,7 +114,7 @@ record Page(
         return candidates.stream().map(Candidate::shape).distinct().count() < candidates.size();
     }
 
-    /** All figures. After two builds of the same cluster, there is a column that compares them. */
+    /** All figures. After the builds of a cluster, a column for each old build compares the new build with it. */
     String table() {
         List<Column> columns = new ArrayList<>();
         columns.add(new Column("load", false, Row::title));
@@ -121,9 +122,14 @@ record Page(
         for (int i = 0; i < candidates.size(); i++) {
             String name = candidates.get(i).name;
             columns.add(new Column(name, true, row -> figures.cell(row, name)));
-            if (i > 0 && candidates.get(i - 1).shape().equals(candidates.get(i).shape())) {
-                String old = candidates.get(i - 1).name;
-                columns.add(new Column("times better", true, row -> figures.better(row, name, old)));
+            String shape = candidates.get(i).shape();
+            List<Candidate> builds = candidates.stream()
+                    .filter(each -> each.shape().equals(shape))
+                    .toList();
+            int olds = builds.size() - 1;
+            for (Candidate old : builds.subList(0, builds.get(olds).name.equals(name) ? olds : 0)) {
+                String head = "times better" + (olds == 1 ? "" : old.name.replace(shape + ",", " than"));
+                columns.add(new Column(head, true, row -> figures.better(row, name, old.name)));
             }
         }
         return Table.render(figures.rows(), columns) + (comparesBuilds() ? "\n" + howToCompare(rounds) + "\n" : "");

@@ -24,6 +24,9 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     /** Starts nodes of the present build. */
     static final String PROGRAM = "bin/ringleader";
 
+    /** The heap of a node of a cache. It is small, so that the cache is soon full. */
+    static final int CACHE_HEAP_MIB = 256;
+
     /** Where the leaders and the clients are. */
     private enum Arrangement {
         /** As in production: each node has an address of its own, so the ring spreads the leaders. */
@@ -33,7 +36,9 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         /** All clients use the node that leads, as clients of Redis use the primary. */
         AT_LEADER(", clients at the one leader"),
         /** Spread leaders with the threads of a large machine. All clients use the first node. */
-        ALL_THREADS(", all threads");
+        ALL_THREADS(", all threads"),
+        /** Spread leaders with small heaps. All keys may be evicted. */
+        CACHE(", cache");
 
         private final String suffix;
 
@@ -51,6 +56,8 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     private String javaOptions = "";
     /** Is added to all ports, so that two builds can run at the same time. */
     private int portShift;
+    /** The configuration file of the last start. */
+    private Path config;
 
     Ringleader(int nodes) {
         this(nodes, "");
@@ -74,10 +81,12 @@ final class Ringleader extends Candidate implements FailOver.Elects {
      *
      * @param build a name for the build
      * @param startedBy the script that starts the build
+     * @param place builds that run at the same time need different places, so that they get different ports
      */
-    Ringleader of(String build, String startedBy) {
+    Ringleader of(String build, String startedBy, int place) {
         Ringleader made = new Ringleader(nodes, arrangement, settings, ", " + build, startedBy);
-        made.portShift = startedBy.equals(PROGRAM) ? 0 : OTHER_BUILD_PORT_SHIFT;
+        made.portShift = place * OTHER_BUILD_PORT_SHIFT;
+        made.javaOptions = javaOptions;
         return made;
     }
 
@@ -98,6 +107,30 @@ final class Ringleader extends Candidate implements FailOver.Elects {
 
     static Ringleader withAllThreads(int nodes) {
         return new Ringleader(nodes, Arrangement.ALL_THREADS, "", "", PROGRAM);
+    }
+
+    static Ringleader asCache(int nodes) {
+        Ringleader made = new Ringleader(nodes, Arrangement.CACHE, "[cache]\nprefixes = [\"\"]\n", "", PROGRAM);
+        made.javaOptions = "-Xmx" + CACHE_HEAP_MIB + "m";
+        return made;
+    }
+
+    boolean isCache() {
+        return arrangement == Arrangement.CACHE;
+    }
+
+    boolean isSpread() {
+        return arrangement == Arrangement.SPREAD;
+    }
+
+    /** Earlier builds have neither caches nor socket loops. */
+    boolean isAtLeast040() {
+        return program.equals(PROGRAM) || !version().matches("ringleader 0\\.[0-3]\\..*");
+    }
+
+    /** Returns the command that saves the running cluster into a file. */
+    List<String> backupCommand(Path file) {
+        return List.of(program, "backup", "--config", config.toString(), "--out", file.toString());
     }
 
     boolean hasAllThreads() {
@@ -135,12 +168,11 @@ final class Ringleader extends Candidate implements FailOver.Elects {
                 new StringBuilder("[cluster]\nname = \"bench\"\npeer_secret = \"known only to the benchmark\"\n");
         text.append("replicas = " + nodes + "\n" + settings);
         if (hasAllThreads()) {
-            boolean hasSocketLoops = program.equals(PROGRAM) || !version().matches("ringleader 0\\.[0-3]\\..*");
-            text.append("[limits]\nloop_threads = 3\n").append(hasSocketLoops ? "socket_threads = 8\n" : "");
+            text.append("[limits]\nloop_threads = 3\n").append(isAtLeast040() ? "socket_threads = 8\n" : "");
         }
         all.clear();
         for (int id = 1; id <= nodes; id++) {
-            int host = arrangement == Arrangement.SPREAD || hasAllThreads() ? id : 1;
+            int host = isSpread() || isCache() || hasAllThreads() ? id : 1;
             text.append("""
                     [[node]]
                     id = %d
@@ -151,7 +183,7 @@ final class Ringleader extends Candidate implements FailOver.Elects {
             all.add(local(host, CLIENT_PORT + portShift + id));
         }
         servers.addAll(all);
-        Files.writeString(directory.resolve("cluster.toml"), text);
+        config = Files.writeString(directory.resolve("cluster.toml"), text);
         launchNodes(directory);
         List<Integer> leaders = awaitRest();
         if (arrangement == Arrangement.AT_LEADER && leaders.size() != 1) {

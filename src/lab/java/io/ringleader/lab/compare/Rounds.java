@@ -1,5 +1,6 @@
 package io.ringleader.lab.compare;
 
+import io.ringleader.bench.Application;
 import io.ringleader.bench.BenchException;
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchResult;
@@ -150,19 +151,18 @@ final class Rounds {
     /** The code of other systems is compiled already, so they need only a moment. */
     private void warmUp(Candidate candidate, Load load, double javaSeconds)
             throws BenchException, InterruptedException {
+        if (load.kind().needsOwnItems()) {
+            run(candidate, "store the items of the next load", candidate.storing(load.keys(), load.valueBytes(), true));
+        }
         boolean isJava = candidate instanceof Ringleader;
         BenchOptions options =
                 load.options(candidate, isJava ? javaSeconds : javaSeconds / 8).build();
         double bytes = 0;
         BenchResult result;
         do {
-            result = run(candidate, load.name(), options);
+            result = run(candidate, load.name(), options, load.kind().application(), new LoadGenerator.Observer() {});
             bytes += result.perSecond() * options.seconds() * options.valueMaxBytes();
-        } while (isJava
-                && options.valueMaxBytes() > Load.VALUE_BYTES
-                && bytes < WARM_BYTES
-                && result.errors() == 0
-                && bytes > 0);
+        } while (isJava && load.kind().hasLargeSets() && bytes < WARM_BYTES && result.errors() == 0 && bytes > 0);
     }
 
     private void measureDisk(Candidate candidate, int round, Path directory) throws IOException, InterruptedException {
@@ -184,7 +184,16 @@ final class Rounds {
                                 peaks.get(candidate.shape() + load.peak().name()) / 2))
                 .build();
         Meter meter = new Meter(candidate, work);
-        meter.finish(run(candidate, load.name(), options, meter));
+        Application application = load.kind().application();
+        Backups backups = load.kind() == Kind.FULL_CACHE ? Backups.begin((Ringleader) candidate, work) : null;
+        try {
+            meter.finish(run(candidate, load.name(), options, application, meter));
+        } finally {
+            for (String failure : backups == null ? List.<String>of() : backups.finish()) {
+                meter.backupFailed();
+                problem(candidate.name + ", " + load.name() + ": a backup failed: " + failure);
+            }
+        }
         // two builds of Ringleader get the same rate
         peaks.putIfAbsent(candidate.shape() + load.name(), meter.result().perSecond());
         if (load.quantities().contains(Quantity.BUSIEST_THREAD)) {
@@ -199,18 +208,26 @@ final class Rounds {
                 figures.add(load.row(quantity), candidate.name, round, figure);
             }
         }
-        // the commands of other systems differ only in addresses and rates
-        commands.putIfAbsent(load.name(), options.asCommand());
+        // "ringleader bench" has no option for the commands of an application
+        if (application == null) {
+            // the commands of other systems differ only in addresses and rates
+            commands.putIfAbsent(load.name(), options.asCommand());
+        }
     }
 
     private BenchResult run(Candidate candidate, String name, BenchOptions options)
             throws BenchException, InterruptedException {
-        return run(candidate, name, options, new LoadGenerator.Observer() {});
+        return run(candidate, name, options, null, new LoadGenerator.Observer() {});
     }
 
-    private BenchResult run(Candidate candidate, String name, BenchOptions options, LoadGenerator.Observer observer)
+    private BenchResult run(
+            Candidate candidate,
+            String name,
+            BenchOptions options,
+            Application application,
+            LoadGenerator.Observer observer)
             throws BenchException, InterruptedException {
-        BenchResult result = new LoadGenerator(options, observer).run();
+        BenchResult result = new LoadGenerator(options, application, observer).run();
         say(candidate.name + ": " + name
                 + (options.ratePerSecond() > 0 ? " at " + Math.round(options.ratePerSecond()) + "/s" : ""));
         say(result.asText(Double.NaN));

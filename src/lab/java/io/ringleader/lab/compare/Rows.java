@@ -4,6 +4,7 @@ import static io.ringleader.lab.compare.Load.Quantity.ALL_THREADS;
 import static io.ringleader.lab.compare.Load.Quantity.BUSIEST_THREAD;
 import static io.ringleader.lab.compare.Load.Quantity.CPU;
 import static io.ringleader.lab.compare.Load.Quantity.DISK;
+import static io.ringleader.lab.compare.Load.Quantity.ERRORS;
 import static io.ringleader.lab.compare.Load.Quantity.LOCKED;
 import static io.ringleader.lab.compare.Load.Quantity.MESSAGES;
 import static io.ringleader.lab.compare.Load.Quantity.P50;
@@ -60,7 +61,15 @@ final class Rows {
             Load.of("threads: get, 400 connections at one node", Kind.GETS, 400, 1, BUSIEST_THREAD, ALL_THREADS),
             Load.of("threads: set, 400 connections at one node", Kind.SETS, 400, 1, BUSIEST_THREAD, ALL_THREADS),
             Load.of("large: set of 10 KB, 50 connections", Kind.SETS_OF_10_KB, 50, 1, RATE, DISK),
-            Load.of("large: set of 500 KB, 8 connections", Kind.SETS_OF_500_KB, 8, 1, RATE, DISK));
+            Load.of("large: set of 500 KB, 8 connections", Kind.SETS_OF_500_KB, 8, 1, RATE, DISK),
+            // These loads come last, because they replace the values that the loads above read.
+            application("sessions with gat", Kind.SESSION_GATS, 400),
+            application("sessions with set", Kind.SESSION_SETS, 400),
+            application("sessions with add, get, set, delete", Kind.SHORT_SESSIONS, 400),
+            application("rate limiter with add, incr", Kind.RATE_LIMITER, 400),
+            application("popular page of 100 KB", Kind.POPULAR_PAGE, 1000),
+            application("gets of 100 keys", Kind.GETS_OF_MANY_KEYS, 50),
+            application("full cache during a backup", Kind.FULL_CACHE, 50));
 
     static final List<Row> ALL = Stream.of(
                     Stream.of(SYNC, SYNC_OF_THREE),
@@ -74,6 +83,10 @@ final class Rows {
 
     private static Load transactions(String what, Kind kind, int connections, int pipeline) {
         return Load.of("transaction of " + what, kind, connections, pipeline, RATE, P50, LOCKED);
+    }
+
+    private static Load application(String what, Kind kind, int connections) {
+        return Load.of("app: " + what + ", " + connections + " connections", kind, connections, 1, RATE, P99, ERRORS);
     }
 
     /**
@@ -102,6 +115,10 @@ final class Rows {
     static boolean areFor(Candidate system, List<Row> rows) {
         if (system instanceof ScaledCluster) {
             return !Collections.disjoint(ScaleOut.ROWS, rows);
+        }
+        if (system instanceof Ringleader cluster && cluster.isCache()) {
+            // an old build without caches must be left out, even if the rows of the disk are measured
+            return !loads(rows, system).isEmpty();
         }
         return rows.contains(SYNC)
                 || rows.contains(SYNC_OF_THREE)

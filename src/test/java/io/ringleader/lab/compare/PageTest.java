@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class PageTest {
     private static final Ringleader CLUSTER = new Ringleader(3);
-    private static final Candidate OLD = CLUSTER.of("old", "old/ringleader");
-    private static final Candidate NEW = CLUSTER.of("new", "bin/ringleader");
+    private static final Candidate OLD = CLUSTER.of("old", "old/ringleader", 1);
+    private static final Candidate NEW = CLUSTER.of("new", "bin/ringleader", 0);
     private static final Figures.Row RATE = new Figures.Row("set", "per second", true);
     private static final Figures.Row TIME = new Figures.Row("set, p50", "us", false);
 
@@ -87,6 +87,18 @@ class PageTest {
         }
         figures.add(RATE, NEW.name, rounds.length, 9000);
         assertThat(figures.better(RATE, NEW.name, OLD.name)).isEqualTo("1.10 (1.00–1.20)");
+    }
+
+    @Test
+    void theNewBuildIsComparedWithEachOldBuild() {
+        Candidate first = CLUSTER.of("old 1", "old1/ringleader", 2);
+        Candidate second = CLUSTER.of("old 2", "old2/ringleader", 1);
+        figures.add(RATE, first.name, 1, 500);
+        figures.add(RATE, second.name, 1, 2000);
+        figures.add(RATE, NEW.name, 1, 1000);
+        assertThat(page(1, first, second, NEW).table().replaceAll(" +", " "))
+                .contains(", new | times better than old 1 | times better than old 2 |\n")
+                .contains("| 500 | 2,000 | 1,000 | 2.00 | 0.50 |\n");
     }
 
     @Test

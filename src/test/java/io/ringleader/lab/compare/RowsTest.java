@@ -76,6 +76,24 @@ class RowsTest {
     }
 
     @Test
+    void eachLoadOfAnApplicationShowsRateAndP99AndErrors() {
+        assertThat(Rows.matching("^app")).hasSize(3 * 7);
+        assertThat(Rows.matching("^app.*, p99$")).hasSize(7);
+        assertThat(Rows.matching("^app.*, errors$")).hasSize(7);
+    }
+
+    @Test
+    void onlyACacheRunsTheLoadOfAFullCache() {
+        assertThat(loads("", Ringleader.asCache(3))).singleElement().asString().startsWith("app: full cache");
+        assertThat(loads("^app", CLUSTER)).hasSize(6).noneMatch(name -> name.contains("cache"));
+    }
+
+    @Test
+    void theLoadsOfApplicationsRunAfterAllOtherLoads() {
+        assertThat(loads("", CLUSTER)).endsWith(loads("^app", CLUSTER).toArray(String[]::new));
+    }
+
+    @Test
     void onlyScaledClustersFillTheRowsOfScaleOut() {
         Candidate scaled = ScaledCluster.ALL.get(0);
         assertThat(Rows.areFor(scaled, Rows.matching("^scale-out"))).isTrue();
