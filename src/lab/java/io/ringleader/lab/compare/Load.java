@@ -76,6 +76,11 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
             };
         }
 
+        /** These loads press the queues and budgets of a node, so all their clients use the same node. */
+        boolean usesOneNode() {
+            return application() == Application.SLIDING_SESSIONS || this == POPULAR_PAGE;
+        }
+
         boolean hasLargeSets() {
             return this == SETS_OF_10_KB || this == SETS_OF_500_KB;
         }
@@ -226,7 +231,8 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
     }
 
     BenchOptions.Builder options(Candidate candidate, double seconds) {
-        BenchOptions.Builder options = new BenchOptions.Builder(candidate.protocol, candidate.servers)
+        BenchOptions.Builder options = new BenchOptions.Builder(
+                        candidate.protocol, kind.usesOneNode() ? candidate.servers.subList(0, 1) : candidate.servers)
                 .connections(connections, pipeline)
                 .keys(keys())
                 .valueBytes(valueBytes(), valueBytes())
