@@ -128,6 +128,9 @@ public final class Answers {
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
         private int silent;
         private boolean hasBegunTransaction;
+
+        /** When the client has sent the oldest {@code begin} whose transaction may still be open. */
+        private long beginMillis = Long.MAX_VALUE;
         /** A node closes the connection if a command without an answer fails, and after some errors. */
         private boolean mayBeClosed = cluster.options().clientAccess.idleMillis() > 0;
 
@@ -143,6 +146,7 @@ public final class Answers {
             silent += (int) SILENT.matcher(text).results().count();
             mayBeClosed |= silent > 0;
             hasBegunTransaction |= text.startsWith("begin");
+            beginMillis = text.startsWith("begin") ? Math.min(beginMillis, cluster.nowMillis()) : beginMillis;
             sentMillis = waiting.isEmpty() ? cluster.nowMillis() : sentMillis;
             if (isAnswered) {
                 waiting.add(new Asked(text, silent));
@@ -181,7 +185,10 @@ public final class Answers {
 
         private Excuse excuseOf(Asked asked, long askedMillis) {
             return excuses.of(
-                    node, askedMillis, NEEDS_LOCKS.matcher(asked.command).find());
+                    node,
+                    askedMillis,
+                    Math.min(askedMillis, beginMillis),
+                    NEEDS_LOCKS.matcher(asked.command).find());
         }
 
         private void judge(Asked asked, String answer, long waitedMillis) {
@@ -198,6 +205,9 @@ public final class Answers {
                 if (!isAllowed(asked.command, error, askedMillis, excuse)) {
                     throw failure("An error has no reason", asked, error);
                 }
+            }
+            if (waiting.isEmpty() && (asked.command.startsWith("commit") || asked.command.startsWith("rollback"))) {
+                beginMillis = Long.MAX_VALUE;
             }
             // Transactions that wait for each other's memory give up only after a fifth of the timeout.
             long memoryMillis = cluster.options().smallHeapBytes > 0 ? cluster.options().commandTimeoutMillis / 5 : 0;

@@ -100,8 +100,12 @@ final class Excuses {
                 .toList();
     }
 
-    /** @param isTransaction whether the command needs locks, which the hold of a backup prevents */
-    Excuse of(int node, long sentMillis, boolean isTransaction) {
+    /**
+     * @param beginMillis when the command or its transaction began. A transaction that has found no memory refuses all
+     *     its later commands
+     * @param isTransaction whether the command needs locks, which the hold of a backup prevents
+     */
+    Excuse of(int node, long sentMillis, long beginMillis, boolean isTransaction) {
         if (!cluster.ring().nodeIds().contains(node)) {
             return Excuse.NO_MEMBER;
         }
@@ -117,7 +121,7 @@ final class Excuses {
             return Excuse.HOLD;
         } else if (load.keepsUp()) {
             return Excuse.NONE;
-        } else if (shortMillis.getOrDefault(node, Long.MIN_VALUE) >= sentMillis) {
+        } else if (shortMillis.getOrDefault(node, Long.MIN_VALUE) >= beginMillis) {
             return Excuse.MEMORY;
         }
         return backlogMillis >= sentMillis - cluster.options().commandTimeoutMillis ? Excuse.BACKLOG : Excuse.NONE;
