@@ -36,6 +36,12 @@ final class LogHistory {
     /** The groups whose deletion is durable, until the log is told to forget them. */
     private final Set<Integer> ended = new TreeSet<>();
 
+    /**
+     * The groups that have had no durable replica since the log forgot them. They have no files, but a recovery may
+     * still find their deletion in an obsolete segment.
+     */
+    private final Set<Integer> forgotten = new TreeSet<>();
+
     LogHistory(long seed) {
         random = new Random(seed);
     }
@@ -51,6 +57,7 @@ final class LogHistory {
         ending.clear();
         ended.clear();
         ended.addAll(deleted);
+        forgotten.removeAll(recovered.keySet());
     }
 
     int acknowledged() {
@@ -68,7 +75,9 @@ final class LogHistory {
 
     /** The groups that a recovery must report as deleted, because their files may still exist. */
     Set<Integer> deleted() {
-        return ended;
+        Set<Integer> withFiles = new TreeSet<>(ended);
+        withFiles.removeAll(forgotten);
+        return withFiles;
     }
 
     /** Makes one random call. */
@@ -95,6 +104,8 @@ final class LogHistory {
         log.sync();
         acknowledged = states.size() - 1;
         ended.addAll(ending);
+        forgotten.removeAll(ending);
+        forgotten.removeAll(latest().keySet());
         ending.clear();
     }
 
@@ -107,6 +118,7 @@ final class LogHistory {
             sync(log);
         } else if (ended.remove(group)) {
             log.forget(group);
+            forgotten.add(group);
         } else {
             create(log, group);
         }

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -26,6 +27,12 @@ class WriteAheadLogCrashTest {
     @Property(tries = 400)
     void afterAnyCrashTheLogHasAllThatWasAcknowledged(@ForAll long seed) throws IOException {
         liveAndCrash(seed, 6, 120, 200);
+    }
+
+    /** With this seed, one recovery finds the deletion of a forgotten group again, and the next recovery does not. */
+    @Example
+    void aForgottenGroupNeedNotBeReportedAgain() throws IOException {
+        liveAndCrash(23_764, 6, 120, 200);
     }
 
     /** A life must be long, because each start deletes the files that wait to be reused. */
