@@ -124,7 +124,13 @@ public final class FirstFormats extends ReadOnlyDisk {
             SegmentHeader shown = sequence > oldest
                     ? old
                     : new SegmentHeader(
-                            sequence, old.salt(), old.segmentBytes(), old.checkpointEnd(), beginning().length, 0);
+                            sequence,
+                            old.salt(),
+                            old.segmentBytes(),
+                            old.checkpointEnd(),
+                            beginning().length,
+                            0,
+                            List.of());
             shown.encode(header);
         }
         return new ChangedFile(file, header.position(), Arrays.copyOf(header.array(), header.position()));
@@ -137,7 +143,7 @@ public final class FirstFormats extends ReadOnlyDisk {
         }
         int end = SegmentHeader.BYTES + records.size();
         ByteBuffer segment = ByteBuffer.allocate(end);
-        new SegmentHeader(oldest - 1, 0, end, end, 0, 0).encode(segment);
+        new SegmentHeader(oldest - 1, 0, end, end, 0, 0, List.of()).encode(segment);
         segment.position(SegmentHeader.BYTES).put(records.placedAt(0, oldest - 1, SegmentHeader.BYTES));
         return segment.array();
     }

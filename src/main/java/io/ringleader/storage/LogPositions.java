@@ -1,6 +1,8 @@
 package io.ringleader.storage;
 
+import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /**
  * Knows which positions the write-ahead log has reached. If a log lacks a position that was once durable, it has been
@@ -22,6 +24,23 @@ public final class LogPositions {
 
     private volatile Position newest = new Position(0, 0, 0);
 
+    /**
+     * Adds the ends of segments that were deleted before this start. Suppose a node is put back, and restarts a few times
+     * before it meets another node. Each start begins a segment, so the log may already have deleted its own segment
+     * with the number that the other node remembers.
+     */
+    void recall(List<Position> earlier) {
+        earlier.forEach(end -> ends.put(end.segment(), end));
+    }
+
+    /** Returns the ends of the latest segments, the oldest first. Call this when the newest segment is complete. */
+    List<Position> latestEnds(int count) {
+        List<Position> all = Stream.concat(ends.values().stream(), Stream.of(newest))
+                .filter(end -> end.segment() > 0)
+                .toList();
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
     void reach(Segment durable) {
         if (durable.sequence() != newest.segment()) {
             ends.put(newest.segment(), newest);
@@ -37,7 +56,7 @@ public final class LogPositions {
     /**
      * Returns whether the log has certainly never reached the position. Suppose a copy of the log ends in segment 7,
      * and both the original and the copy go on with a segment 8: then the salts of these two segments differ. Returns
-     * false if the segment was deleted before this start.
+     * false if the segment is so old that the log has forgotten its end.
      */
     public boolean lacks(Position position) {
         Position last = newest;

@@ -1,6 +1,9 @@
 package io.ringleader.storage;
 
+import io.ringleader.storage.LogPositions.Position;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -15,12 +18,21 @@ import java.util.zip.CRC32C;
  *     records describe all groups without their entries, and were durable before the file got its name
  * @param previousEnd offset at which the records of the previous segment end; 0 for the very first segment
  * @param previousSalt salt of the previous segment; 0 for the very first segment
+ * @param earlier the ends of up to {@link #EARLIER_MAX} earlier segments, see {@link LogPositions}. Releases before
+ *     0.5.0 write none, and ignore them
  */
 record SegmentHeader(
-        long sequence, long salt, long segmentBytes, long checkpointEnd, long previousEnd, long previousSalt) {
+        long sequence,
+        long salt,
+        long segmentBytes,
+        long checkpointEnd,
+        long previousEnd,
+        long previousSalt,
+        List<Position> earlier) {
     static final int BYTES = 4096;
     static final long MAGIC = 0x52494e4757414c0aL; // "RINGWAL\n"
     static final int VERSION = 3;
+    static final int EARLIER_MAX = 160;
 
     private static final int VERSION_AT = 8;
     /**
@@ -35,6 +47,7 @@ record SegmentHeader(
     private static final int CHECKPOINT_END_AT = 40;
     private static final int PREVIOUS_END_AT = 48;
     private static final int PREVIOUS_SALT_AT = 56;
+    private static final int EARLIER_AT = 64;
 
     void encode(ByteBuffer target) {
         target.putLong(0, MAGIC);
@@ -45,6 +58,8 @@ record SegmentHeader(
         target.putLong(CHECKPOINT_END_AT, checkpointEnd);
         target.putLong(PREVIOUS_END_AT, previousEnd);
         target.putLong(PREVIOUS_SALT_AT, previousSalt);
+        ByteBuffer ends = target.duplicate().position(EARLIER_AT);
+        earlier.forEach(end -> ends.putLong(end.segment()).putLong(end.salt()).putLong(end.offset()));
         target.putInt(CRC_AT, crc(target));
     }
 
@@ -76,13 +91,19 @@ record SegmentHeader(
 
     /** Reads the header. Call {@link #defect} first, because this method checks nothing. */
     static SegmentHeader decode(ByteBuffer bytes) {
+        List<Position> earlier = new ArrayList<>();
+        ByteBuffer ends = bytes.duplicate().position(EARLIER_AT);
+        while (earlier.size() < EARLIER_MAX && ends.getLong(ends.position()) != 0) {
+            earlier.add(new Position(ends.getLong(), ends.getLong(), ends.getLong()));
+        }
         return new SegmentHeader(
                 bytes.getLong(SEQUENCE_AT),
                 bytes.getLong(SALT_AT),
                 bytes.getLong(SEGMENT_BYTES_AT),
                 bytes.getLong(CHECKPOINT_END_AT),
                 bytes.getLong(PREVIOUS_END_AT),
-                bytes.getLong(PREVIOUS_SALT_AT));
+                bytes.getLong(PREVIOUS_SALT_AT),
+                earlier);
     }
 
     static int crc(ByteBuffer bytes) {

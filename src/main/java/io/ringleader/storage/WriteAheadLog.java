@@ -139,6 +139,7 @@ public final class WriteAheadLog implements Closeable {
         this.factory = new SegmentFactory(disk, directory, options.segmentBytes());
         this.segments = new ArrayList<>(found.segments());
         this.groups = found.logs();
+        history.recall(found.earlier());
         segments.forEach(history::reach);
     }
 
@@ -522,7 +523,8 @@ public final class WriteAheadLog implements Closeable {
                 bytes,
                 checkpointEnd,
                 previous == null ? 0 : previous.end(),
-                previous == null ? 0 : previous.salt());
+                previous == null ? 0 : previous.salt(),
+                history.latestEnds(SegmentHeader.EARLIER_MAX));
         Segment next =
                 new Segment(sequence, salt, directory + "/" + Segment.fileName(sequence), SegmentHeader.BYTES, bytes);
         ByteBuffer records = checkpoint.placedAtEndOf(next);

@@ -27,6 +27,9 @@ class KeptFormatsTest {
     private static final Configuration VOTERS = new Configuration(2, List.of(SERVER, 4L), List.of(6L));
     private static final String FILE = "file ";
 
+    /** These files have gained fields in bytes that earlier releases ignore. */
+    private static final String EXTENDED = "extended file ";
+
     /**
      * Writes a data directory with everything that the files can contain: two segments, every kind of record, and a
      * snapshot.
@@ -60,7 +63,8 @@ class KeptFormatsTest {
     void theBytesOfFilesNeverChange() throws IOException {
         MemoryDisk disk = written();
         for (String path : disk.paths()) {
-            KeptBytes.assertKept(FILE + path, disk.content(path));
+            boolean isExtended = KeptBytes.names(EXTENDED).contains(EXTENDED + path);
+            KeptBytes.assertKept((isExtended ? EXTENDED : FILE) + path, disk.content(path));
         }
         assertThat(KeptBytes.names(FILE))
                 .isEqualTo(disk.paths().stream().map(path -> FILE + path).toList());
