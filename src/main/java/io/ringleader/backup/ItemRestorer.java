@@ -44,7 +44,7 @@ public final class ItemRestorer {
      * @return false if nothing was sent, because the item has expired
      */
     public static boolean store(ItemRecord item, long unixMillis, String flags, Connection node) throws IOException {
-        String ttl = "";
+        long exptime = 0;
         if (item.expiresAtMillis() != ItemRecord.NEVER) {
             long leftMillis = item.expiresAtMillis() - unixMillis;
             if (leftMillis <= 0) {
@@ -56,8 +56,14 @@ public final class ItemRestorer {
             // An item may expire later than a meta command can say. For example, binary clients can store items that
             // expire in 2100. Such an item gets the latest possible expiry, because the node would refuse a later one.
             long unixSeconds = Math.min(seconds + unixMillis / MILLIS_PER_SECOND, UNIX_MAX_SECONDS);
-            ttl = " T" + (seconds <= RELATIVE_MAX_SECONDS ? seconds : unixSeconds);
+            exptime = seconds <= RELATIVE_MAX_SECONDS ? seconds : unixSeconds;
         }
+        if (item.isName() && !isBinary(item.key())) { // after a plain write, the name could be evicted
+            String body = "once " + words(item.key(), "") + " " + exptime + "\r\n";
+            send(node, "append ringleader:transaction 0 0 " + body.length() + " noreply\r\n" + body + "\r\n");
+            return true;
+        }
+        String ttl = exptime == 0 ? "" : " T" + exptime;
         String length = " " + item.value().length;
         send(
                 node,

@@ -141,7 +141,7 @@ public final class ConfigFile {
                 new ReadPolicy(cluster.text("reads", ConfigFile::readMode).orElse(ReadPolicy.Mode.INDEX), (int)
                         timeouts.number(Schema.CLOCK_DRIFT)),
                 limits(limits),
-                CacheConfig.read(table("cache"), problems),
+                CacheConfig.read(table("cache"), cluster.flag("flush_only_caches"), problems),
                 nodes.stream()
                         .map(WrittenNode::node)
                         .sorted(Comparator.comparingInt(NodeConfig::id))

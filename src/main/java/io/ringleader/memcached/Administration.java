@@ -51,7 +51,16 @@ public sealed interface Administration {
      * @param hasCasIds whether the first line of the reply ends with the last cas id of the partition
      * @param onlyKeys whether to leave out the values
      */
-    record Backup(int partition, int holder, boolean hasCasIds, boolean onlyKeys) implements Administration {}
+    record Backup(int partition, int holder, boolean hasCasIds, boolean onlyKeys, Cached cached)
+            implements Administration {}
+
+    /** What a {@link Backup} does with the items that may be evicted. */
+    enum Cached {
+        NEEDED,
+        /** The node omits them if it has no memory for their old versions. */
+        OPTIONAL,
+        OMITTED
+    }
 
     /**
      * {@code watch}: send the client a line for each event of these topics. The node reads no more commands from this
@@ -246,11 +255,17 @@ public sealed interface Administration {
                 && arguments.get(2).matches("\\d{1,5}")) {
             return new Hold(Integer.parseInt(arguments.get(1)), Integer.parseInt(arguments.get(2)));
         }
-        boolean onlyKeys = arguments.size() == 3 && arguments.get(2).equals("keys");
-        boolean hasCasIds =
-                onlyKeys || (arguments.size() == 3 && arguments.get(2).equals("cas"));
+        String kind = arguments.size() == 3 ? arguments.get(2) : "";
+        boolean hasCasIds = isOneOf(kind, "cas", "keys", "lenient", "durable");
+        Cached cached =
+                kind.equals("durable") ? Cached.OMITTED : kind.equals("lenient") ? Cached.OPTIONAL : Cached.NEEDED;
         return isHeld && (arguments.size() == 2 || hasCasIds) && first.matches("\\d{1,5}")
-                ? new Backup(Integer.parseInt(first), Integer.parseInt(arguments.get(1)), hasCasIds, onlyKeys)
+                ? new Backup(
+                        Integer.parseInt(first),
+                        Integer.parseInt(arguments.get(1)),
+                        hasCasIds,
+                        kind.equals("keys"),
+                        cached)
                 : error();
     }
 

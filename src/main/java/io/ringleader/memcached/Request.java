@@ -34,6 +34,7 @@ public final class Request implements Encodable {
     long cas;
     long delta;
     boolean noreply;
+    boolean isOfOperator;
     /**
      * Whether the command is a set. A set overwrites any item, but a binary or meta set may have the condition that the
      * item has a certain cas id.
@@ -64,6 +65,7 @@ public final class Request implements Encodable {
         cas = 0;
         delta = 0;
         noreply = false;
+        isOfOperator = false;
         isSet = newOp == Operation.SET;
         meta = null;
         decodedKey = null;
@@ -162,6 +164,11 @@ public final class Request implements Encodable {
     /** Whether the command is for all keys. */
     public boolean isForAllKeys() {
         return op == Operation.FLUSH_ALL;
+    }
+
+    /** Whether this is {@code backup flush}, which removes all items whatever the settings are. */
+    public boolean isOfOperator() {
+        return isOfOperator;
     }
 
     /** Whether this is a transaction or a change of the ring. Such a command is not simply sent to one partition. */

@@ -254,6 +254,7 @@ final class TextLine {
         if (verb == Verb.FLUSH_ALL || ofOperator) {
             request.clear(Operation.FLUSH_ALL);
             request.noreply = noreply;
+            request.isOfOperator = ofOperator;
             if (ofOperator) {
                 return Action.COMMAND;
             }

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -18,6 +19,9 @@ public final class CachedItems {
     /** The size of the cached items in the first {@link #countedShards} shards of the hash table. */
     private long bytes;
 
+    /** By shard: the number of its cached items. Empty while there are no prefixes. */
+    private int[] counts = {};
+
     private int countedShards = ItemTable.SHARDS;
     /** The shard at which the search for victims continues. */
     private int hand;
@@ -32,7 +36,11 @@ public final class CachedItems {
      * @param newUses receives the hash of a cached item's key if the other replicas should learn that it was read
      */
     public void use(CachePrefixes newPrefixes, LongConsumer newUses) {
+        if (!newPrefixes.equals(prefixes)) {
+            items.onOtherPrefixes();
+        }
         prefixes = newPrefixes;
+        counts = new int[isOn() ? ItemTable.SHARDS : 0];
         uses = newUses;
         bytes = 0;
         countedShards = isOn() && items.count() > 0 ? 0 : ItemTable.SHARDS;
@@ -42,18 +50,22 @@ public final class CachedItems {
         return !prefixes.isEmpty();
     }
 
-    /**
-     * Returns whether the item may be evicted. The name of a transaction must stay even if it has one of the prefixes.
-     * Otherwise a client that repeats the transaction would execute it twice.
-     */
-    private boolean contains(Item item) {
-        return prefixes.matches(item.data(), item.keyOffset(), item.keyLength()) && !Part.isDone(item);
+    CachePrefixes prefixes() {
+        return prefixes;
+    }
+
+    boolean contains(Item item) {
+        return prefixes.covers(item);
+    }
+
+    boolean contains(ItemDraft draft) {
+        return prefixes.matches(draft.key(), draft.keyOffset(), draft.keyLength) && !draft.isName();
     }
 
     /** Counts about this many more items, because counting millions at once would keep clients waiting. */
     public void count(int mostItems) {
-        for (int left = mostItems; left > 0 && !isCounted(); countedShards++) {
-            left -= visit(countedShards, item -> bytes += item.sizeBytes());
+        for (int left = mostItems; left > 0 && !isCounted(); ) {
+            left -= visit(countedShards++, Integer.MAX_VALUE, item -> onChange(item, 1));
         }
     }
 
@@ -73,13 +85,16 @@ public final class CachedItems {
 
     /** Called with 1 for an item that was stored, and with -1 for an item that is removed or replaced. */
     void onChange(Item item, int sign) {
-        if (contains(item) && (isCounted() || ItemTable.shardOf(item.hash(), ItemTable.SHARDS) < countedShards)) {
+        int shard = contains(item) ? ItemTable.shardOf(item.hash(), ItemTable.SHARDS) : ItemTable.SHARDS;
+        if (shard < countedShards) {
             bytes += sign * item.sizeBytes();
+            counts[shard] += sign;
         }
     }
 
     void onCleared() {
         bytes = 0;
+        Arrays.fill(counts, 0);
     }
 
     /** Called before a read without the log notes its access in the item. */
@@ -97,19 +112,31 @@ public final class CachedItems {
         }
     }
 
-    /** Passes the cached items of the next shard to the visitor. Returns the number of all items in this shard. */
+    /**
+     * Passes the cached items of the next shard to the visitor. Returns at how many items it has looked. It skips a shard
+     * without cached items, so eviction stays cheap if nearly all items are durable.
+     */
     int visitNextShard(Consumer<Item> visitor) {
         hand = (hand + 1) % ItemTable.SHARDS;
-        return visit(hand, visitor);
+        int count = hand >= countedShards ? Integer.MAX_VALUE : isOn() ? counts[hand] : 0;
+        return count == 0 ? 0 : visit(hand, count, visitor);
     }
 
-    private int visit(int shard, Consumer<Item> visitor) {
+    /** Returns whether the item is only left over from a flush. */
+    boolean isFlushed(Item item) {
+        return items.isFlushed(item.address());
+    }
+
+    /** @param count the search ends after this many cached items */
+    private int visit(int shard, int count, Consumer<Item> visitor) {
+        long[] slots = items.slotsOf(shard);
         int found = 0;
-        for (long slot : items.slotsOf(shard)) {
-            if (slot != 0) {
+        for (int at = 0, left = count; at < slots.length && left > 0; at++) {
+            if (slots[at] != 0) {
                 found++;
-                Item item = items.itemAt(ItemTable.addressIn(slot));
+                Item item = items.itemAt(ItemTable.addressIn(slots[at]));
                 if (contains(item)) {
+                    left--;
                     visitor.accept(item);
                 }
             }

@@ -37,7 +37,7 @@ public final class CaptureItems {
             long[] slots = capture.shards[shard];
             while (slots != null && slot < slots.length) {
                 long next = slots[slot++];
-                Item item = next == 0 ? null : capture.itemIn(next);
+                Item item = next == 0 ? null : capture.shownIn(next);
                 if (item != null && item.isVisibleAt(timeMillis) && !isChangedByRun(item)) {
                     return item;
                 }
@@ -45,7 +45,7 @@ public final class CaptureItems {
         }
         while (savedItems.hasNext()) {
             Item item = savedItems.next();
-            if (item.isVisibleAt(timeMillis)) {
+            if (item.isVisibleAt(timeMillis) && !capture.omits(item)) {
                 return item;
             }
         }

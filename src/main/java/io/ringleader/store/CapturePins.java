@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * <p>This class is not thread-safe, but any thread may release a {@link Pin}.
  */
 final class CapturePins {
-    private static final int NONE = -1;
+    static final int NONE = -1;
 
     private final ArrayDeque<Pin> pins = new ArrayDeque<>();
     private int generation;
@@ -30,9 +30,11 @@ final class CapturePins {
          */
         private final TreeMap<Integer, Long> kept = new TreeMap<>();
 
+        private final boolean isSlow;
         private volatile boolean released;
 
-        private Pin(int generation) {
+        private Pin(int generation, boolean isSlow) {
+            this.isSlow = isSlow;
             this.generation = generation;
         }
 
@@ -54,9 +56,14 @@ final class CapturePins {
         }
     }
 
-    /** Protects all current arrays until the pin is released. */
-    Pin pin() {
-        Pin pin = new Pin(generation);
+    /**
+     * Protects all current arrays until the pin is released.
+     *
+     * @param isSlow whether a client decides how long the pin lasts, as for a backup. The store does not compact the
+     *     pages of such a pin, because it would then keep both the old pages and their copies
+     */
+    Pin pin(boolean isSlow) {
+        Pin pin = new Pin(generation, isSlow);
         pins.addLast(pin);
         newestPinned = generation;
         generation++;
@@ -74,6 +81,15 @@ final class CapturePins {
      */
     boolean mayChange(int madeIn) {
         return madeIn > newestPinned || madeIn > findNewestPinned();
+    }
+
+    /** Returns the newest generation whose arrays a slow pin protects; {@link #NONE} if there is no such pin. */
+    int newestSlowlyPinned() {
+        int newest = NONE;
+        for (Pin pin : pins) {
+            newest = pin.isSlow && !pin.released ? pin.generation : newest;
+        }
+        return newest;
     }
 
     /** Called when the store drops an array. If a capture may still read the array, it counts as kept. */

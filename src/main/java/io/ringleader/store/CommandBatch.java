@@ -34,10 +34,10 @@ public final class CommandBatch {
     private static final byte EVICTING_VERSION = 2;
     /**
      * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
-     * limit for prepared transactions follows the size of the partition, see {@link PreparedLimit}. Earlier releases
-     * cannot read a batch with the value 1. So a leader stamps 1 only if all nodes have a release that knows it.
+     * limit for prepared transactions follows the size of the partition, see {@link PreparedLimit}. With 2, plain values
+     * get the mark {@link Item#NO_NAME}. A leader stamps a number only if all nodes have a release that knows it.
      */
-    public static final byte RULES = 1;
+    public static final byte RULES = 2;
     /** The largest id of a node. A node sends plain commands in a session whose number is the node's id. */
     public static final int MAX_SESSION_NODE = 65_535;
     /**

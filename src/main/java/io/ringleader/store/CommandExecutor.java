@@ -67,8 +67,8 @@ final class CommandExecutor {
             case Op.DELETE, Op.REMOVE -> ResultWriter.code(results, general.remove(c));
             case Op.INCR, Op.DECR, Op.ARITHMETIC -> general.arithmetic(c, results);
             case Op.TOUCH -> ResultWriter.code(results, touch(c));
-            case Op.FLUSH_ALL -> {
-                items.flushAll(c.exptime());
+            case Op.FLUSH_ALL, Op.FLUSH_CACHE -> {
+                items.flush(c.exptime(), c.op() == Op.FLUSH_CACHE ? c.prefixes() : null);
                 ResultWriter.code(results, Result.OK);
             }
             case Op.FETCH -> general.fetch(c, results);

@@ -60,7 +60,7 @@ public final class CommandReader extends ByteCursor {
             throw new MalformedBytesException("There is an " + Op.name(op) + " at offset " + position + ".");
         }
         keyLength = buffer[position + 1] & 0xff;
-        boolean isKeyless = op == Op.FLUSH_ALL || op == Op.RING || op == Op.DIGEST || Op.isOfTransaction(op);
+        boolean isKeyless = Op.isFlush(op) || op == Op.RING || op == Op.DIGEST || Op.isOfTransaction(op);
         boolean legal = isKeyless ? keyLength == 0 : keyLength >= 1 && keyLength <= CommandWriter.MAX_KEY_BYTES;
         if (!legal) {
             throw new MalformedBytesException("The command " + Op.name(op) + " at offset " + position
@@ -101,6 +101,11 @@ public final class CommandReader extends ByteCursor {
         switch (op) {
             case Op.GET, Op.DELETE, Op.LOOK -> {}
             case Op.GAT, Op.TOUCH, Op.FLUSH_ALL -> exptime = readExptime();
+            case Op.FLUSH_CACHE -> {
+                exptime = readExptime();
+                readValue();
+                prefixes();
+            }
             case Op.INCR -> delta = readLong();
             case Op.DECR -> {
                 options = Options.SUBTRACT;
@@ -204,6 +209,15 @@ public final class CommandReader extends ByteCursor {
 
     public int keyLength() {
         return keyLength;
+    }
+
+    /**
+     * Returns the prefixes of a {@link Op#FLUSH_CACHE}.
+     *
+     * @throws MalformedBytesException if they are not legal
+     */
+    CachePrefixes prefixes() {
+        return CachePrefixes.decode(buffer, valueOffset, valueLength);
     }
 
     public int clientFlags() {

@@ -13,6 +13,7 @@ package io.ringleader.store;
  * INCR, DECR               u64 delta
  * EVICT                    u64 cas
  * FLUSH_ALL (no key)       i64 exptime
+ * FLUSH_CACHE (no key)     i64 exptime, i32 length, {@link CachePrefixes#encode prefixes}
  * RING (no key)            i64 version, i32 valueLength, value
  * DIGEST (no key)          i64 index, i32 valueLength, value: i64 server, i64 hash, i32 format; see {@link StateDigest}
  * </pre>
@@ -131,6 +132,15 @@ public final class CommandWriter {
         w.putLong(digest.server());
         w.putLong(digest.value());
         w.putInt(digest.format());
+    }
+
+    /** Like {@link #flushAll}, for the items of these {@linkplain CachePrefixes#encode prefixes}. */
+    public static void flushCache(ByteWriter w, long exptime, byte[] prefixes) {
+        w.putByte(Op.FLUSH_CACHE);
+        w.putByte(0);
+        w.putLong(exptime);
+        w.putInt(prefixes.length);
+        w.putBytes(prefixes, 0, prefixes.length);
     }
 
     /** @param exptime when to remove all items; 0 or a negative number removes them immediately */

@@ -158,10 +158,10 @@ final class GeneralExecutor {
         made = joins ? made.joined(old, c, c.mode() == Op.APPEND) : made.valueOf(c);
         store(
                 c,
-                made.clientFlags(clientFlags)
+                items.asPlainValue(made.clientFlags(clientFlags)
                         .cas(nextCas(c))
                         .expiresAtMillis(expiresAtMillis)
-                        .marks(marks));
+                        .marks(marks)));
         if (!Op.isGeneral(c.op())) {
             ResultWriter.code(results, Result.STORED);
             return;
@@ -245,7 +245,8 @@ final class GeneralExecutor {
         ItemDraft kept = empty
                 ? shared.draft(c)
                 : shared.draft(c).valueOf(old).clientFlags(old.clientFlags()).hintsOf(old);
-        replace(old, kept.cas(cas).expiresAtMillis(expiresAtMillis).marks(stale ? Item.STALE : 0));
+        int marks = (stale ? Item.STALE : 0) | (empty ? 0 : old.marks() & Item.NO_NAME);
+        replace(old, kept.cas(cas).expiresAtMillis(expiresAtMillis).marks(marks));
         return Result.DELETED;
     }
 

@@ -37,7 +37,13 @@ public final class Item {
     /** Mark: a client has won the right to renew the value. */
     static final int TAKEN = 1 << 1;
 
-    static final int ALL_MARKS = STALE | TAKEN;
+    /**
+     * Mark: the value is that of a {@linkplain Part#ONCE transaction's name}, but a plain write has stored it. Names have
+     * no mark of their own, because releases before 0.5.0 stored them without a mark.
+     */
+    static final int NO_NAME = 1 << 2;
+
+    static final int ALL_MARKS = STALE | TAKEN | NO_NAME;
 
     static final int HEADER_BYTES = 32;
 
@@ -201,7 +207,12 @@ public final class Item {
         return left / MILLIS_PER_SECOND + (left % MILLIS_PER_SECOND == 0 ? 0 : 1);
     }
 
-    /** {@link #STALE} and {@link #TAKEN}. */
+    /** Returns whether the item may be the name of a transaction. */
+    boolean isName() {
+        return Part.isDone(this) && !has(NO_NAME);
+    }
+
+    /** {@link #STALE}, {@link #TAKEN} and {@link #NO_NAME}. */
     int marks() {
         return page[at + MARKS_AT];
     }

@@ -156,6 +156,22 @@ final class ItemDraft {
         return first.length + second.length + spaces;
     }
 
+    /** Returns whether the value is that of a transaction's name. */
+    boolean isDone() {
+        if (valueLength() != Part.DONE.length) {
+            return false;
+        }
+        byte[] value = new byte[Part.DONE.length];
+        first.copyTo(value, 0);
+        second.copyTo(value, first.length);
+        return Part.isDone(value, 0, value.length);
+    }
+
+    /** See {@link Item#isName}. */
+    boolean isName() {
+        return isDone() && (marks & Item.NO_NAME) == 0;
+    }
+
     /** Seconds until the item expires, rounded up and never negative; -1 if it never expires. */
     long ttlSeconds(long timeMillis) {
         return Item.ttlSeconds(expiresAtMillis, timeMillis);

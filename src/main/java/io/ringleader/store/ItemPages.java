@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Stores the items of a partition in large byte arrays, the pages. A page is filled from the front with cells, and each
@@ -16,6 +17,9 @@ import java.util.Arrays;
  * more than {@value #LARGE_BYTES} bytes gets its own page, and so does a new cell of more than
  * {@value #GROWING_BYTES} bytes if a client appends to its item. The last cell of a page can grow, see {@link #resize}.
  * The first pages are small, so that a partition with few items takes little memory.
+ *
+ * <p>New cells of {@link CachedItems} go to pages of their own, which have their own pins. So a backup of the durable items
+ * keeps no memory for the cached items that are evicted meanwhile. All other pages may have both kinds of items.
  *
  * <p>The address of a cell is a {@value #ADDRESS_BITS}-bit number and never 0. This class is not thread-safe.
  */
@@ -60,16 +64,28 @@ final class ItemPages {
     private static final int NO_PAGE = 0;
 
     private final CapturePins pins;
+    private final CapturePins cachedPins;
+    /** The pages that have only cached items. */
+    private final BitSet onlyCached = new BitSet();
+
     private byte[][] pages = new byte[4][];
     private int[] filledBytes = new int[4];
     private int[] liveBytes = new int[4];
+    /** By page: its generation in {@link #pins}, and in {@link #cachedPins}. Both count all captures, so they agree. */
     private int[] madeIn = new int[4];
+
     private int usedNumbers = 1;
     private int[] freeNumbers = new int[4];
     private int freeNumberCount;
+    /** The page that gets the next cell of a durable item. */
     private int filling = NO_PAGE;
+
+    private int fillingCached = NO_PAGE;
     /** Next address to look at in the page that is being compacted; 0 if no page is being compacted. */
     private long clearing;
+
+    /** Whether a slow capture has held up the compaction, and the compaction has not caught up yet. */
+    private boolean isBehind;
 
     private long allPageBytes;
     /** How much more heap the pages take than {@link #allPageBytes}, see {@link HeapRegions}. */
@@ -83,8 +99,9 @@ final class ItemPages {
      */
     private long allHoleBytes;
 
-    ItemPages(CapturePins pins) {
+    ItemPages(CapturePins pins, CapturePins cachedPins) {
         this.pins = pins;
+        this.cachedPins = cachedPins;
     }
 
     /** Length of a cell that holds this many bytes. */
@@ -110,12 +127,12 @@ final class ItemPages {
      * @param mayGrow whether the cell will probably grow, because a client appends to the item. Then a cell of more
      *     than {@value #GROWING_BYTES} bytes gets its own page, with free space behind the cell for {@link #resize}
      */
-    long allocate(int cellBytes, boolean mayGrow) {
+    long allocate(int cellBytes, boolean mayGrow, boolean isCached) {
         int page;
         if (mayGrow && cellBytes > GROWING_BYTES) {
-            page = add(HeapRegions.longestArray(cellBytes));
+            page = add(HeapRegions.longestArray(cellBytes), isCached);
         } else {
-            page = cellBytes > LARGE_BYTES ? add(cellBytes) : pageFor(cellBytes);
+            page = cellBytes > LARGE_BYTES ? add(cellBytes, isCached) : pageFor(cellBytes, isCached);
         }
         int at = filledBytes[page];
         filledBytes[page] += cellBytes;
@@ -132,13 +149,42 @@ final class ItemPages {
         liveBytes[page] -= cellBytes;
         allLiveBytes -= cellBytes;
         allHoleBytes += cellBytes;
-        if (liveBytes[page] == 0 && page != filling) {
+        if (liveBytes[page] == 0 && !isFilling(page)) {
             dropPage(page);
         }
-        if (allLiveBytes == 0 && filling != NO_PAGE) {
-            dropPage(filling);
-            filling = NO_PAGE;
+        if (allLiveBytes == 0) {
+            stopFilling(false);
+            stopFilling(true);
         }
+    }
+
+    private boolean isFilling(int page) {
+        return page == filling || page == fillingCached;
+    }
+
+    private void stopFilling(boolean isCached) {
+        int page = isCached ? fillingCached : filling;
+        fillingCached = isCached ? NO_PAGE : fillingCached;
+        filling = isCached ? filling : NO_PAGE;
+        if (page != NO_PAGE && liveBytes[page] == 0) {
+            dropPage(page);
+        }
+    }
+
+    /** Returns the pins that protect the page. */
+    private CapturePins pinsOf(int page) {
+        return onlyCached.get(page) ? cachedPins : pins;
+    }
+
+    /** Returns a copy of the numbers of the pages that have only cached items. */
+    BitSet cachedPages() {
+        return (BitSet) onlyCached.clone();
+    }
+
+    /** Called when other items are cached from now on, so that any page may have durable items. */
+    void forgetClasses() {
+        stopFilling(true);
+        onlyCached.clear();
     }
 
     /**
@@ -148,13 +194,13 @@ final class ItemPages {
      *
      * @return false if the new item needs another cell. Then nothing has changed
      */
-    boolean resize(long address, int cellBytes) {
+    boolean resize(long address, int cellBytes, boolean isCached) {
         int page = (int) (address >>> OFFSET_BITS);
         int at = offsetOf(address);
         int oldBytes = Item.cellBytes(pages[page], at);
         boolean mayGrow = at + oldBytes == filledBytes[page] && at + cellBytes <= pages[page].length;
         boolean fits = cellBytes == oldBytes || (cellBytes > oldBytes && mayGrow);
-        if (!fits || !pins.mayChange(madeIn[page])) {
+        if (!fits || (onlyCached.get(page) && !isCached) || !pinsOf(page).mayChange(madeIn[page])) {
             return false;
         }
         filledBytes[page] += cellBytes - oldBytes;
@@ -164,11 +210,11 @@ final class ItemPages {
     }
 
     /** Copies the cell to a new cell and returns the new address. The caller then frees the old cell. */
-    long copy(long address) {
+    long copy(long address, boolean isCached) {
         byte[] from = pageOf(address);
         int at = offsetOf(address);
         int cellBytes = Item.cellBytes(from, at);
-        long copy = allocate(cellBytes, false);
+        long copy = allocate(cellBytes, false, isCached);
         System.arraycopy(from, at, pageOf(copy), offsetOf(copy), cellBytes);
         return copy;
     }
@@ -177,6 +223,8 @@ final class ItemPages {
     long nextToMove() {
         if (clearing == 0 && allHoleBytes * HOLES_SHARE > allPageBytes) {
             clearing = victim();
+        } else if (clearing == 0) {
+            isBehind = false;
         }
         if (clearing != 0) {
             clearing = nextLive(clearing);
@@ -188,13 +236,19 @@ final class ItemPages {
     private long victim() {
         int victim = NO_PAGE;
         int most = 0;
+        int pinned = pins.newestSlowlyPinned();
+        int pinnedCached = cachedPins.newestSlowlyPinned();
         for (int page = 1; page < usedNumbers; page++) {
-            if (pages[page] != null && page != filling && filledBytes[page] - liveBytes[page] > most) {
+            if (pages[page] != null
+                    && filledBytes[page] - liveBytes[page] > most
+                    && !isFilling(page)
+                    && madeIn[page] > (onlyCached.get(page) ? pinnedCached : pinned)) {
                 victim = page;
                 most = filledBytes[page] - liveBytes[page];
             }
         }
         boolean worthwhile = victim != NO_PAGE && (long) most * WORTHWHILE_SHARE >= pages[victim].length;
+        isBehind = pinned != CapturePins.NONE || (isBehind && worthwhile);
         return worthwhile ? (long) victim << OFFSET_BITS : 0;
     }
 
@@ -231,28 +285,47 @@ final class ItemPages {
      * whole MiB.
      */
     long mostBytes() {
-        long withHoles = (allPageBytes - allHoleBytes) / (HOLES_SHARE - 1) * HOLES_SHARE;
-        return Math.max(allPageBytes, withHoles) + allRoundingBytes;
+        return Math.max(allPageBytes, bytesWithUsualHoles()) - surplusBytes() + allRoundingBytes;
+    }
+
+    private long bytesWithUsualHoles() {
+        return (allPageBytes - allHoleBytes) / (HOLES_SHARE - 1) * HOLES_SHARE;
+    }
+
+    /** Returns the memory of the holes that {@link #mostBytes} does not include. They pile up during slow captures. */
+    long surplusBytes() {
+        return isBehind ? Math.max(0, allPageBytes - bytesWithUsualHoles()) : 0;
     }
 
     private static long roundingBytes(byte[] page) {
         return HeapRegions.arrayBytes(page.length) - page.length;
     }
 
-    private int pageFor(int cellBytes) {
-        if (filling != NO_PAGE && pages[filling].length - filledBytes[filling] >= cellBytes) {
-            return filling;
+    private int pageFor(int cellBytes, boolean isCached) {
+        int page = isCached ? fillingCached : filling;
+        if (page != NO_PAGE && pages[page].length - filledBytes[page] >= cellBytes) {
+            return page;
         }
-        int full = filling;
-        long wanted = Math.max(allPageBytes, (long) cellBytes * UNIT_BYTES) / UNIT_BYTES & -UNIT_BYTES;
-        filling = add(wanted > MAX_SMALL_PAGE_BYTES ? PAGE_BYTES : (int) Math.max(MIN_PAGE_BYTES, wanted));
-        if (full != NO_PAGE && liveBytes[full] == 0) {
-            dropPage(full);
-        }
-        return filling;
+        long wanted = Math.max(classBytes(isCached), (long) cellBytes * UNIT_BYTES) / UNIT_BYTES & -UNIT_BYTES;
+        page = add(
+                wanted >= PAGE_BYTES
+                        ? PAGE_BYTES
+                        : (int) Math.min(MAX_SMALL_PAGE_BYTES, Math.max(MIN_PAGE_BYTES, wanted)),
+                isCached);
+        stopFilling(isCached);
+        fillingCached = isCached ? page : fillingCached;
+        filling = isCached ? filling : page;
+        return page;
     }
 
-    private int add(int pageBytes) {
+    /** Returns the memory of the pages that have only cached items, or of all other pages. */
+    private long classBytes(boolean isCached) {
+        long cachedBytes =
+                onlyCached.stream().mapToLong(page -> pages[page].length).sum();
+        return isCached ? cachedBytes : allPageBytes - cachedBytes;
+    }
+
+    private int add(int pageBytes, boolean isCached) {
         int page = freeNumberCount > 0 ? freeNumbers[--freeNumberCount] : usedNumbers++;
         if (page == MAX_PAGES) {
             throw new IllegalStateException("A partition has at most " + MAX_PAGES + " pages of items.");
@@ -266,6 +339,7 @@ final class ItemPages {
         pages[page] = new byte[pageBytes];
         filledBytes[page] = 0;
         madeIn[page] = pins.generation();
+        onlyCached.set(page, isCached);
         allPageBytes += pageBytes;
         allRoundingBytes += roundingBytes(pages[page]);
         return page;
@@ -275,18 +349,19 @@ final class ItemPages {
     void dropAll() {
         for (int page = 1; page < usedNumbers; page++) {
             if (pages[page] != null) {
-                pins.drop(madeIn[page], HeapRegions.arrayBytes(pages[page].length));
+                pinsOf(page).drop(madeIn[page], HeapRegions.arrayBytes(pages[page].length));
             }
         }
     }
 
     /** Drops a page without live cells. */
     private void dropPage(int page) {
-        pins.drop(madeIn[page], HeapRegions.arrayBytes(pages[page].length));
+        pinsOf(page).drop(madeIn[page], HeapRegions.arrayBytes(pages[page].length));
         allPageBytes -= pages[page].length;
         allRoundingBytes -= roundingBytes(pages[page]);
         allHoleBytes -= filledBytes[page];
         pages[page] = null;
+        onlyCached.clear(page);
         if (clearing >>> OFFSET_BITS == page) {
             clearing = 0;
         }

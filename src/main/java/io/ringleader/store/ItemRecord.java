@@ -10,11 +10,19 @@ import java.nio.ByteBuffer;
  * @param flags the client's flags
  * @param expiresAtMillis Unix time, or {@link #NEVER}
  * @param stale whether the value is out of date and should be renewed
+ * @param isName whether the item may be the name of a transaction, see {@link Item#isName}
  */
-public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean stale, byte[] value) {
+public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean stale, byte[] value, boolean isName) {
     public static final long NEVER = Item.NEVER;
 
     private static final int HEADER_BYTES = 19;
+    private static final int STALE = 1;
+    private static final int NO_NAME = 2;
+
+    /** Creates an item that is no name of a transaction. */
+    public ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean stale, byte[] value) {
+        this(key, flags, expiresAtMillis, stale, value, false);
+    }
 
     /**
      * Appends the item.
@@ -26,7 +34,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         out.putByte(item.keyLength());
         out.putInt(item.clientFlags());
         out.putLong(item.expiresAtUnixMillis(aheadMillis));
-        out.putByte(item.has(Item.STALE) ? 1 : 0);
+        out.putByte((item.has(Item.STALE) ? STALE : 0) | (item.has(Item.NO_NAME) ? NO_NAME : 0));
         out.putInt(item.valueLength());
         out.putBytes(item.data(), item.keyOffset(), item.keyLength());
         out.putBytes(item.data(), item.valueOffset(), item.valueLength());
@@ -40,7 +48,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         int keyLength = in.getShort() & 0xffff;
         int flags = in.getInt();
         long expiresAtMillis = in.getLong();
-        boolean stale = in.get() != 0;
+        int marks = in.get();
         int valueLength = in.getInt();
         if (valueLength < 0 || in.remaining() < (long) keyLength + valueLength) {
             throw new MalformedBytesException("An item announces " + keyLength + " + " + valueLength
@@ -49,6 +57,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         byte[] key = new byte[keyLength];
         byte[] value = new byte[valueLength];
         in.get(key).get(value);
-        return new ItemRecord(key, flags, expiresAtMillis, stale, value);
+        boolean isName = marks == 0 && flags == 0 && Part.isDone(value, 0, valueLength);
+        return new ItemRecord(key, flags, expiresAtMillis, (marks & STALE) != 0, value, isName);
     }
 }

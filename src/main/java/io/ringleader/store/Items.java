@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.mark.Marks;
+import java.util.BitSet;
 
 /**
  * Contains the items of a partition, and data that must match them: their total size, the order in which they expire,
@@ -37,7 +38,14 @@ final class Items {
      */
     private static final int MOVED_PER_FREED = 8;
 
+    /** An entry looks at about this many items for a {@link CacheFlush}, which takes well below a millisecond. */
+    private static final int SWEPT_PER_ENTRY = 512;
+
+    /** Protects the hash table, and the pages that may have durable items. */
     private final CapturePins pins = new CapturePins();
+    /** Protects the pages that have only cached items. A backup may release these pages early. */
+    private final CapturePins cachedPins = new CapturePins();
+
     final CachedItems cached = new CachedItems(this);
 
     private ItemPages pages;
@@ -65,7 +73,15 @@ final class Items {
     private final int shards;
     private long lastCas;
     private long flushAtMillis;
-    /** How often a {@code flush_all} has taken effect since this object was created. */
+    /** The prefixes if the planned flush removes only cached items; otherwise null. */
+    private CachePrefixes plannedPrefixes;
+    /** Null unless flushed items are left. */
+    private CacheFlush cacheFlush;
+    /** Whether the state has ever had anything that snapshots of version 5 cannot hold. */
+    private boolean hasCacheState;
+    /** See {@link CommandBatch#RULES}. */
+    private byte rules;
+    /** How often a flush has removed all items since this object was created. */
     private long flushes;
     /** Number of expired items that were removed since the last call of {@link #takeExpired}. */
     private long expired;
@@ -106,15 +122,14 @@ final class Items {
     }
 
     /**
-     * Moves the partition's time forward, never back. If a planned flush is due by then, removes all items and returns
+     * Moves the partition's time forward, never back. If a planned flush is due by then, executes it and returns
      * true.
      */
     boolean advanceTo(long newTimeMillis) {
         timeMillis = Math.max(timeMillis, newTimeMillis);
         boolean flushed = flushAtMillis != NO_FLUSH && flushAtMillis <= timeMillis;
         if (flushed) {
-            flushes++;
-            clear();
+            flush(0, plannedPrefixes);
         }
         return flushed;
     }
@@ -175,7 +190,7 @@ final class Items {
             if (growth <= 0 || usedBytes + reservedBytes + growth <= limitBytes) {
                 return true;
             }
-            if (purged == MAX_PURGED_PER_REFUSAL || !purgeFirst()) {
+            if (purged == MAX_PURGED_PER_REFUSAL || !(purgeFirst() || sweep())) {
                 onNoRoom(growth);
                 return false;
             }
@@ -190,7 +205,7 @@ final class Items {
     boolean hasRoomFor(long growthBytes, long limitBytes) {
         int purged = 0;
         while (!isRoomFor(growthBytes, limitBytes)) {
-            if (purged++ == MAX_PURGED_PER_REFUSAL || !purgeFirst()) {
+            if (purged++ == MAX_PURGED_PER_REFUSAL || !(purgeFirst() || sweep())) {
                 onNoRoom(growthBytes);
                 return false;
             }
@@ -198,9 +213,19 @@ final class Items {
         return true;
     }
 
-    /** Called before the first command of a batch, with its {@link CommandBatch#mostFreeBytes}. */
-    void expectFree(long bytes) {
-        mostFreeBytes = bytes;
+    /** Called before the first command of a batch, with its {@link CommandBatch#mostFreeBytes} and its rules. */
+    void begin(long newMostFreeBytes, byte newRules) {
+        mostFreeBytes = newMostFreeBytes;
+        rules = newRules;
+    }
+
+    /** Marks the draft if it could be taken for the name of a transaction, see {@link Item#NO_NAME}. */
+    ItemDraft asPlainValue(ItemDraft draft) {
+        if (rules >= 2 && draft.isDone()) {
+            hasCacheState = true;
+            draft.marks |= Item.NO_NAME;
+        }
+        return draft;
     }
 
     /** Reserved memory is no reason for a refusal, because it may soon be free or belong to cached items. */
@@ -231,6 +256,9 @@ final class Items {
      */
     long put(ItemDraft draft) {
         long hash = draft.hash();
+        if (cacheFlush != null && cacheFlush.prefixes().matches(draft.key(), draft.keyOffset(), draft.keyLength)) {
+            sweep(ItemTable.shardOf(hash, shards));
+        }
         long old = table.find(draft.key(), draft.keyOffset(), draft.keyLength, hash);
         boolean keepsExpiry = old != 0 && keepsExpiry(itemAt(old), draft);
         if (old != 0) {
@@ -238,11 +266,12 @@ final class Items {
         }
         draft.isExpiryPending = defersNewExpiries && !keepsExpiry && draft.expiresAtMillis != Item.NEVER;
         int cellBytes = draft.cellBytes();
-        boolean inPlace = old != 0 && pages.resize(old, cellBytes);
-        long address = inPlace ? old : pages.allocate(cellBytes, draft.isExtended());
+        boolean isCached = cached.contains(draft);
+        boolean inPlace = old != 0 && pages.resize(old, cellBytes, isCached);
+        long address = inPlace ? old : pages.allocate(cellBytes, draft.isExtended(), isCached);
         draft.writeTo(pages.pageOf(address), ItemPages.offsetOf(address));
         usedBytes += Item.sizeBytes(draft.keyLength, draft.valueLength());
-        if (cached.isOn()) {
+        if (isCached) {
             cached.onChange(itemAt(address), 1);
         }
         if (keepsExpiry && !inPlace) {
@@ -290,7 +319,7 @@ final class Items {
         long left = freedBytes * MOVED_PER_FREED + Marks.size("bytes of items that an entry moves", 64, MOVED_BYTES);
         freedBytes = 0;
         for (long from = pages.nextToMove(); from != 0 && left > 0; from = pages.nextToMove()) {
-            Item moved = itemAt(pages.copy(from));
+            Item moved = itemAt(pages.copy(from, cached.contains(itemAt(from))));
             table.replace(moved.hash(), from, moved.address());
             if (isIndexed(moved)) {
                 expiring.replace(from, moved);
@@ -298,6 +327,25 @@ final class Items {
             pages.free(from);
             left -= moved.sizeBytes();
         }
+    }
+
+    long surplusBytes() {
+        return pages.surplusBytes();
+    }
+
+    /** See {@link PartitionStore#catchUpCompaction}. */
+    boolean catchUpCompaction() {
+        if (pages.surplusBytes() == 0 || pages.nextToMove() == 0) {
+            return false;
+        }
+        freedBytes += MOVED_BYTES;
+        compact();
+        return true;
+    }
+
+    /** Called when other items are cached from now on. */
+    void onOtherPrefixes() {
+        pages.forgetClasses();
     }
 
     /** Removes the item with this key, if there is one, even if it has expired already. */
@@ -314,15 +362,79 @@ final class Items {
         pages.free(item.address());
     }
 
-    /** Removes all items, now or at a later time. Replaces a flush that is still pending. */
-    void flushAll(long exptime) {
+    /**
+     * Removes items, now or at a later time. Replaces a flush that is still planned.
+     *
+     * @param prefixes null to remove all items
+     */
+    void flush(long exptime, CachePrefixes prefixes) {
         long atMillis = exptime <= 0 ? timeMillis : expiryOf(exptime);
-        if (atMillis <= timeMillis) {
+        boolean isLater = atMillis > timeMillis;
+        flushAtMillis = isLater ? atMillis : NO_FLUSH;
+        plannedPrefixes = isLater ? prefixes : null;
+        hasCacheState |= prefixes != null;
+        if (!isLater && prefixes == null) {
             flushes++;
             clear();
-        } else {
-            flushAtMillis = atMillis;
+        } else if (!isLater) {
+            // There is room for only one flush. The prefixes change very rarely, so this loop seldom has work.
+            while (cacheFlush != null && !cacheFlush.prefixes().equals(prefixes)) {
+                sweep();
+            }
+            cacheFlush = CacheFlush.of(prefixes);
+            sweep();
         }
+    }
+
+    /** Removes some of the items that a {@link CacheFlush} hides. Returns false if there are none. */
+    boolean sweep() {
+        if (cacheFlush == null) {
+            return false;
+        }
+        int left = Marks.size("items that an entry sweeps", 1, SWEPT_PER_ENTRY);
+        for (int shard = 0; left > 0 && cacheFlush != null; ) {
+            shard = cacheFlush.unswept().nextSetBit(shard);
+            left -= sweep(shard);
+        }
+        return true;
+    }
+
+    /** Removes the flushed items of the shard. Returns at how many items it has looked. */
+    private int sweep(int shard) {
+        if (!cacheFlush.unswept().get(shard)) {
+            return 0;
+        }
+        int found = 0;
+        for (long slot : table.slotsOf(shard).clone()) {
+            found += slot == 0 ? 0 : 1;
+            if (slot != 0 && cacheFlush.prefixes().covers(itemAt(ItemTable.addressIn(slot)))) {
+                remove(itemAt(ItemTable.addressIn(slot)));
+            }
+        }
+        cacheFlush.unswept().clear(shard);
+        cacheFlush = cacheFlush.unswept().isEmpty() ? null : cacheFlush;
+        return found;
+    }
+
+    /** Returns about how many more entries it takes to remove all flushed items. */
+    long entriesToSweep() {
+        return cacheFlush == null ? 0 : 1 + count() * cacheFlush.unswept().cardinality() / shards / SWEPT_PER_ENTRY;
+    }
+
+    CachePrefixes plannedPrefixes() {
+        return plannedPrefixes;
+    }
+
+    /** Returns a copy for a snapshot; null if a snapshot of version 5 can hold the whole state. */
+    CacheState cacheState() {
+        return hasCacheState ? new CacheState(plannedPrefixes, cacheFlush == null ? null : cacheFlush.copy()) : null;
+    }
+
+    /** Called when all items of a snapshot were {@linkplain #put put}. */
+    void restore(CacheState state) {
+        hasCacheState = true;
+        plannedPrefixes = state.planned();
+        cacheFlush = state.flush();
     }
 
     /**
@@ -379,12 +491,12 @@ final class Items {
      * reads. For example, a backup that hangs can keep all items as they were when it began.
      */
     long heapBytes() {
-        return pages.mostBytes() + table.bytes() + expiring.bytes() + pins.keptBytes();
+        return pages.mostBytes() + table.bytes() + expiring.bytes() + keptBytes();
     }
 
     /** The part of {@link #heapBytes} that belongs to old versions of items, which only captures still read. */
     long keptBytes() {
-        return pins.keptBytes();
+        return pins.keptBytes() + cachedPins.keptBytes() + pages.surplusBytes();
     }
 
     long usedBytes() {
@@ -422,8 +534,18 @@ final class Items {
      * Protects the arrays that {@link #shareTable} and {@link #sharePages} have returned: the store does not change the
      * items in them until the pin is released.
      */
-    CapturePins.Pin pin() {
-        return pins.pin();
+    CapturePins.Pin pin(boolean isSlow) {
+        return pins.pin(isSlow);
+    }
+
+    /** Like {@link #pin}, for the {@link #cachedPages}. */
+    CapturePins.Pin pinCached(boolean isSlow) {
+        return cachedPins.pin(isSlow);
+    }
+
+    /** Returns the numbers of the pages that have only cached items. */
+    BitSet cachedPages() {
+        return pages.cachedPages();
     }
 
     /**
@@ -434,10 +556,14 @@ final class Items {
         return pages.pageBytes();
     }
 
-    /** The item with this key, even if it has expired already; null if there is none. */
+    /** The item with this key, even if it has expired already; null if there is none, or if it was flushed. */
     Item find(byte[] key, int offset, int length) {
         long address = table.find(key, offset, length, Hash64.hash(key, offset, length));
-        return address == 0 ? null : itemAt(address);
+        return address == 0 || isFlushed(address) ? null : itemAt(address);
+    }
+
+    boolean isFlushed(long address) {
+        return cacheFlush != null && cacheFlush.hides(itemAt(address));
     }
 
     /** An item whose key has this hash, even if it has expired already; null if there is none. */
@@ -494,11 +620,11 @@ final class Items {
             pages.dropAll();
             table.dropAll();
         }
-        pages = new ItemPages(pins);
+        pages = new ItemPages(pins, cachedPins);
         table = new ItemTable(pages, pins, shards);
         expiring = new ExpiryIndex(pages);
         usedBytes = 0;
         cached.onCleared();
-        flushAtMillis = NO_FLUSH;
+        cacheFlush = null;
     }
 }

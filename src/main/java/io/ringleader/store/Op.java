@@ -76,11 +76,14 @@ public final class Op {
      */
     static final byte LIMIT = 31;
 
+    /** Like {@link #FLUSH_ALL}, but removes only the items that its {@link CachePrefixes} cover, see {@link CacheFlush}. */
+    public static final byte FLUSH_CACHE = 32;
+
     /** The names of the operations, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("GET GAT SET ADD REPLACE CAS APPEND PREPEND DELETE INCR DECR TOUCH FLUSH_ALL FETCH STORE REMOVE "
                             + "ARITHMETIC RING PREPARE COMMIT ABORT WITHDRAW SETTLE FORGET LOOK HOLD DIGEST RAISE_CAS RUN "
-                            + "EVICT")
+                            + "EVICT LIMIT FLUSH_CACHE")
                     .split(" ");
 
     private Op() {}
@@ -90,8 +93,12 @@ public final class Op {
         return op >= FETCH && op <= ARITHMETIC;
     }
 
+    static boolean isFlush(byte op) {
+        return op == FLUSH_ALL || op == FLUSH_CACHE;
+    }
+
     public static boolean isKnown(byte op) {
-        return op >= GET && op <= EVICT;
+        return op >= GET && op <= FLUSH_CACHE && op != LIMIT;
     }
 
     /**

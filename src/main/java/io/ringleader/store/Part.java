@@ -43,7 +43,7 @@ public final class Part {
 
     static final int CONDITIONS = ABSENT | NEEDS_ITEM;
 
-    private static final byte[] DONE = {'d', 'o', 'n', 'e'};
+    static final byte[] DONE = {'d', 'o', 'n', 'e'};
 
     private byte[] key;
     private int keyOffset;
@@ -184,9 +184,11 @@ public final class Part {
     }
 
     static boolean isDone(Item item) {
-        int from = item.valueOffset();
-        return item.valueLength() == DONE.length
-                && Arrays.equals(item.data(), from, from + DONE.length, DONE, 0, DONE.length);
+        return isDone(item.data(), item.valueOffset(), item.valueLength());
+    }
+
+    static boolean isDone(byte[] value, int from, int length) {
+        return length == DONE.length && Arrays.equals(value, from, from + DONE.length, DONE, 0, DONE.length);
     }
 
     /**

@@ -46,8 +46,9 @@ public final class SnapshotEncoder {
 
     private void writeHeader(SnapshotSink sink) throws IOException {
         chunk.putLong(StoreSnapshot.MAGIC);
-        chunk.putByte(StoreSnapshot.VERSION >> 8);
-        chunk.putByte(StoreSnapshot.VERSION);
+        short version = capture.cacheState == null ? StoreSnapshot.VERSION : StoreSnapshot.CACHE_VERSION;
+        chunk.putByte(version >> 8);
+        chunk.putByte(version);
         chunk.putInt(capture.partition);
         chunk.putLong(capture.appliedIndex);
         chunk.putLong(capture.timeMillis);
@@ -67,6 +68,10 @@ public final class SnapshotEncoder {
         }
         chunk.putInt(capture.transactions.length);
         put(capture.transactions, 0, capture.transactions.length, sink);
+        if (capture.cacheState != null) {
+            byte[] state = capture.cacheState.encode();
+            put(state, 0, state.length, sink);
+        }
     }
 
     private void writeShard(long[] shard, SnapshotSink sink) throws IOException {

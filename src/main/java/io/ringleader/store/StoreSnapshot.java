@@ -8,13 +8,14 @@ import java.util.List;
  * The format of a partition's snapshot, big-endian:
  *
  * <pre>
- * u64  magic "RINGSTOR"        u16  version (5)
+ * u64  magic "RINGSTOR"        u16  version (5 or 6)
  * i32  partition               i64  applied index
  * i64  time, ms                i64  last cas id            i64  pending flush, ms; 0 = none
  * i32  number of sessions      i64  number of items
  * i64  version of the ring record, 0 = none    i32 its length | record
  * sessions, sorted by node id:  i32 node | i64 incarnation | i64 sequence | i32 length of results | results
  * i32  length of transactions | transactions, see {@link Transactions}; empty if there are none
+ * only in version 6: {@link CacheState}
  * items, sorted by the upper 12 bits of the key's 64-bit hash, then by the lower 24 bits, then by the key as
  * unsigned bytes:
  *   u8 keyLength | u32 clientFlags | u64 cas | i64 expiresAtMillis (0 = never) | u8 marks
@@ -27,6 +28,9 @@ import java.util.List;
 public final class StoreSnapshot {
     static final long MAGIC = 0x52494E4753544F52L;
     static final short VERSION = 5;
+
+    /** A partition writes this version once it has flushed its cache, or has marked a value as {@link Item#NO_NAME}. */
+    static final short CACHE_VERSION = 6;
 
     static final int CHUNK_BYTES = 64 << 10;
 
@@ -65,9 +69,9 @@ public final class StoreSnapshot {
                     + Long.toHexString(magic) + " instead of " + Long.toHexString(MAGIC) + ".");
         }
         int version = ((header[8] & 0xff) << 8) | (header[9] & 0xff);
-        if (version != VERSION) {
+        if (version != VERSION && version != CACHE_VERSION) {
             throw new MalformedBytesException("The snapshot of a partition has format version " + version
-                    + "; this release reads version " + VERSION + ".");
+                    + "; this release reads versions " + VERSION + " and " + CACHE_VERSION + ".");
         }
         int actualPartition = ByteWriter.getInt(header, 10);
         if (actualPartition != partition) {
@@ -88,9 +92,13 @@ public final class StoreSnapshot {
         int transactionBytes =
                 (int) in.notNegative("length of transactions", ByteWriter.getInt(in.read(4, "transactions"), 0));
         byte[] transactions = in.read(transactionBytes, "transactions");
+        CacheState cacheState = version == CACHE_VERSION ? CacheState.read(in) : null;
         Items items = new Items(partition, partitions, timeMillis, lastCas, flushAtMillis);
         readItems(in, itemCount, items, growth);
         in.requireEnd();
+        if (cacheState != null) {
+            items.restore(cacheState);
+        }
         PartitionStore store = new PartitionStore(partition, appliedIndex, items, ring);
         store.restoreSessions(sessions);
         store.restoreTransactions(transactions);

@@ -524,37 +524,43 @@ final class Transactions {
             items.removeKey(part.buffer(), part.keyOffset, part.keyLength);
             return;
         }
-        items.put(draft.begin(part.buffer(), part.keyOffset, part.keyLength, items.timeMillis())
+        draft.begin(part.buffer(), part.keyOffset, part.keyLength, items.timeMillis())
                 .value(part.buffer(), part.valueOffset(), part.valueLength())
                 .clientFlags(part.clientFlags)
                 .cas(cas)
                 .expiresAtMillis(expiresAtMillis)
-                .marks(part.marks));
+                .marks(part.marks);
+        boolean isNewValue = part.newCas == 0 && !part.has(Part.ONCE);
+        items.put(isNewValue ? items.asPlainValue(draft) : draft);
     }
 
     /**
-     * Called when a planned flush has removed all items. The flush also removes the items that prepared transactions
+     * Called when a planned flush has removed its items. The flush also removes the items that prepared transactions
      * are about to store: when such a transaction commits, it deletes the key instead. For a run, the flush removes the
      * saved old versions, so that an abort does not restore them. The key stays locked until the transaction ends. So
      * until then, no client sees that the old item is gone.
+     *
+     * @param cached the prefixes if the flush has removed only cached items; otherwise null
      */
-    void flush() {
+    void flush(CachePrefixes cached) {
         for (TransactionRecord record : records.all()) {
             if (record.state == State.PREPARED) {
                 prepared.add(-record.parts.length);
-                items.reserve(-record.reservedBytes);
-                record.reservedBytes = 0;
-                record.parts = withoutItems(record.parts);
+                if (cached == null) {
+                    items.reserve(-record.reservedBytes);
+                    record.reservedBytes = 0;
+                }
+                record.parts = withoutItems(record.parts, cached);
                 prepared.add(record.parts.length);
             }
         }
     }
 
-    private byte[] withoutItems(byte[] prepared) {
+    private byte[] withoutItems(byte[] prepared, CachePrefixes cached) {
         ByteWriter out = new ByteWriter();
         parts.reset(prepared, 0, prepared.length);
         for (int from = 0; parts.next(); from = parts.position()) {
-            if (parts.has(Part.STORE)) {
+            if (parts.has(Part.STORE) && (cached == null || isCached(parts, cached))) {
                 new Part()
                         .begin(prepared, parts.keyOffset, parts.keyLength)
                         .remove()
@@ -564,6 +570,13 @@ final class Transactions {
             }
         }
         return out.toByteArray();
+    }
+
+    private static boolean isCached(PartReader part, CachePrefixes cached) {
+        boolean isCopyOfName = part.newCas != 0
+                && (part.marks & Item.NO_NAME) == 0
+                && Part.isDone(part.buffer(), part.valueOffset(), part.valueLength());
+        return cached.matches(part.buffer(), part.keyOffset, part.keyLength) && !part.has(Part.ONCE) && !isCopyOfName;
     }
 
     // ---- locks

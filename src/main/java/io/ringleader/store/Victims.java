@@ -13,6 +13,9 @@ import java.util.function.IntToLongFunction;
  * Chooses the items that a leader evicts. It takes a sample of the {@link CachedItems} of several partitions, and
  * chooses the {@linkplain Item#coldness coldest} items of the sample. Each sample continues where the last one ended,
  * so all items have their turn. Unlike a list in the order of use, this costs no memory for each item.
+ *
+ * <p>Coldness is weighted by the square root of the size, so a page of 30 KB goes six times as early as a session of 700
+ * bytes. A weight of the size itself would gain a few more hits, but would evict popular large pages.
  */
 public final class Victims {
     /** A sample is this many times as large as its victims. */
@@ -28,9 +31,9 @@ public final class Victims {
 
     /** A replica that has loaded a snapshot knows no accesses. Then the items that were written first go first. */
     private static final Comparator<Candidate> COLDEST_FIRST =
-            Comparator.comparingLong((Candidate each) -> -each.coldness).thenComparingLong(each -> each.item.cas());
+            Comparator.comparingDouble((Candidate each) -> -each.coldness).thenComparingLong(each -> each.item.cas());
 
-    private record Candidate(int partition, Item item, long coldness) {}
+    private record Candidate(int partition, Item item, double coldness) {}
 
     /** The victims in one partition. */
     public static final class Eviction {
@@ -107,8 +110,9 @@ public final class Victims {
     private Consumer<Item> taker(PartitionStore store, long nowMillis) {
         boolean hasLocks = store.lockedKeys() > 0;
         return item -> {
-            if (!hasLocks || !store.isInTheWay(item.hash())) {
-                sample.add(new Candidate(store.partition(), item, item.coldness(nowMillis)));
+            if ((!hasLocks || !store.isInTheWay(item.hash())) && !store.cached().isFlushed(item)) {
+                sample.add(
+                        new Candidate(store.partition(), item, item.coldness(nowMillis) * Math.sqrt(item.sizeBytes())));
                 sampleBytes += item.sizeBytes();
             }
         };

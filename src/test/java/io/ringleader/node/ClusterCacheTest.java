@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests clusters with {@code cache.prefixes}, whose memory has room for about 100 pages. */
 class ClusterCacheTest {
@@ -261,7 +263,72 @@ class ClusterCacheTest {
         }
     }
 
+    // ---- flush_all
+
+    private void startFlushingOnlyCaches() {
+        cluster = OneThreadCluster.running(5, options -> {
+            options.cachePrefixes = List.of("app:");
+            options.keptPrefixes = List.of("app:session:");
+            options.flushesOnlyCaches = true;
+        });
+        cluster.runMillis(2_000);
+        store(1, 20, "app:page:");
+        store(1, 20, "app:session:");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flush_all", "flush_all 1", "binary"})
+    void flushAllRemovesOnlyPagesIfTheFileSaysSo(String command) {
+        startFlushingOnlyCaches();
+
+        if (command.equals("binary")) {
+            cluster.askBinary(2, request(0x08));
+        } else {
+            assertThat(cluster.client(2).ask(command)).isEqualTo("OK");
+            cluster.runMillis(command.endsWith("1") ? 1_000 : 0);
+        }
+
+        assertThat(present(3, 20, "app:page:")).isZero();
+        assertThat(present(3, 20, "app:session:")).isEqualTo(20);
+    }
+
+    @Test
+    void anOperatorCanStillEmptyTheCluster() {
+        startFlushingOnlyCaches();
+
+        assertThat(cluster.client(2).ask("backup flush")).isEqualTo("OK");
+
+        assertThat(present(3, 20, "app:session:")).isZero();
+    }
+
+    @Test
+    void flushAllIsRefusedIfTheNodesHaveNoCacheInCommon() {
+        startFlushingOnlyCaches();
+        restartWith(3, "other:");
+
+        assertThat(cluster.client(2).ask("flush_all")).startsWith("SERVER_ERROR not applied: flush_all removes only");
+        assertThat(present(1, 20, "app:session:")).isEqualTo(20);
+    }
+
     // ---- agreement
+
+    @Test
+    void aPrefixStaysKeptWhileTheOnlyNodeThatKeepsItIsDown() {
+        start(3, "app:");
+        cluster.kill(3);
+        cluster.configure(3, cluster.file(cluster.ring(), options -> options.keptPrefixes = List.of("app:s")));
+        cluster.start(3);
+        cluster.runMillis(2_000);
+        cluster.nodes().forEach(cluster::crash);
+        cluster.start(1);
+        cluster.start(2);
+        cluster.awaitLeaders();
+
+        store(1, 20, "app:session:");
+        store(1, 300, "app:page:");
+
+        assertThat(present(2, 20, "app:session:")).isEqualTo(20);
+    }
 
     @Test
     void oneWrongFileEvictsNothing() {

@@ -10,6 +10,7 @@ import io.ringleader.store.StoreCounters.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +93,86 @@ class EvictionTest {
     }
 
     @Test
+    void aPlainItemWithTheValueOfANameIsEvicted() {
+        here.plain(
+                Command.set("page:set", "done"), Command.set("page:joined", "do"), Command.append("page:joined", "ne"));
+        here.alone(1, set("page:transaction", "done"));
+        here.plain(Command.touch("page:set", 100));
+        here.restored().store.cached().use(PAGES, uses::add);
+
+        apply(choose(ALL));
+
+        assertThat(here.listed()).isEmpty();
+    }
+
+    @Test
+    void aNameThatAnEarlierReleaseHasStoredIsNotEvicted() {
+        here.rules(1).alone(1, part("page:name").once(0), set("k", "1"));
+        here.rules(2).plain(Command.touch("page:name", 100));
+
+        apply(choose(ALL));
+
+        assertThat(here.read("page:name")).containsExactly("done");
+    }
+
+    @Test
+    void aKeptPrefixWinsInsideACachedPrefix() {
+        here.store.cached().use(new CachePrefixes(List.of("app:"), List.of("app:session:")), uses::add);
+        here.plain(Command.set("app:page", "v"), Command.set("app:session:1", "v"));
+
+        apply(choose(ALL));
+
+        assertThat(here.listed()).containsExactly("app:session:1=v");
+    }
+
+    @Test
+    void aPrefixIsKeptIfAnyFileKeepsIt() {
+        CachePrefixes keeps = new CachePrefixes(List.of("app:"), List.of("app:session:"));
+
+        assertThat(new CachePrefixes(List.of("app:")).commonWith(keeps)).isEqualTo(keeps);
+    }
+
+    @Test
+    void aLargePageGoesBeforeASmallItemThatWasIdleForLonger() {
+        here.plain(Command.set("page:small", "v"));
+        here.advanceMillis(1_000).plain(Command.set("page:large", LARGE));
+        here.advanceMillis(1_000);
+
+        apply(choose(1));
+
+        assertThat(here.listed()).containsExactly("page:small=v");
+    }
+
+    @Test
+    void aPopularLargePageOutlivesASmallItemThatNobodyReads() {
+        here.plain(Command.set("page:small", "v"), Command.set("page:large", LARGE));
+        here.read("page:large", "page:large");
+        here.advanceMillis(1_000);
+
+        apply(choose(1));
+
+        assertThat(here.read("page:small", "page:large")).containsExactly("MISS", LARGE);
+    }
+
+    @Test
+    void oneChoiceFindsTheOnlyCachedItemAmongManyDurableItems() {
+        here.partitionMaxBytes(ALL);
+        for (int batch = 0; batch < 100; batch++) {
+            String prefix = batch + ":";
+            here.plain(IntStream.range(0, 1_000)
+                    .mapToObj(i -> Command.set(prefix + i, "v"))
+                    .toArray(Command[]::new));
+        }
+        for (int round = 0; round < 5; round++) {
+            here.plain(Command.set("page:" + round, "v"));
+
+            apply(choose(1));
+
+            assertThat(here.read("page:" + round)).containsExactly("MISS");
+        }
+    }
+
+    @Test
     void onlyALeaderMayWriteEvictions() {
         for (int session : new int[] {0, 1}) {
             byte[] batch = Command.batch(
@@ -125,7 +206,7 @@ class EvictionTest {
 
     @Test
     void afterASnapshotTheItemThatWasWrittenFirstGoesFirst() {
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 10; i++) {
             here.plain(Command.set("page:" + i, "v"));
         }
         here.restored().store.cached().use(PAGES, uses::add);

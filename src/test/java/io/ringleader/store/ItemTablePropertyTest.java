@@ -27,11 +27,11 @@ class ItemTablePropertyTest {
     }
 
     private final CapturePins pins = new CapturePins();
-    private final ItemPages pages = new ItemPages(pins);
+    private final ItemPages pages = new ItemPages(pins, new CapturePins());
 
     /** Stores the item in the pages, but in no table. */
     static Item store(ItemPages pages, ItemDraft draft) {
-        long address = pages.allocate(draft.cellBytes(), false);
+        long address = pages.allocate(draft.cellBytes(), false, false);
         draft.writeTo(pages.pageOf(address), ItemPages.offsetOf(address));
         return new Item(pages.pageOf(address), address);
     }
@@ -81,7 +81,7 @@ class ItemTablePropertyTest {
             if (random.nextInt(50) == 0) {
                 shared.add(table.share());
                 sharedModels.add(new HashSet<>(model.values()));
-                taken.add(pins.pin());
+                taken.add(pins.pin(false));
             }
             if (random.nextInt(100) == 0 && !taken.isEmpty()) {
                 int given = random.nextInt(taken.size());
@@ -113,11 +113,11 @@ class ItemTablePropertyTest {
         ItemTable table = new ItemTable(pages, pins, ItemTable.SHARDS);
         table.add(99, store(1));
         long[][] shared = table.share();
-        CapturePins.Pin pin = pins.pin();
+        CapturePins.Pin pin = pins.pin(false);
         table.add(98, store(2));
         long[][] copied = table.share();
         assertThat(copied[0]).isNotSameAs(shared[0]);
-        pins.pin().release();
+        pins.pin(false).release();
         pin.release();
         table.add(97, store(3));
         assertThat(table.share()[0]).isSameAs(copied[0]);

@@ -132,6 +132,12 @@ final class Participant {
         return Vote.name(reader.vote()) + (reader.part() < 0 ? "" : " " + reader.part());
     }
 
+    /** Returns the result; none if the flush waits for a transaction. */
+    List<String> flushCache(long exptime, CachePrefixes prefixes) {
+        apply(1, 1, out -> CommandWriter.flushCache(out, exptime, prefixes.encode()));
+        return Results.decode(results);
+    }
+
     private void apply(int session, int count, Consumer<ByteWriter> commands) {
         byte[] batch = Command.batch(session, 5, ++sequence, count, commands);
         CommandBatch.wallClock(batch, nowMillis);

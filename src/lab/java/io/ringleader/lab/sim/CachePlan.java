@@ -27,7 +27,6 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
         boolean keepsRing = !plan.faults.changeRing();
         // In a tight run, no write may be refused, so it can have the workloads that do not bear a full memory.
         boolean isTight = !plan.load.mayFill()
-                && keepsRing
                 && options.itemMaxBytes <= 8 << 10
                 && !plan.workloads.contains(Workload.HISTORY)
                 && random.nextBoolean();
@@ -38,6 +37,9 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
         List<String> prefixes = new ArrayList<>(List.of(Caches.PREFIX));
         prefixes.addAll(isTight ? OF_CROWDS : Settings.some(random, OF_CROWDS, pick(random, 0, 2, 3)));
         options.cachePrefixes = prefixes;
+        options.keptPrefixes = List.of(Caches.KEPT);
+        options.flushesOnlyCaches =
+                plan.mix.flushes() == 0 && !options.clientAccess.refuseFlushAll() && random.nextInt(3) == 0;
         options.itemHeapBytes = 0; // the check of refusals knows only the limit for items
         options.memoryBytes = isTight ? TIGHT_BYTES : options.memoryBytes;
         // If the ring shrank to the node with the wrong file, all files would agree.
@@ -48,9 +50,10 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
     /** Called before the nodes start. */
     void spoilFile(SimCluster cluster) {
         if (wrongNode != 0) {
-            cluster.configure(
-                    wrongNode,
-                    cluster.file(cluster.config().ringRecord(), options -> options.cachePrefixes = List.of("")));
+            cluster.configure(wrongNode, cluster.file(cluster.config().ringRecord(), options -> {
+                options.cachePrefixes = List.of("");
+                options.keptPrefixes = List.of();
+            }));
         }
     }
 

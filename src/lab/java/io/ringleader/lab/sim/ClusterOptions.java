@@ -116,6 +116,10 @@ public final class ClusterOptions implements Cloneable {
 
     /** Items with these prefixes may be evicted. */
     public List<String> cachePrefixes = List.of();
+    /** Items with these prefixes are never evicted. */
+    public List<String> keptPrefixes = List.of();
+
+    public boolean flushesOnlyCaches;
 
     /**
      * The ring in the configuration. If it is null, the configuration gets a new ring with {@link #nodes} and
@@ -247,7 +251,7 @@ public final class ClusterOptions implements Cloneable {
                         trashMillis),
                 reads,
                 limits(),
-                new CacheConfig(cachePrefixes),
+                new CacheConfig(cachePrefixes, keptPrefixes, flushesOnlyCaches),
                 all,
                 List.of());
     }

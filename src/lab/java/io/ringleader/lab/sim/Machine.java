@@ -61,6 +61,7 @@ final class Machine {
      */
     boolean inUse;
 
+    int starts;
     /** How many times the machine was replaced by another machine. */
     int replaced;
 
@@ -113,6 +114,7 @@ final class Machine {
      */
     Environment boot(VirtualWorld world, String host, Runnable shutdown, IntFunction<StepObserver> observers)
             throws IOException {
+        starts++;
         process = world.process(host, clock::trueNanosOf);
         process.refusesClients = hasSoleVoterLog();
         process.setLookUpMillis(options.lookUpMillis);

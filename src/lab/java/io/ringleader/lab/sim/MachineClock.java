@@ -21,6 +21,9 @@ public final class MachineClock implements Clock {
     /** The sum of all jumps of the monotonic clock, minus the time for which the machine was asleep. */
     private long aheadNanos;
 
+    /** What {@link #gainedNanos()} returned when the rate was last changed. */
+    private long gainedNanos;
+
     private boolean asleep;
     private long asleepSinceNanos;
     /** A node counts at most 3 s of each jump, see docs/architecture.md. This is the sum of these limits. */
@@ -59,9 +62,15 @@ public final class MachineClock implements Clock {
 
     /** Changes the speed of both clocks. With a rate of 2, they run twice as fast as true time from now on. */
     public void setRate(double newRate) {
+        gainedNanos = gainedNanos();
         ownNanos = elapsedNanos();
         trueNanos = world.elapsedNanos();
         rate = newRate;
+    }
+
+    /** Returns how much this clock has gained on the true time while it ran too fast. */
+    long gainedNanos() {
+        return gainedNanos + (long) ((world.elapsedNanos() - trueNanos) * Math.max(0, rate - 1));
     }
 
     public double rate() {

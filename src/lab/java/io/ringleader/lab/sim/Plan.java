@@ -13,8 +13,10 @@ import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.ring.Layout;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The random choices that are made before a run begins. The cluster, its speed, its memory, the workloads and the
@@ -56,6 +58,8 @@ final class Plan {
     final Faults faults;
     final long downMeanMillis;
     final Lasting lasting;
+    /** Whether all clients continue while only a majority is healed for the first time. The steady crowd always does. */
+    final boolean loadsHealing;
     /** Whether wall clocks are far apart at the first start of the cluster, and after the power loss at the end. */
     final boolean clocksApart;
     /** How long each disk needs for a sync, even in a healed majority. */
@@ -98,7 +102,9 @@ final class Plan {
         cluster.trashMillis = pick(ofAccidents, 0L, 3_000L, Settings.DAY_MILLIS, Settings.DAY_MILLIS);
         drawLimits(random);
         boolean isFast = drawSpeed(random);
-        steady = lasting != Lasting.NEVER || random.nextInt(4) == 0 ? Crowd.Habits.steady(random) : null;
+        steady = lasting != Lasting.NEVER || random.nextInt(4) == 0
+                ? Crowd.Habits.steady(random, (int) cluster.itemMaxBytes)
+                : null;
         boolean isSmallHeap = cluster.smallHeapBytes > 0;
         long trafficBytes = isSmallHeap ? heapBytes : Math.max(MIB / 2, 12 * cluster.itemMaxBytes);
         greedy = isSmallHeap || random.nextInt(mayFill ? 2 : 4) == 0
@@ -112,10 +118,14 @@ final class Plan {
                 isFast && isLight,
                 syncMillis,
                 mayFill,
-                Math.max(
-                        workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : 0,
-                        greedy == null ? COMMAND_BYTES : Math.max(COMMAND_BYTES, greedy.valueBytes())));
+                Stream.of(steady, greedy)
+                        .filter(Objects::nonNull)
+                        .mapToLong(Crowd.Habits::valueBytes)
+                        .reduce(
+                                workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : COMMAND_BYTES,
+                                Math::max));
         cache = CachePlan.draw(random, this);
+        loadsHealing = random.nextInt(3) == 0;
         hasDisaster = !mayFill && ofAccidents.nextInt(DISASTER_ONE_IN) == 0;
     }
 
@@ -253,7 +263,8 @@ final class Plan {
                 + " ms, store loop up to "
                 + cluster.storeDelayNanos / 1_000 + " us late, snapshots loaded within " + cluster.loadMaxMillis
                 + " ms; "
-                + load + cache + ", tempo " + tempo + ", lasting " + lasting + ", " + workloads
+                + load + cache + ", tempo " + tempo + ", lasting " + lasting
+                + (loadsHealing ? ", healing under load, " : ", ") + workloads
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
                 + (hasDisaster ? ", a disaster" : "") + "; " + faultMillis + " ms of faults: " + faults;

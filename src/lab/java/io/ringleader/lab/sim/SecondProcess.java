@@ -5,24 +5,29 @@ import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
+import io.ringleader.raft.StepObserver;
 import java.io.IOException;
+import java.util.function.IntFunction;
 
 /** A process that an operator has started by mistake: on another machine, with the id of a node. */
 public final class SecondProcess {
     private static final String HOST = "second";
     /** The process has the addresses that the machine of the node would have after so many replacements. */
-    private static final int REPLACED = 9;
+    private static final int REPLACED = 30;
+    /** A copy has other addresses, because nodes that have accepted a second process keep dialling its address. */
+    private static final int REPLACED_FOR_TESTS = REPLACED + 1;
 
     private final SimCluster cluster;
     private final Machine machine;
 
-    /** Starts the process with an empty disk, and with the addresses of the other nodes. */
+    /** Starts the process with an empty disk, and with the addresses of the other nodes. If the other nodes accept the process, the operator kills it when it creates its first replica, because the checks know only one disk of each node. */
     public SecondProcess(SimCluster cluster, int id) {
         this(
                 cluster,
                 id,
                 new MemoryDisk(cluster.world().random().nextLong()),
-                ClusterOptions.on(cluster.options().member(id, REPLACED), cluster.config()));
+                ClusterOptions.on(cluster.options().member(id, REPLACED), cluster.configurationOf(id)),
+                false);
     }
 
     /** Starts the process with a copy of the node's disk, and with a file that names only machines for tests. */
@@ -32,18 +37,24 @@ public final class SecondProcess {
                 .withNodes(
                         ring.replicas(),
                         ring.nodeIds().stream()
-                                .map(node -> cluster.options().member(node, REPLACED))
+                                .map(node -> cluster.options().member(node, REPLACED_FOR_TESTS))
                                 .toList());
-        return new SecondProcess(cluster, id, copy, cluster.file(elsewhere));
+        return new SecondProcess(cluster, id, copy, cluster.file(elsewhere), true);
     }
 
-    private SecondProcess(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file) {
+    private SecondProcess(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file, boolean mayHaveReplicas) {
         this.cluster = cluster;
         cluster.note("a second process starts as node " + id);
         VirtualWorld world = cluster.world();
         machine = new Machine(id, disk, new MachineClock(world), cluster.options(), file);
+        IntFunction<StepObserver> observers = partition -> {
+            if (!mayHaveReplicas) {
+                kill();
+            }
+            return Environment.UNOBSERVED.apply(partition);
+        };
         try {
-            new Node(file, id, machine.boot(world, HOST, () -> {}, Environment.UNOBSERVED)).start();
+            new Node(file, id, machine.boot(world, HOST, () -> {}, observers)).start();
         } catch (IOException e) {
             throw cluster.failure("The second process cannot start", e);
         }

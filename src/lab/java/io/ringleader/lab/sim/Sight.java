@@ -43,6 +43,7 @@ public enum Sight {
     KEYS_LISTED("lists of keys: one was complete"),
     OVERWRITTEN("own keys: a client gave up a paused node, and overwrote its keys elsewhere"),
     EVICTED("caches: a page was evicted"),
+    CACHE_FLUSHED("caches: flush_all removed only the pages"),
     ANOTHER_RING("another ring in force, and all replicas where it wants them"),
     RECOVERED("disaster: recover has finished"),
     RECOVER_INTERRUPTED("disaster: recover was interrupted"),

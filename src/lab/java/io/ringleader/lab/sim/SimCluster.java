@@ -458,6 +458,11 @@ public class SimCluster implements Target {
         return machines.get(id).isUp();
     }
 
+    /** Returns how many processes the machine has started. */
+    public int starts(int id) {
+        return machines.get(id).starts;
+    }
+
     /** Returns whether the node is up and not paused. */
     public boolean isAwake(int id) {
         return isUp(id) && !machines.get(id).process.isStandingStill();
@@ -503,6 +508,14 @@ public class SimCluster implements Target {
         return machines.values().stream()
                 .mapToLong(each -> each.clock.jumpedMillis)
                 .sum();
+    }
+
+    /** Returns by how much all clocks that ran too fast may have advanced the time of a partition. */
+    public long gainedMillis() {
+        return machines.values().stream()
+                        .mapToLong(each -> each.clock.gainedNanos())
+                        .sum()
+                / Clock.NANOS_PER_MILLI;
     }
 
     /** Sets the longest delay before the node's log loop or snapshot loop begins a task. */

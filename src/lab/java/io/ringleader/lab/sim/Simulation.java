@@ -62,6 +62,8 @@ public final class Simulation {
     /** A node reaches this mark in the handshake. */
     private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it has gone back in time";
 
+    private static final String EVICTS = Coverage.MARK + "a leader evicts items";
+
     private final Plan plan;
     private final Coverage coverage = new Coverage();
     private final SpecChecks spec = new SpecChecks();
@@ -108,6 +110,9 @@ public final class Simulation {
             int node = Integer.parseInt(host.substring(SimCluster.NODE.length()));
             if (what.equals(REVERT_NOTICED) && cluster.machine(node).onRevertNoticed()) {
                 coverage.saw(Sight.SOLE_VOTER_REVERTED);
+            }
+            if (what.equals(EVICTS)) {
+                answers.onEviction();
             }
             plan.faults.markReached(node, times);
         }
@@ -225,7 +230,9 @@ public final class Simulation {
                 plan.faults.strikeForEver();
                 cluster.runMillis(pick(random, 0, 20, 500));
             }
-            clients.stream().filter(each -> each != steady).forEach(Clients::stop);
+            if (round == 2 || !plan.loadsHealing) {
+                clients.stream().filter(each -> each != steady).forEach(Clients::stop);
+            }
             if (round == 2 && plan.lasting == Plan.Lasting.BEFORE_HEALING) {
                 heaps.requireNoGrowth(cluster::runMillis);
             }

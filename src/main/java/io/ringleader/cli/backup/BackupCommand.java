@@ -68,6 +68,9 @@ public final class BackupCommand extends Subcommand {
             })
     private Integer beforeFlush;
 
+    @Option(names = "--durable-only", description = "Leave out the items that may be evicted. Not with --data.")
+    private boolean isDurableOnly;
+
     @Option(
             names = "--out",
             required = true,
@@ -88,13 +91,18 @@ public final class BackupCommand extends Subcommand {
         if (beforeFlush != null && (file != null || beforeFlush < 1)) {
             throw wrongArguments("--before-flush needs --data, and its number must be at least 1.");
         }
+        if (file == null && isDurableOnly) {
+            throw wrongArguments(
+                    "--durable-only needs a running cluster, because only its nodes know the cache prefixes.");
+        }
         if (file == null) {
             StoppedCluster cluster = new StoppedCluster(directories, beforeFlush == null ? 0 : beforeFlush);
             deliver(out -> cluster.backUp(new BufferedOutputStream(Channels.newOutputStream(out), 1 << 20), err()));
             return cluster.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
         ClusterConfig config = ConfigFile.load(file);
-        deliver(out -> new RunningCluster(config, Outside.REAL).backUp(out, err()));
+        RunningCluster cluster = new RunningCluster(config, Outside.REAL);
+        deliver(out -> isDurableOnly ? cluster.backUpDurable(out, err()) : cluster.backUp(out, err()));
         return ExitCode.OK;
     }
 

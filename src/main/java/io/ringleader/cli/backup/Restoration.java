@@ -159,7 +159,9 @@ public final class Restoration {
     }
 
     private String remedy() {
-        return (config.clientAccess().refuseFlushAll() ? "\"backup flush\"" : "flush_all")
+        return (config.clientAccess().refuseFlushAll() || config.cache().flushesOnlyCaches()
+                        ? "\"backup flush\""
+                        : "flush_all")
                 + ", sent to one of its nodes, deletes all data of the cluster " + config.name() + ".";
     }
 

@@ -25,8 +25,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -80,10 +82,18 @@ public final class RunningCluster {
     /** A replica that has captured its partition, and the connection on which it sends the captured items. */
     private record Source(
             int partition, long index, long items, long lastCas, NodeTarget node, NodeConnection connection) {
-        /** Returns the next items; null at the end. */
-        byte[] next() throws IOException {
+        /**
+         * Returns the next items; null at the end.
+         *
+         * @param onOmitted called if the node has omitted cached items
+         */
+        byte[] next(Runnable onOmitted) throws IOException {
             try {
                 String line = connection.line();
+                if (line.equals("OMITTED")) {
+                    onOmitted.run();
+                    line = connection.line();
+                }
                 if (line.equals("END")) {
                     return null;
                 } else if (line.startsWith("ITEMS ")) {
@@ -119,6 +129,8 @@ public final class RunningCluster {
     private final SortedMap<Integer, Deque<Source>> sources = new TreeMap<>();
 
     private Job job;
+    /** The partitions of which cached items are missing. */
+    private final Set<Integer> omitted = new TreeSet<>();
 
     public RunningCluster(ClusterConfig config, Outside outside) {
         this(Members.of(config, outside));
@@ -130,9 +142,23 @@ public final class RunningCluster {
         login = members.login();
     }
 
-    /** Writes the backup into the file, and returns the number of items. */
+    /**
+     * Writes the backup into the file, and returns the number of items. If a node has no memory for the cached items that
+     * it evicts meanwhile, the backup lacks cached items, and says so.
+     */
     public long backUp(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
-        job = new Job("backup", "cas", BackupWriter::new);
+        job = new Job("backup", "lenient", BackupWriter::new);
+        long items = run(file, terminal);
+        if (!omitted.isEmpty()) {
+            terminal.println("WARNING: the backup lacks cached items of the partitions " + omitted + ", because clients"
+                    + " replaced them faster than the backup could read them. It has all durable items.");
+        }
+        return items;
+    }
+
+    /** Like {@link #backUp}, without the items that may be evicted. */
+    public long backUpDurable(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
+        job = new Job("backup", "durable", BackupWriter::new);
         return run(file, terminal);
     }
 
@@ -288,7 +314,11 @@ public final class RunningCluster {
         NodeTarget node = replica.node();
         NodeConnection connection = connect(node);
         try {
-            String line = connection.ask("backup " + replica.partition() + " " + holder + " " + job.request());
+            String command = "backup " + replica.partition() + " " + holder + " ";
+            String line = connection.ask(command + job.request());
+            if (line.equals("ERROR") && !job.request().equals("keys")) {
+                line = connection.ask(command + "cas"); // releases before 0.5.0 always send all items
+            }
             String[] words = line.split(" ");
             if (line.equals("ERROR") && replica.leads() && job.request().equals("keys")) {
                 connection.close();
@@ -347,11 +377,12 @@ public final class RunningCluster {
     }
 
     /** Copies a partition from this replica. Returns the failure if the replica cannot send the whole partition. */
-    private static Optional<NodeLostException> copy(Source source, PartitionWriter backup, Runnable shown)
-            throws IOException {
+    private Optional<NodeLostException> copy(Source source, PartitionWriter backup, Runnable shown) throws IOException {
         backup.beginPartition(source.partition(), source.index(), source.lastCas());
+        omitted.remove(source.partition());
+        Runnable onOmitted = () -> omitted.add(source.partition());
         try {
-            for (byte[] items = source.next(); items != null; items = source.next()) {
+            for (byte[] items = source.next(onOmitted); items != null; items = source.next(onOmitted)) {
                 backup.items(items);
                 shown.run();
             }

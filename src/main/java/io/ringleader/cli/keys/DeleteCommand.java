@@ -36,7 +36,7 @@ public final class DeleteCommand extends Subcommand {
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         if (prefix.isEmpty()) { // suppose a script passes a variable that is not set
-            throw wrongArguments("--prefix is empty, which would delete all keys. If you want that, send flush_all.");
+            throw wrongArguments("--prefix is empty, which would delete all keys. If you want that, send \"backup flush\" to a node.");
         }
         Members members = cluster.members();
         Members.Found found = members.find();

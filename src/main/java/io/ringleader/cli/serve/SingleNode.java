@@ -38,6 +38,8 @@ final class SingleNode {
             "limits.item_max_bytes", "-I",
             "limits.max_connections", "-c",
             "cache.prefixes", "--cache-prefix",
+            "cache.keep", "--cache-keep",
+            "cluster.flush_only_caches", "--flush-only-caches",
             "node[1].client", "-l",
             "node[1].data", "--data");
 
@@ -83,6 +85,16 @@ final class SingleNode {
             description = "Items whose keys begin with PREFIX may be evicted; '' means all. Repeat it for each prefix."
                     + " Without it, nothing is evicted.")
     private List<String> cachePrefixes = new ArrayList<>();
+
+    @Option(
+            names = "--cache-keep",
+            paramLabel = "PREFIX",
+            description =
+                    "Items whose keys begin with PREFIX are never evicted, even inside a --cache-prefix. Repeat it for each prefix.")
+    private List<String> keptPrefixes = new ArrayList<>();
+
+    @Option(names = "--flush-only-caches", description = "flush_all removes only the items that may be evicted.")
+    private boolean flushesOnlyCaches;
 
     @Option(
             names = "--no-trash",
@@ -142,7 +154,7 @@ final class SingleNode {
                 name = "main"
                 partitions = %d
                 replicas = 1
-
+                %s
                 [ring]
                 version = 1
 
@@ -150,7 +162,7 @@ final class SingleNode {
                 %s
                 [cache]
                 prefixes = [%s]
-
+                %s
                 [[node]]
                 id = %d
                 client = "%s"
@@ -158,13 +170,19 @@ final class SingleNode {
                 data = %s
                 """,
                 ClusterConfig.DEFAULT_PARTITIONS,
+                flushesOnlyCaches ? "flush_only_caches = true\n" : "",
                 noTrash ? "[timeouts]\ntrash_millis = 0\n\n" : "",
                 limits(),
-                cachePrefixes.stream().map(ConfigFile::quoted).collect(Collectors.joining(", ")),
+                quoted(cachePrefixes),
+                keptPrefixes.isEmpty() ? "" : "keep = [" + quoted(keptPrefixes) + "]\n",
                 ID,
                 client,
                 client.port() == PEER_PORT ? PEER_PORT + 1 : PEER_PORT,
                 ConfigFile.quoted(directory));
+    }
+
+    private static String quoted(List<String> texts) {
+        return texts.stream().map(ConfigFile::quoted).collect(Collectors.joining(", "));
     }
 
     /** As in memcached, {@code -l} may have a port, which wins over {@code -p}. */

@@ -33,6 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,6 +148,12 @@ public final class StoreHost {
     /** Asks for entries that remove expired items. Runs only while there are such items. */
     private final Ticker purging;
 
+    /** Closes the holes that have piled up during a backup. Runs only while there are such holes. */
+    private final Ticker compacting;
+
+    /** The memory of old versions when the sizes were last reported. */
+    private long reportedKeptBytes;
+
     private Digester comparison;
     private BiConsumer<Integer, List<Unsettled>> whenUnsettled = (partition, transactions) -> {};
     private Consumer<StoredRing> whenRingChanged = ring -> {};
@@ -175,6 +182,7 @@ public final class StoreHost {
         results = ByteWriter.keeping((int) readSize.reserveBytes() / 2);
         cache = new StoreCache(loop, clock, times);
         purging = new Ticker(loop, PURGE_NANOS, this::reportExpired);
+        compacting = new Ticker(loop, Clock.NANOS_PER_MILLI, this::compact);
         this.resultSender = resultSender;
         this.raft = raft;
         waiters = new LockWaiters(loop, clock, this::storeOf);
@@ -352,7 +360,7 @@ public final class StoreHost {
     private void compare(int partition, PartitionStore store, List<Committed> committed) {
         if (store.isDigestWanted() && newestStampMillis(committed) - store.stateTimeMillis() < RECENT_MILLIS) {
             SnapshotCapture capture = store.beginCapture();
-            readers.add(capture, () -> comparison.drop(capture));
+            readers.add(capture, null, () -> comparison.drop(capture));
             comparison.digest(capture);
         }
         if (!store.digests().isEmpty()) {
@@ -453,14 +461,28 @@ public final class StoreHost {
         BooleanSupplier isApplied =
                 () -> slots.entrySet().stream().allMatch(e -> e.getValue().store.appliedIndex() >= indexes[e.getKey()]);
         loop.execute(() -> await(isApplied, untilNanos, () -> {
-            Set<TransactionId> prepared = prepared();
-            await(() -> Collections.disjoint(prepared, prepared()), untilNanos, then);
+            Set<TransactionId> prepared = prepared(slots.values().stream());
+            await(() -> Collections.disjoint(prepared, prepared(slots.values().stream())), untilNanos, then);
         }));
     }
 
-    private Set<TransactionId> prepared() {
-        return slots.values().stream()
-                .flatMap(slot -> slot.store.unsettled().stream())
+    /** Returns the size of the partition's items; 0 without a replica. Simulations may call this, too. */
+    public long usedBytes(int partition) {
+        return slots.containsKey(partition) ? storeOf(partition).usedBytes() : 0;
+    }
+
+    /** Returns whether the partition refuses new transactions. Simulations may call this, too. */
+    public boolean isHeld(int partition) {
+        return slots.containsKey(partition) && storeOf(partition).isHeld();
+    }
+
+    /** Returns the transactions that lock keys of the partition. Simulations may call this, too. */
+    public Set<TransactionId> prepared(int partition) {
+        return prepared(Stream.ofNullable(slots.get(partition)));
+    }
+
+    private static Set<TransactionId> prepared(Stream<Slot> slots) {
+        return slots.flatMap(slot -> slot.store.unsettled().stream())
                 .filter(Unsettled::holdsKeys)
                 .map(Unsettled::id)
                 .collect(Collectors.toSet());
@@ -486,6 +508,11 @@ public final class StoreHost {
      *     capture still refers to. The reader must then release the capture soon
      */
     public void captureAfter(int partition, CaptureTaker taker, Runnable end) {
+        captureAfter(partition, taker, null, end);
+    }
+
+    /** @param omit called before {@code end}: the reader must then {@linkplain SnapshotCapture#omitCached omit cached items} */
+    public void captureAfter(int partition, CaptureTaker taker, Runnable omit, Runnable end) {
         loop.execute(() -> {
             Map.Entry<Integer, Slot> next = slots.higherEntry(partition);
             while (next != null && next.getValue().isWithheld) {
@@ -494,8 +521,8 @@ public final class StoreHost {
             if (next == null) {
                 taker.accept(partition, null);
             } else {
-                SnapshotCapture capture = next.getValue().store.beginCapture();
-                readers.add(capture, end);
+                SnapshotCapture capture = next.getValue().store.beginCapture(true);
+                readers.add(capture, omit, end);
                 taker.accept(next.getKey(), capture);
             }
         });
@@ -562,6 +589,7 @@ public final class StoreHost {
         Map<Integer, Long> sizes = new TreeMap<>();
         slots.forEach((partition, slot) -> sizes.put(partition, slot.store.usedBytes()));
         HeapUse use = heapUse();
+        reportedKeptBytes = use.keptBytes();
         heap.onStored(
                 slots.values().stream()
                         .mapToLong(slot -> slot.store.itemHeapBytes())
@@ -599,18 +627,43 @@ public final class StoreHost {
     }
 
     /**
-     * Ends the oldest backup, or another reader of a capture, if old versions of items take the last of the memory.
+     * Makes a backup or another reader of a capture release memory, if old versions of items take the last of it.
      * Otherwise clients could add no items until the backup has ended. If they overwrite items with values of the same
      * size, no limit for items would stop them, and the heap would overflow.
      */
     private void limitReaders() {
-        if (!readers.isEmpty() && itemHeapBytes > 0) {
-            HeapUse use = heapUse();
-            long roomBytes = itemHeapBytes + itemHeapBytes / HeapLimits.LOG_SHARE - itemHeapBytes / SPARE_SHARE;
-            if (use.keptBytes() > use.copyBytes() && use.presentBytes() + use.keptBytes() > roomBytes) {
-                readers.endOldest();
-            }
+        if (readers.isEmpty() || itemHeapBytes == 0) {
+            return;
         }
+        HeapUse use = heapUse();
+        long spareBytes = itemHeapBytes / SPARE_SHARE;
+        long roomBytes = itemHeapBytes + itemHeapBytes / HeapLimits.LOG_SHARE - spareBytes;
+        long lackingBytes = use.presentBytes() + use.keptBytes() - roomBytes;
+        if (use.keptBytes() <= use.copyBytes() || lackingBytes <= 0) {
+            // With few partitions, the room for a snapshot is large. Holes must leave most of it free, because the next
+            // snapshot would keep them, too, and the node would evict as much.
+            long holeBytes = slots.values().stream()
+                    .mapToLong(slot -> slot.store.surplusBytes())
+                    .sum();
+            if (holeBytes > 2 * spareBytes
+                    && use.presentBytes() + use.copyBytes() + holeBytes > roomBytes + 2 * spareBytes
+                    && !compact()) {
+                readers.omitOnce();
+            }
+            return;
+        }
+        // A reader that has let go leaves holes, and their memory may be enough.
+        if (!compact() || lackingBytes > spareBytes) {
+            readers.relieve(lackingBytes < Math.min(cache.bytes(), 2 * spareBytes));
+        }
+        if (cache.isOn() && Math.abs(use.keptBytes() - reportedKeptBytes) > itemHeapBytes / StoreCache.REPORT_SHARE) {
+            reportSizes(); // so that leaders evict in time
+        }
+    }
+
+    /** Returns whether a partition had holes that have piled up. */
+    private boolean compact() {
+        return slots.values().stream().anyMatch(slot -> slot.store.catchUpCompaction());
     }
 
     /**
@@ -636,6 +689,9 @@ public final class StoreHost {
 
     private void housekeeping() {
         times.look();
+        if (compact()) {
+            compacting.start();
+        }
         reportSizes();
         slots.forEach((partition, slot) -> {
             long nowMillis = times.millis(partition);

@@ -9,6 +9,7 @@ import java.net.URLEncoder;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,14 +26,17 @@ import org.slf4j.event.Level;
  */
 final class CacheAgreement {
     private static final Logger log = LoggerFactory.getLogger(CacheAgreement.class);
-    private static final Pattern LINE =
-            Pattern.compile("^node (\\d{1,5}) incarnation (\\d{1,18}) caches((?: \"\\S*\")*)$", Pattern.MULTILINE);
+    private static final Pattern LINE = Pattern.compile(
+            "^node (\\d{1,5}) incarnation (\\d{1,18}) caches((?: \"\\S*\")*)(?: keeps(.*))?$", Pattern.MULTILINE);
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
     private final int self;
     final CachePrefixes own;
     /** By node. */
     private final Map<Integer, Prefixes> others = new TreeMap<>();
+
+    /** What {@link #agreed} has returned last. */
+    private CachePrefixes last = CachePrefixes.NONE;
 
     private String logged = "";
 
@@ -41,21 +45,33 @@ final class CacheAgreement {
         this.self = self;
         this.own = own;
         LINE.matcher(file).results().forEach(line -> {
-            List<String> texts = QUOTED.matcher(line.group(3))
-                    .results()
-                    .map(quoted -> URLDecoder.decode(quoted.group(1), UTF_8))
-                    .toList();
+            CachePrefixes prefixes =
+                    new CachePrefixes(unquoted(line.group(3)), unquoted(Objects.toString(line.group(4), "")));
             int node = Integer.parseInt(line.group(1));
-            learn(new Prefixes(node, Long.parseLong(line.group(2)), new CachePrefixes(texts)), true);
+            learn(new Prefixes(node, Long.parseLong(line.group(2)), prefixes), true);
         });
+    }
+
+    private static List<String> unquoted(String words) {
+        return QUOTED.matcher(words)
+                .results()
+                .map(quoted -> URLDecoder.decode(quoted.group(1), UTF_8))
+                .toList();
+    }
+
+    private static String quoted(List<String> texts) {
+        return texts.stream()
+                .map(text -> " \"" + URLEncoder.encode(text, UTF_8) + '"')
+                .collect(Collectors.joining());
     }
 
     String lines() {
         return others.values().stream()
                 .map(file -> "node " + file.node() + " incarnation " + file.incarnation() + " caches"
-                        + file.prefixes().texts().stream()
-                                .map(text -> " \"" + URLEncoder.encode(text, UTF_8) + '"')
-                                .collect(Collectors.joining())
+                        + quoted(file.prefixes().texts())
+                        + (file.prefixes().keptTexts().isEmpty()
+                                ? ""
+                                : " keeps" + quoted(file.prefixes().keptTexts()))
                         + "\n")
                 .collect(Collectors.joining());
     }
@@ -95,7 +111,7 @@ final class CacheAgreement {
         for (int node : members) {
             Prefixes file = others.get(node);
             if (node != self && file == null) {
-                common = CachePrefixes.NONE;
+                common = common.commonWith(last); // so eviction continues while a new node joins
                 reasons.append(" Node " + node + " has not sent its prefixes yet.");
             } else if (node != self && !file.prefixes().equals(own)) {
                 common = common.commonWith(file.prefixes());
@@ -108,7 +124,8 @@ final class CacheAgreement {
             reasons.append(" Not all nodes are known to run release 0.4.0 or later.");
         }
         logIfNew(differs ? Level.WARN : Level.INFO, common, reasons.toString());
-        return common;
+        last = common.isEmpty() ? CachePrefixes.NONE : common;
+        return last;
     }
 
     private void logIfNew(Level level, CachePrefixes common, String reasons) {

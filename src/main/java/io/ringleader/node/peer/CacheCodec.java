@@ -17,11 +17,29 @@ final class CacheCodec {
     static final int PREFIXES = 65;
     static final int USAGE = 66;
     static final int USES = 67;
+    /** Like {@link #PREFIXES}, with kept prefixes. */
+    static final int PREFIXES_AND_KEPT = 68;
+
+    private static final int KEPT_SINCE_VERSION = 10;
 
     private CacheCodec() {}
 
+    /** Returns the message for a node with this version. An older node learns no prefix under which it could evict a kept item. */
+    static CacheMessage forVersion(int version, CacheMessage message) {
+        return version < KEPT_SINCE_VERSION && message instanceof CacheMessage.Prefixes file
+                ? new CacheMessage.Prefixes(
+                        file.node(), file.incarnation(), file.prefixes().withoutKept())
+                : message;
+    }
+
     static void write(ByteWriter out, CacheMessage message) {
-        if (message instanceof CacheMessage.Prefixes file) {
+        if (message instanceof CacheMessage.Prefixes file
+                && !file.prefixes().keptTexts().isEmpty()) {
+            out.putByte(PREFIXES_AND_KEPT);
+            out.putInt(file.node());
+            out.putLong(file.incarnation());
+            PeerCodec.writeBytes(out, file.prefixes().encode());
+        } else if (message instanceof CacheMessage.Prefixes file) {
             out.putByte(PREFIXES);
             out.putInt(file.node());
             out.putLong(file.incarnation());
@@ -42,10 +60,16 @@ final class CacheCodec {
     static CacheMessage read(int kind, ByteBuffer in) {
         return switch (kind) {
             case PREFIXES -> new CacheMessage.Prefixes(in.getInt(), in.getLong(), readPrefixes(in));
+            case PREFIXES_AND_KEPT ->
+                new CacheMessage.Prefixes(in.getInt(), in.getLong(), decode(PeerCodec.readBytes(in)));
             case USAGE -> new CacheMessage.Usage(in.getInt(), in.getLong(), in.getLong());
             case USES -> new CacheMessage.Uses(in.getInt(), PeerCodec.readBytes(in));
             default -> throw new IllegalArgumentException("No message about caches has the kind " + kind + ".");
         };
+    }
+
+    private static CachePrefixes decode(byte[] bytes) {
+        return CachePrefixes.decode(bytes, 0, bytes.length);
     }
 
     private static CachePrefixes readPrefixes(ByteBuffer in) {

@@ -23,6 +23,7 @@ import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CachePrefixes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,6 +58,9 @@ public final class PeerDirectory {
 
     private static final Pattern MEMORY_LINE =
             Pattern.compile("^node (\\d{1,5}) has memory for (\\d{1,18}) bytes of items$", Pattern.MULTILINE);
+    private static final Pattern LOG_LINE =
+            Pattern.compile("^this incarnation writes log (\\p{XDigit}{16})$", Pattern.MULTILINE);
+
     /** The marks change with each write, so they alone cause a new file only this often. */
     private final int looksPerSave = Marks.size("seconds between files with marks", 1, 10);
     /** If the memory of a node changes by more than 1 / MEMORY_SHARE, this node writes it to the file again. */
@@ -112,12 +116,20 @@ public final class PeerDirectory {
                 .results()
                 .forEach(line -> memory.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
         readAddresses(file);
-        caches = new CacheAgreement(self, new CachePrefixes(config.cache().prefixes()), file);
+        caches = new CacheAgreement(
+                self,
+                new CachePrefixes(config.cache().prefixes(), config.cache().kept()),
+                file);
         // Each process of a node needs a higher incarnation than all earlier processes of the node. Usually the data
         // directory provides one. But if the disk was replaced once, this number may be too low. Then the node has
         // learned a higher incarnation from the other nodes, and has written it only into the file "nodes". So take an
         // incarnation above the one in the file.
-        long known = book.incarnation(self);
+        // The log gets another id when the node notices a revert. If the file names the former id, the node has ended
+        // before it could record the new incarnation, and the directory counts numbers that were used before the
+        // revert.
+        boolean missesRevert =
+                LOG_LINE.matcher(file).results().anyMatch(line -> !line.group(1).equals(logId()));
+        long known = Math.max(book.incarnation(self), missesRevert ? env.incarnation() : 0);
         long next = env.incarnation() > known ? env.incarnation() : AddressBook.above(known, env.random());
         book.learn(self, new AddressBook.Entry(next, node().peer().toDial()));
     }
@@ -162,6 +174,10 @@ public final class PeerDirectory {
         RingRecord file = config.ringRecord();
         boolean isOnlyOld = wasAtHome && file.version() < entry.ring().version();
         return !isOnlyOld && file.isElsewhereThan(entry.ring(), self);
+    }
+
+    private String logId() {
+        return HexFormat.of().toHexDigits(entry.logId());
     }
 
     private NodeConfig node() {
@@ -387,6 +403,7 @@ public final class PeerDirectory {
         memory.forEach((node, bytes) ->
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
         book.marks().forEach(mark -> lines.append(mark.line()));
+        lines.append(entry.isEntered() ? "this incarnation writes log " + logId() + "\n" : "");
         lines.append(caches.lines()).append(wasAtHome ? "" : NOT_AT_HOME);
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different

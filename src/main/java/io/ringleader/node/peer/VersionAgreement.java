@@ -25,8 +25,10 @@ import java.util.Set;
  * node 4 raised the version, all nodes would refuse the old nodes.
  */
 public final class VersionAgreement {
-    /** From this version on, nodes know {@link CommandBatch#RULES} and rings with copysets. */
+    /** From this version on, nodes know the {@linkplain CommandBatch#RULES rules} 1 and rings with copysets. */
     static final int RULES_SINCE = 8;
+
+    private static final int NEWEST_RULES_SINCE = 10;
     /** From this version on, nodes send a {@link Report}. */
     private static final int REPORTS_SINCE = 9;
 
@@ -61,7 +63,8 @@ public final class VersionAgreement {
         if (entry.inForce().filter(ring -> ring.layout() != Layout.SPREAD).isPresent()) {
             raise(RULES_SINCE);
         }
-        replicas.useRules(entry.version().allSpeak(RULES_SINCE) ? CommandBatch.RULES : 0);
+        byte rules = (byte) (entry.version().allSpeak(RULES_SINCE) ? 1 : 0);
+        replicas.useRules(entry.version().allSpeak(NEWEST_RULES_SINCE) ? CommandBatch.RULES : rules);
         Report now = new Report(entry.version().get(), ownReady);
         if (!now.equals(own)) {
             own = now;

@@ -1,5 +1,6 @@
 package io.ringleader.node.routing;
 
+import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
@@ -175,14 +176,21 @@ final class PartitionQueue {
                 : sealed.stream().filter(each -> nowNanos >= each.deadlineNanos).toList();
     }
 
-    /** Returns whether the oldest batch that was never sent times out before the given time. */
-    boolean isDueBefore(long nanos) {
+    /** Called after a command was added. */
+    void noteTime(Clock clock) {
+        if (gathering.commandCount() == 1) {
+            gathering.queuedNanos = clock.monotonicNanos();
+        }
+    }
+
+    /** Returns whether a batch was queued before the given time, and was never sent. */
+    boolean hasWaitedSince(long nanos) {
         for (Batch batch : sealed) {
-            if (batch.attempts == 0) {
-                return batch.deadlineNanos - nanos < 0;
+            if (batch.attempts == 0 && !batch.replacesResults) {
+                return batch.queuedNanos < nanos;
             }
         }
-        return isGathering() && gathering.deadlineNanos - nanos < 0;
+        return isGathering() && gathering.queuedNanos < nanos;
     }
 
     /**

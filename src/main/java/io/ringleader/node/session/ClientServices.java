@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -50,6 +51,7 @@ public record ClientServices(
         Admission admission,
         ClientMemory memory,
         ValueLimit valueLimit,
+        FlushScope flushScope,
         StopDetector stops,
         Optional<Credentials> credentials,
         Optional<Runnable> shutdown) {
@@ -65,7 +67,7 @@ public record ClientServices(
             KeyDumps dumps,
             Watchers watchers,
             Supplier<CachePrefixes> cached,
-            ValueLimit valueLimit,
+            IntPredicate allSpeak,
             ClientStats stats) {
         ClientAccess access = config.clientAccess();
         return new ClientServices(
@@ -91,7 +93,9 @@ public record ClientServices(
                         env.clientLoop(),
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
                         router),
-                valueLimit,
+                new ValueLimit(() -> allSpeak.test(ValueLimit.SINCE_VERSION)),
+                new FlushScope(
+                        config.cache().flushesOnlyCaches(), cached, () -> allSpeak.test(FlushScope.SINCE_VERSION)),
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),

@@ -63,7 +63,9 @@ record SettingsStatistics(
         values.put("replicas", replicas);
         values.put("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
         values.put("reads", config.reads().mode().word());
-        values.put("cache_prefixes", cached.toString().replace(" ", ""));
+        values.put("cache_prefixes", CachePrefixes.quoted(cached.texts()).replace(" ", ""));
+        values.put("cache_keep", CachePrefixes.quoted(cached.keptTexts()).replace(" ", ""));
+        values.put("flush_only_caches", yesNo(config.cache().flushesOnlyCaches()));
         values.put("heartbeat_millis", config.timeouts().heartbeatMillis());
         values.put("election_timeout_min_millis", config.timeouts().electionTimeoutMinMillis());
         values.put("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());

@@ -4,7 +4,6 @@ import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
-import io.ringleader.store.CommandWriter;
 import io.ringleader.store.Encodable;
 import io.ringleader.store.Result;
 import io.ringleader.store.ResultReader;
@@ -186,10 +185,11 @@ public final class TransactionHolds {
      * This node must not simply flush again. Suppose another client does not find k after the first flush, and stores
      * it again: the second flush would remove the new k, although only one {@code flush_all} was sent.
      *
+     * @param command flushes one partition at once
      * @param client gets a result or a failure for each partition
      */
-    public void flushAll(ResultHandler client, long slot) {
-        Flush flush = new Flush(client, slot);
+    public void flushAll(Encodable command, long commandBytes, ResultHandler client, long slot) {
+        Flush flush = new Flush(command, commandBytes, client, slot);
         for (int partition = 0; partition < router.partitions(); partition++) {
             hold(partition, flush.holder, FLUSH_MILLIS, flush);
         }
@@ -200,12 +200,16 @@ public final class TransactionHolds {
         private static final long FLUSHING = -1;
 
         private final int holder = coordinator.newHolder();
+        private final Encodable command;
+        private final long commandBytes;
         private final ResultHandler client;
         private final long clientSlot;
         private int missing = router.partitions();
         private int failed;
 
-        Flush(ResultHandler client, long clientSlot) {
+        Flush(Encodable command, long commandBytes, ResultHandler client, long clientSlot) {
+            this.command = command;
+            this.commandBytes = commandBytes;
             this.client = client;
             this.clientSlot = clientSlot;
         }
@@ -215,8 +219,7 @@ public final class TransactionHolds {
             if (slot == FLUSHING) {
                 answered();
             } else {
-                Encodable command = out -> CommandWriter.flushAll(out, 0);
-                router.ask((int) slot, true, command, COMMAND_BYTES, 0, this, FLUSHING);
+                router.ask((int) slot, true, command, commandBytes, 0, this, FLUSHING);
             }
         }
 

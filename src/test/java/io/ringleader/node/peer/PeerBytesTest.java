@@ -99,6 +99,8 @@ class PeerBytesTest {
         messages.put("LogMark", out -> PeerCodec.write(out, new LogMark(1, 2, 3, 4)));
         CachePrefixes prefixes = new CachePrefixes(List.of("a:", "b"));
         messages.put("CachePrefixes", out -> CacheCodec.write(out, new CacheMessage.Prefixes(4, 60, prefixes)));
+        CachePrefixes keeping = new CachePrefixes(List.of("a:", "b"), List.of("a:s"));
+        messages.put("CacheKept", out -> CacheCodec.write(out, new CacheMessage.Prefixes(4, 60, keeping)));
         messages.put("CacheUsage", out -> CacheCodec.write(out, new CacheMessage.Usage(1, 40, 41)));
         messages.put(
                 "CacheUses",
@@ -139,6 +141,7 @@ class PeerBytesTest {
         LogMark             3a0000000000000001000000000000000200000000000000030000000000000004
         CachePrefixes       4100000004000000000000003c0000000200000002613a0000000162
         Unreached           3c000000020000000200000004
+        CacheKept           4400000004000000000000003c0000001a0000000200000002613a00000001620000000100000003613a73
         CacheUsage          420000000100000000000000280000000000000029
         CacheUses           4300000001000000080102030405060708
         """;

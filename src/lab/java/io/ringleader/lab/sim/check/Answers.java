@@ -7,12 +7,16 @@ import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.fault.Trouble;
 import io.ringleader.node.replica.RaftTimes;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Judges every answer that any client gets, whatever its workload. An error is accepted only if the manual allows it and
@@ -26,9 +30,12 @@ public final class Answers {
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
 
     private static final Pattern SILENT = Pattern.compile(" (noreply|q)\r\n");
-    private static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
+    static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
     private static final Pattern NEEDS_LOCKS = Pattern.compile("(?m)^(append ringleader:transaction|commit|flush_all)");
 
+    private static final Pattern PARTITION = Pattern.compile("partition (\\d+) (\\(replicas|is behind)");
+    private static final Pattern SINGLE_KEY =
+            Pattern.compile("(?:set|add|delete|incr|touch|m[gsda]|gets?(?= \\S+\r\n$)) ([\\w:]+)[ \r]");
     /** A trouble is a reason for a lack of memory, or for a very late answer, until this long after its end. */
     private static final long UNREST_MILLIS = 10_000;
 
@@ -37,9 +44,6 @@ public final class Answers {
     static final long COMMIT_MILLIS = 10;
 
     private static final long SLACK_MILLIS = 300;
-
-    /** The smallest batches and messages have about this size. */
-    private static final int BYTES_OF_COMMAND = 512;
 
     /**
      * What the plan of a run allows.
@@ -52,23 +56,17 @@ public final class Answers {
      */
     public record Load(boolean keepsUp, long syncMillis, boolean mayFill, long valueMaxBytes) {}
 
-    /** @param silent how many commands without an answer come directly before this command */
-    private record Asked(String command, int silent) {
-        /** Returns how many short commands cause at least as much work. A transaction shares no batch. */
-        long work() {
-            int lineEnd = command.indexOf('\r');
-            boolean hasKeys = command.startsWith("g") && lineEnd > 0;
-            long keys = hasKeys
-                    ? command.chars().limit(lineEnd).filter(each -> each == ' ').count()
-                    : 1;
-            return (keys + silent + command.length() / BYTES_OF_COMMAND)
-                    * (TRANSACTION.matcher(command).lookingAt() ? Excuses.COMMANDS_OF_BATCH : 1);
-        }
-    }
+    /**
+     * @param silent how many commands without an answer come directly before this command
+     * @param work see {@link Backlog#workOf}
+     * @param isAlone whether the connection had no other command in flight
+     */
+    private record Asked(String command, int silent, long work, boolean isAlone) {}
 
     private final Scene scene;
     private final SimCluster cluster;
     private final Load load;
+    private final List<Integer> partitions;
     private final Predicate<String> isSmall;
     private final IntConsumer onCommand;
     private final Refusals refusals;
@@ -85,6 +83,7 @@ public final class Answers {
         this.cluster = scene.cluster();
         this.load = load;
         this.onCommand = onCommand;
+        partitions = IntStream.range(0, cluster.config().partitions()).boxed().toList();
         refusals = new Refusals(cluster);
         excuses = new Excuses(scene, load);
     }
@@ -97,6 +96,11 @@ public final class Answers {
     /** From now on, the troubles that last are no reason for errors at these nodes. */
     public void promise(Set<Integer> nodes) {
         excuses.promise(nodes);
+    }
+
+    /** Called when a leader evicts items. */
+    public void onEviction() {
+        refusals.onEviction();
     }
 
     /** Adds how many answers and errors had each {@link Excuse}. */
@@ -149,7 +153,11 @@ public final class Answers {
             beginMillis = text.startsWith("begin") ? Math.min(beginMillis, cluster.nowMillis()) : beginMillis;
             sentMillis = waiting.isEmpty() ? cluster.nowMillis() : sentMillis;
             if (isAnswered) {
-                waiting.add(new Asked(text, silent));
+                waiting.add(new Asked(
+                        text,
+                        silent,
+                        excuses.backlog.workOf(text, silent, !waiting.isEmpty()),
+                        waiting.isEmpty() && silent == 0));
                 excuses.onWork(node, waiting.getLast().work());
                 silent = 0;
             }
@@ -171,37 +179,55 @@ public final class Answers {
         @Override
         public void answered(String command, int silentBefore, String answer, long waitedMillis) {
             excuses.onWork(node, 0);
-            judge(new Asked(command, silentBefore), answer, waitedMillis);
+            judge(new Asked(command, silentBefore, 0, false), answer, waitedMillis);
         }
 
         @Override
         public void lost() {
             excuses.onWork(node, -waiting.stream().mapToLong(Asked::work).sum());
-            if (!waiting.isEmpty() && !mayBeClosed && excuseOf(waiting.peek(), sentMillis) == Excuse.NONE) {
+            excuses.routes.look();
+            mayBeClosed |= excuses.troubles(sentMillis).stream().anyMatch(each -> each.nodes.equals(List.of(node)));
+            if (!waiting.isEmpty() && !mayBeClosed && excuseOf(waiting.peek(), "", sentMillis) == Excuse.NONE) {
                 throw failure("A connection is closed without a reason", waiting.peek(), TextClient.LOST);
             }
             waiting.clear();
         }
 
-        private Excuse excuseOf(Asked asked, long askedMillis) {
+        private Excuse excuseOf(Asked asked, String error, long askedMillis) {
             return excuses.of(
                     node,
+                    partitionsOf(asked, error),
                     askedMillis,
                     Math.min(askedMillis, beginMillis),
                     NEEDS_LOCKS.matcher(asked.command).find());
         }
 
+        /** Returns the partitions whose faults may be the reason for an error: all, unless the error or a single key names one. */
+        private List<Integer> partitionsOf(Asked asked, String error) {
+            Matcher named = PARTITION.matcher(error);
+            Matcher single = SINGLE_KEY.matcher(asked.command);
+            if (named.find()) {
+                return List.of(Integer.parseInt(named.group(1)));
+            } else if (asked.isAlone && waiting.isEmpty() && beginMillis == Long.MAX_VALUE && single.lookingAt()) {
+                return List.of(cluster.partitionOf(single.group(1)));
+            }
+            return partitions;
+        }
+
         private void judge(Asked asked, String answer, long waitedMillis) {
             long askedMillis = cluster.nowMillis() - waitedMillis;
             refusals.look();
-            Excuse excuse = excuseOf(asked, askedMillis);
-            verdicts.saw(excuse.ofAnswers());
             int lastLine = answer.startsWith("VA ") ? 0 : answer.lastIndexOf('\n') + 1;
-            if (!answer.startsWith(ERROR, lastLine)) {
+            String error = answer.startsWith(ERROR, lastLine) ? answer.substring(lastLine + ERROR.length()) : "";
+            if (!error.isEmpty() || waitedMillis >= HEALTHY_WAIT_MAX_MILLIS) {
+                excuses.routes.look();
+            }
+            Excuse excuse = excuseOf(asked, error, askedMillis);
+            verdicts.saw(excuse.ofAnswers());
+            if (error.isEmpty()) {
                 acknowledged++;
             } else if (!asked.command.startsWith("backup")) {
                 mayBeClosed = true;
-                String error = answer.substring(lastLine + ERROR.length());
                 if (!isAllowed(asked.command, error, askedMillis, excuse)) {
                     throw failure("An error has no reason", asked, error);
                 }
@@ -235,7 +261,7 @@ public final class Answers {
                     || (error.contains("too many transactions are under way")
                             && isSmall.test("transactions that are unfinished"))) {
                 return true;
-            } else if (error.endsWith("other transactions hold its keys") && scene.mayBeHeld.getAsBoolean()) {
+            } else if (error.endsWith("other transactions hold its keys") && excuses.wasHeldSince(askedMillis)) {
                 return true;
             } else if (error.endsWith("cannot end holds the key") && mayAwaitHolder()) {
                 return true;
@@ -256,10 +282,10 @@ public final class Answers {
          * in a transaction. A silent command before it adds one timeout.
          */
         private boolean isLate(Asked asked, String answer, long askedMillis, long waitedMillis) {
-            boolean isHeld = TRANSACTION.matcher(asked.command).lookingAt() && scene.mayBeHeld.getAsBoolean();
+            boolean isHeld = TRANSACTION.matcher(asked.command).lookingAt() && excuses.wasHeldSince(askedMillis);
             if (UNTIMED.matcher(asked.command).lookingAt()) {
                 return false;
-            } else if (load.keepsUp && !isHeld && excuses.troubles(askedMillis).isEmpty()) {
+            } else if (load.keepsUp && !isHeld && isUndisturbed(askedMillis)) {
                 return true;
             }
             boolean isByKey =
@@ -272,6 +298,13 @@ public final class Answers {
                     && scene.harmSince(askedMillis - UNREST_MILLIS).stream()
                             .noneMatch(each ->
                                     each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(node)));
+        }
+
+        private boolean isUndisturbed(long askedMillis) {
+            List<Trouble> troubles = excuses.troubles(askedMillis);
+            return troubles.isEmpty()
+                    || (excuses.haveWorked(node, partitions, askedMillis)
+                            && troubles.stream().noneMatch(each -> each.is(Fault.Trait.HOLDS)));
         }
 
         private SimulationFailure failure(String check, Asked asked, String answer) {

@@ -5,8 +5,8 @@ public enum Excuse {
     /** The answer is judged strictly. */
     NONE("none"),
     NO_MEMBER("the node is not in the ring"),
-    FAULT("a fault lasts"),
-    RECOVERY("a fault has just ended"),
+    FAULT("a fault lasts, and hits the route"),
+    RECOVERY("a fault has just ended, and the route does not work yet"),
     HOLD("a backup may hold transactions"),
     MEMORY("a budget of the node is full"),
     BACKLOG("more is in flight than slow machines can commit");

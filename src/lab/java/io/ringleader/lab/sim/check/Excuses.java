@@ -1,7 +1,6 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
@@ -22,15 +21,15 @@ final class Excuses {
     /** The budgets in which commands of clients wait. */
     private static final Set<String> CLIENT_BUDGETS = Set.of("commands", "answers", "open_transactions", "commits");
 
-    /** A commit needs at most this many syncs and tasks of a store loop, one after the other. */
-    private static final int STEPS_OF_COMMIT = 3;
-
-    /** Even the smallest batches hold this many short commands. */
-    static final int COMMANDS_OF_BATCH = 4;
+    private static final long HOLDS_LOOK_MILLIS = 100;
+    /** A router that has failed pauses for at most 100 ms. Then it sends the commands that have waited. */
+    private static final long RETRY_MILLIS = 150;
 
     private final Scene scene;
     private final SimCluster cluster;
     private final Answers.Load load;
+    final Backlog backlog;
+    final RouteWatch routes;
 
     /** By node: how often its budgets were short at the last look. */
     private final Map<Integer, Long> shortages = new HashMap<>();
@@ -38,10 +37,8 @@ final class Excuses {
     /** By node: when one of its budgets was last short. */
     private final Map<Integer, Long> shortMillis = new HashMap<>();
 
-    /** The work that clients have sent and that is not answered, in short commands. */
-    private long inFlight;
-
-    private long backlogMillis = Long.MIN_VALUE;
+    /** When a leader last refused new transactions. */
+    private long heldMillis = Long.MIN_VALUE;
 
     /** These nodes must serve all partitions whatever troubles last, see {@link Progress}. */
     private Set<Integer> promised = Set.of();
@@ -52,6 +49,9 @@ final class Excuses {
         this.scene = scene;
         this.cluster = scene.cluster();
         this.load = load;
+        backlog = new Backlog(cluster, load);
+        routes = new RouteWatch(scene, settlingMillis());
+        watchHolds();
     }
 
     void promise(Set<Integer> nodes) {
@@ -61,21 +61,31 @@ final class Excuses {
 
     /** Called when a client has sent work to the node, and with a negative amount when the work has ended. */
     void onWork(int node, long work) {
-        long commits = Math.max(inFlight, inFlight + work) / COMMANDS_OF_BATCH;
-        inFlight += work;
-        // A node refuses commands when earlier commands have waited for half of the timeout.
-        if (commits * commitMillis() >= cluster.options().commandTimeoutMillis / 2) {
-            backlogMillis = cluster.nowMillis();
-        }
+        routes.lookIfDue();
+        backlog.add(work);
         if (cluster.isUp(node) && wasShort(node)) {
             shortMillis.put(node, cluster.nowMillis());
         }
     }
 
-    private long commitMillis() {
-        ClusterOptions options = cluster.options();
-        long stepMillis = load.syncMillis() + (options.diskDelayNanos + options.storeDelayNanos) / 1_000_000;
-        return Answers.COMMIT_MILLIS + STEPS_OF_COMMIT * stepMillis;
+    private long settlingMillis() {
+        return RETRY_MILLIS + Backlog.STEPS_OF_COMMIT * backlog.commitMillis();
+    }
+
+    private void watchHolds() {
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+            int leader = cluster.leaderOf(partition);
+            if (leader != 0 && cluster.node(leader).storeHost.isHeld(partition)) {
+                heldMillis = cluster.nowMillis();
+            }
+        }
+        cluster.world().after(HOLDS_LOOK_MILLIS, this::watchHolds);
+    }
+
+    /** Returns whether a hold was really in force since this time, because a client has asked for it or a fault has kept it. */
+    boolean wasHeldSince(long sentMillis) {
+        return heldMillis >= sentMillis - HOLDS_LOOK_MILLIS
+                && (scene.mayBeHeld.getAsBoolean() || !troubles(sentMillis).isEmpty());
     }
 
     /** Returns whether a budget of the node has been short since the last call. */
@@ -100,31 +110,36 @@ final class Excuses {
                 .toList();
     }
 
+    /** Returns whether the routes from the node to these partitions have worked since shortly before this time. */
+    boolean haveWorked(int node, List<Integer> partitions, long sentMillis) {
+        long sinceMillis = sentMillis - settlingMillis();
+        return partitions.stream().allMatch(partition -> routes.hasWorkedSince(node, partition, sinceMillis));
+    }
+
     /**
+     * @param partitions the partitions whose faults may have caused an error
      * @param beginMillis when the command or its transaction began. A transaction that has found no memory refuses all
      *     its later commands
      * @param isTransaction whether the command needs locks, which the hold of a backup prevents
      */
-    Excuse of(int node, long sentMillis, long beginMillis, boolean isTransaction) {
+    Excuse of(int node, List<Integer> partitions, long sentMillis, long beginMillis, boolean isTransaction) {
         if (!cluster.ring().nodeIds().contains(node)) {
             return Excuse.NO_MEMBER;
         }
         boolean isPromised = promised.contains(node) && sentMillis > promisedMillis;
-        List<Trouble> all = troubles(sentMillis);
-        List<Trouble> faults = all.stream()
+        List<Trouble> faults = troubles(sentMillis).stream()
                 .filter(each -> !each.is(Fault.Trait.HOLDS) && (!isPromised || each.beganMillis >= promisedMillis))
                 .toList();
-        if (!faults.isEmpty() && !isMasked(faults, node)) {
+        if (!faults.isEmpty() && !isMasked(faults, node) && !haveWorked(node, partitions, beginMillis)) {
             return faults.stream().anyMatch(each -> each.endedMillis() >= sentMillis) ? Excuse.FAULT : Excuse.RECOVERY;
-        } else if (isTransaction
-                && (scene.mayBeHeld.getAsBoolean() || all.stream().anyMatch(each -> each.is(Fault.Trait.HOLDS)))) {
+        } else if (isTransaction && wasHeldSince(beginMillis)) {
             return Excuse.HOLD;
         } else if (load.keepsUp()) {
             return Excuse.NONE;
         } else if (shortMillis.getOrDefault(node, Long.MIN_VALUE) >= beginMillis) {
             return Excuse.MEMORY;
         }
-        return backlogMillis >= sentMillis - cluster.options().commandTimeoutMillis ? Excuse.BACKLOG : Excuse.NONE;
+        return backlog.wasExcessive(sentMillis) ? Excuse.BACKLOG : Excuse.NONE;
     }
 
     /** Whether only one of three replicas has failed, and the timeout is long enough for a fail-over. */

@@ -5,12 +5,14 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Trouble;
 import io.ringleader.node.Node;
+import io.ringleader.ring.Ring;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether a write may be refused for lack of memory. In a run with cache prefixes, it may be refused only if
- * it would not fit even after evicting all cached items of the partitions whose leaders can evict.
+ * it would not fit even after evicting all cached items of the partitions whose leaders can evict. And a leader may evict only if a node is nearly full.
  */
 final class Refusals {
     /** More than a set takes in addition to the bytes of its command. */
@@ -21,15 +23,24 @@ final class Refusals {
     /** Nodes wait for the evictions of a leader with a trouble for at least this long. */
     private static final long PATIENCE_MILLIS = 2_000;
 
+    private static final int FULL_PERCENT = 90;
+    /** Leaders also evict for the writes that wait, which want about this many batches. */
+    private static final int WAITING_BATCHES = 4;
+    /** A leader may still go by sizes that are this old. */
+    private static final long REPORTS_MILLIS = 2_000;
+
     private final SimCluster cluster;
     /** By partition: the largest size that its durable items have had so far. */
     private final long[] mostDurableBytes;
-
-    private boolean hasAwaitedNewNode;
+    /** By partition: the size of its largest replica. */
+    private final long[] sizes;
+    /** When a node was last nearly full. */
+    private long fullMillis = -REPORTS_MILLIS;
 
     Refusals(SimCluster cluster) {
         this.cluster = cluster;
         mostDurableBytes = new long[cluster.config().partitions()];
+        sizes = new long[mostDurableBytes.length];
     }
 
     private boolean hasCaches() {
@@ -41,15 +52,15 @@ final class Refusals {
         if (!hasCaches()) {
             return;
         }
+        Arrays.setAll(sizes, each -> cluster.leaderOf(each) == 0 ? sizes[each] : 0);
         for (int id : cluster.nodes()) {
             if (cluster.isUp(id)) {
                 Node node = cluster.node(id);
-                boolean isRingChanged =
-                        node.ring().filter(ring -> ring.version() > 1).isPresent();
-                hasAwaitedNewNode |= isRingChanged && !node.evicts();
                 Arrays.setAll(mostDurableBytes, each -> Math.max(mostDurableBytes[each], node.durableBytes(each)));
+                Arrays.setAll(sizes, each -> Math.max(sizes[each], node.storeHost.usedBytes(each)));
             }
         }
+        fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
     }
 
     /** @param recent the troubles of the last seconds */
@@ -58,13 +69,38 @@ final class Refusals {
         long neededBytes = command.startsWith("set ") || command.startsWith("add ")
                 ? command.length() + OVERHEAD_BYTES
                 : limits.batchMaxBytes() + limits.itemMaxBytes();
-        long roomBytes = limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_SHARE : 1);
         return !hasCaches()
-                || hasAwaitedNewNode
                 || mayLackLeader(recent)
-                || (cluster.options().smallHeapBytes > 0
-                        && mostDurableBytes.length == 1) // a snapshot may keep all items
-                || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes;
+                || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes();
+    }
+
+    private long roomBytes() {
+        Limits limits = cluster.config().limits();
+        return limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_SHARE : 1);
+    }
+
+    /** Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. */
+    void onEviction() {
+        look();
+        long wantedBytes = WAITING_BATCHES * cluster.config().limits().batchMaxBytes();
+        long leastBytes = roomBytes() / 100 * FULL_PERCENT - Math.min(wantedBytes, roomBytes() / 2);
+        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS && fullestBytes() < leastBytes) {
+            throw cluster.failure("A leader evicts without need: no node has more than " + fullestBytes() + " of "
+                    + roomBytes() + " bytes");
+        }
+    }
+
+    /** Returns the most that a node holds or will hold, if each replica is as large as the largest replica of its partition. */
+    private long fullestBytes() {
+        Ring ring = cluster.ring().ring();
+        return cluster.nodes().stream()
+                .mapToLong(node -> IntStream.range(0, sizes.length)
+                        .filter(each -> ring.replicas(each).contains(node)
+                                || cluster.rafts(node).containsKey(each))
+                        .mapToLong(each -> sizes[each])
+                        .sum())
+                .max()
+                .orElse(0);
     }
 
     /** Returns whether one leader may have missed the reports of another leader. One dead node of three is no reason. */

@@ -21,6 +21,8 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
         HARMLESS,
         /** If the fault hits one of three replicas, clients of the other nodes get no error. */
         MASKED,
+        /** The fault harms only by ending a process or by changing leaders and voters, which the checks observe. */
+        INDIRECT,
         /** A backup prevents new transactions. This is no reason for errors of other commands. */
         HOLDS,
         /** A fail-over may take more than the usual ten election timeouts, see docs/failover.md. */

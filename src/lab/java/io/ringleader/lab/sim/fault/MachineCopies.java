@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim.fault;
 
-import static io.ringleader.lab.sim.fault.Fault.Trait.ALONE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
+import static io.ringleader.lab.sim.fault.Fault.Trait.INDIRECT;
 
 import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.MemoryDisk;
@@ -16,10 +16,11 @@ import java.util.List;
  */
 final class MachineCopies {
     static final Fault REVERTED =
-            Fault.of("machine put back to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES);
+            Fault.of("machine put back to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES, INDIRECT);
 
     static final List<Fault> ALL = List.of(
-            Fault.of("copy of a machine", MachineCopies::startCopy, ALONE, GLOBAL)
+            Fault.of("copy of a machine", MachineCopies::startCopy, GLOBAL, INDIRECT)
+                    .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS))
                     .onlyIf(hit -> hit.cluster().ring().has(hit.node())
                             && hit.scene().atlas().isWhole(hit.node())),
             REVERTED);
@@ -39,7 +40,7 @@ final class MachineCopies {
             hit.staysDown();
         }
         SecondProcess copy = SecondProcess.forTests(hit.cluster(), hit.node(), disk);
-        hit.lasts("has a copy " + hit.random().nextLong(), copy::kill);
+        hit.lasts(Scene.SECOND_PROCESS, copy::kill);
         hit.scene().later(hit.random().nextLong(hit.millis() % Hit.FOREVER + 1), copy.sender("flush_all\r\n"));
     }
 

@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Settings.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.ALONE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
+import static io.ringleader.lab.sim.fault.Fault.Trait.INDIRECT;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
 import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_FAILOVER;
@@ -41,14 +42,16 @@ public final class NodeFaults {
             Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly, SLOW_FAILOVER),
             Fault.ofProcess("power loss", hit -> down(hit, hit.cluster()::crash), MASKED),
             Fault.ofProcess("power loss without resets", hit -> down(hit, hit.cluster()::crashSilently), MASKED, LATE),
-            Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange),
-            Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL)
+            Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange, INDIRECT),
+            Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL, INDIRECT)
                     .onlyIf(hit -> !hit.others().isEmpty() && hit.cluster().leaderOf(hit.partition()) != 0),
             Fault.ofProcess("snapshot now", NodeFaults::takeSnapshots, HARMLESS),
             Fault.ofProcess(
                     "replicas compared", hit -> hit.cluster().node(hit.node()).compareReplicas(), HARMLESS),
             Fault.ofProcess("second process with the same id", NodeFaults::startTwin, HARMLESS, ALONE, GLOBAL)
                     .onlyIf(NodeFaults::isWellConnected),
+            Fault.of("second process amid other faults", NodeFaults::startTwin, SLOW_FAILOVER, GLOBAL, INDIRECT)
+                    .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS)),
             OtherConfiguration.FAULT);
 
     /** The other loops of a process stop this much later than its client loop. */
@@ -117,9 +120,9 @@ public final class NodeFaults {
         hit.cluster().node(leader).transferLeadership(hit.partition(), target);
     }
 
-    /** The other nodes must keep the process to which they are connected. */
+    /** The other nodes must keep the process to which they are connected. Amid faults, they may accept the second process. */
     private static void startTwin(Hit hit) {
-        hit.lasts("has a twin", new SecondProcess(hit.cluster(), hit.node())::kill);
+        hit.lasts(Scene.SECOND_PROCESS, new SecondProcess(hit.cluster(), hit.node())::kill);
     }
 
     /** Suppose the node has just lost its connections. Then the other nodes would accept the second process instead. */

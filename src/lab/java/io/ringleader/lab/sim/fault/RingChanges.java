@@ -26,7 +26,8 @@ final class RingChanges {
                 name,
                 hit -> change.of(hit.scene(), hit.cluster().ring())
                         .ifPresent(hit.scene().operators()::order),
-                Fault.Trait.GLOBAL);
+                Fault.Trait.GLOBAL,
+                Fault.Trait.INDIRECT);
     }
 
     /** Returns the next version of the ring, with these nodes and the present addresses of their machines. */
@@ -152,7 +153,8 @@ final class RingChanges {
                     });
                 });
             },
-            Fault.Trait.GLOBAL);
+            Fault.Trait.GLOBAL,
+            Fault.Trait.INDIRECT);
 
     /** Two operators apply different rings without knowing of each other. */
     static final Fault TWO_AT_ONCE = Fault.of(
@@ -164,7 +166,8 @@ final class RingChanges {
                 one.ifPresent(scene.operators()::order);
                 other.filter(ring -> !other.equals(one)).ifPresent(scene.operators()::order);
             },
-            Fault.Trait.GLOBAL);
+            Fault.Trait.GLOBAL,
+            Fault.Trait.INDIRECT);
 
     private static Optional<RingRecord> any(Scene scene, RingRecord now) {
         return switch (scene.random().nextInt(3)) {

@@ -20,6 +20,9 @@ import java.util.function.Predicate;
  */
 public final class Scene {
     static final String DOWN = "down";
+    /** There is only one machine for a second process. */
+    static final String SECOND_PROCESS = "has a second process";
+
     private static final long LOOK_MILLIS = 20;
     private static final int REFUSALS_BELIEVED = 2;
     private static final Fault ENDED = Fault.of("process ended", Hit::staysDown);
@@ -103,6 +106,10 @@ public final class Scene {
             }
             trouble.end = null;
         }
+    }
+
+    boolean has(String state) {
+        return active.stream().anyMatch(each -> each.state.equals(state));
     }
 
     private boolean has(String state, List<Integer> nodes) {

@@ -31,6 +31,11 @@ public final class Trouble {
         return endedMillis;
     }
 
+    /** Returns whether the trouble concerns all nodes. */
+    public boolean isGlobal() {
+        return nodes.isEmpty() || hit.node() == 0;
+    }
+
     public boolean is(Fault.Trait trait) {
         return hit.fault().is(trait);
     }

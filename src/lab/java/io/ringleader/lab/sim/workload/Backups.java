@@ -38,8 +38,7 @@ import java.util.stream.IntStream;
  * and sometimes kills it. A finished backup must
  * contain all changes of a transaction or none. At the end, the real {@code restore} may store it in a new cluster.
  *
- * <p>Another client only <i>holds</i> transactions back, as a backup does at its beginning, and sometimes disappears
- * meanwhile. Transactions must wait until the time of the hold is over, and succeed after that.
+ * <p>Another client only <i>holds</i> transactions back, as a backup does at its beginning, and never releases the hold. Transactions must wait until the time of the hold is over, and succeed after that.
  */
 final class Backups extends PausingClients<SimCluster> {
     /** Checks whether a backup has the right items. */
@@ -69,6 +68,8 @@ final class Backups extends PausingClients<SimCluster> {
     private final boolean mayFillHeap;
     /** Holds that may still be in force. Each of them ends by itself after its time. */
     private final List<Hold> forgotten = new ArrayList<>();
+    /** The node at which the latest hold was begun. */
+    private int holderNode;
     /** The last finished backup; null if there is none. */
     private byte[] backup;
 
@@ -155,8 +156,12 @@ final class Backups extends PausingClients<SimCluster> {
     private byte[] backUp(Terminal terminal) throws IOException, InterruptedException {
         Path path = Files.createTempFile("ringleader-simulated", ".backup");
         try (SeekableByteChannel file = Files.newByteChannel(path, StandardOpenOption.WRITE)) {
-            new RunningCluster(cluster.file(cluster.ring()), terminal)
-                    .backUp(file, new PrintWriter(Writer.nullWriter()));
+            RunningCluster running = new RunningCluster(cluster.file(cluster.ring()), terminal);
+            if (random.nextInt(4) == 0) {
+                running.backUpDurable(file, new PrintWriter(Writer.nullWriter()));
+            } else {
+                running.backUp(file, new PrintWriter(Writer.nullWriter()));
+            }
             return Files.readAllBytes(path);
         } finally {
             Files.delete(path);
@@ -181,14 +186,15 @@ final class Backups extends PausingClients<SimCluster> {
         }
         scene.disturb("hold", Fault.Trait.HOLDS);
         Hold hold = hold(1 + random.nextInt(HELD_MAX_MILLIS));
-        TextClient holder = cluster.client(cluster.anyNode(random));
+        holderNode = cluster.anyNode(random);
+        TextClient holder = cluster.client(holderNode);
         holder.send("backup hold " + (1 + random.nextInt(1_000_000)) + " " + hold.millis, answer -> {
             hold.ages.forEach(ages::restart);
             forgotten.add(hold);
-            holder.close();
             if (answer.equals("OK")) {
-                tryTransaction(hold);
+                tryTransaction(hold, holder);
             } else {
+                holder.close();
                 rest(client);
             }
         });
@@ -203,16 +209,26 @@ final class Backups extends PausingClients<SimCluster> {
         return TextClient.transaction(commands);
     }
 
-    private void tryTransaction(Hold hold) {
+    private void tryTransaction(Hold hold, TextClient holder) {
         TextClient other = cluster.client(cluster.anyNode(random));
         other.send(transaction(), answer -> {
             ages.look();
-            if (answer.equals("STORED") && hold.ages.stream().anyMatch(age -> age.most() < hold.millis)) {
+            if (answer.equals("STORED")
+                    && isHolderSafe(holder, hold)
+                    && hold.ages.stream().anyMatch(age -> age.most() < hold.millis)) {
                 throw cluster.failure("A hold ends early: it was for " + hold.millis + " ms");
             }
             other.close();
+            holder.close();
             rest(0);
         });
+    }
+
+    /** A node releases a hold when it closes the connection, which the client may notice only later. */
+    private boolean isHolderSafe(TextClient holder, Hold hold) {
+        return !holder.isClosed()
+                && scene.harmSince(cluster.nowMillis() - hold.millis).stream()
+                        .noneMatch(each -> each.nodes.equals(List.of(holderNode)));
     }
 
     /** A transaction must succeed at the latest when all holds are over. */

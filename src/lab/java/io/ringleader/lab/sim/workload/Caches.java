@@ -16,12 +16,16 @@ import java.util.Random;
 
 /**
  * Clients that cache pages, and store durable items whose keys nearly have the prefix of the pages. A durable item
- * must never be missing. A page may be missing if the memory is too small, but must never be out of date.
+ * must never be missing. A page may be missing if the memory is too small, but must never be out of date, nor
+ * survive a {@code flush_all} of the cache.
  */
 public final class Caches extends PausingClients<SimCluster> {
     public static final String PREFIX = "cache:";
 
-    private static final List<String> NEAR_MISSES = List.of("cache", "cache;", "Cache:", "a-cache:");
+    public static final String KEPT = PREFIX + "kept";
+
+    private static final String DONE = "done";
+    private static final List<String> NEAR_MISSES = List.of(KEPT, "cache", "cache;", "Cache:", "a-cache:");
     private static final int DURABLE_MAX = 40;
     private static final int ITEM_BYTES = 110;
     /** About so many pages fit into the memory, unless values have to be smaller. */
@@ -40,6 +44,13 @@ public final class Caches extends PausingClients<SimCluster> {
 
     private final List<String> pages = new ArrayList<>();
     private final List<String> writable = new ArrayList<>();
+    /** By key: the highest version that was acknowledged before an acknowledged flush began. */
+    private final Map<String, Integer> flushedUpTo = new HashMap<>();
+    /** A flush may have removed the pages with versions up to this number. */
+    private int mayBeFlushedUpTo;
+    /** The number of flushes that may still take effect. */
+    private int openFlushes;
+
     private long trafficBytes;
     private int count;
 
@@ -87,6 +98,8 @@ public final class Caches extends PausingClients<SimCluster> {
                         client, pick(random, "set", "set", "add"), Settings.nearBoundary(random, valueMaxBytes), done);
             } else if (dice == 5 && durable.size() < DURABLE_MAX) {
                 storeDurable(client, done);
+            } else if (dice == 6 && cluster.options().flushesOnlyCaches && random.nextInt(8) == 0) {
+                flush(client, done);
             } else {
                 read(client, dice < 8 ? pages : durable, done);
             }
@@ -94,12 +107,32 @@ public final class Caches extends PausingClients<SimCluster> {
     }
 
     private void storeDurable(TextClient client, Runnable done) {
-        String key = NEAR_MISSES.get(random.nextInt(NEAR_MISSES.size())) + ++count;
+        boolean isName = random.nextInt(8) == 0;
+        String key = (isName ? PREFIX + "name" : NEAR_MISSES.get(random.nextInt(NEAR_MISSES.size()))) + ++count;
         int version = count;
-        client.send(TextClient.set(key, 0, version + " "), answer -> {
-            if (answer.equals("STORED")) {
-                versions.put(key, version);
-                durable.add(key);
+        client.send(
+                isName ? TextClient.transaction("once " + key + " 0\r\n") : TextClient.set(key, 0, version + " "),
+                answer -> {
+                    if (answer.equals("STORED")) {
+                        versions.put(key, version);
+                        durable.add(key);
+                    }
+                    done.run();
+                });
+    }
+
+    private void flush(TextClient client, Runnable done) {
+        boolean isDelayed = random.nextInt(10) == 0;
+        Map<String, Integer> before = Map.copyOf(versions);
+        openFlushes++;
+        client.send(isDelayed ? "flush_all 1" : "flush_all", answer -> {
+            if (answer.equals("OK") && !isDelayed) {
+                coverage.saw(Sight.CACHE_FLUSHED);
+                pages.stream()
+                        .filter(before::containsKey)
+                        .forEach(key -> flushedUpTo.merge(key, before.get(key), Math::max));
+                mayBeFlushedUpTo = Math.max(mayBeFlushedUpTo, count);
+                openFlushes--;
             }
             done.run();
         });
@@ -110,7 +143,7 @@ public final class Caches extends PausingClients<SimCluster> {
         int version = ++count;
         String key = isNew ? PREFIX + version : writable.remove(random.nextInt(writable.size()));
         String head = version + " ";
-        String value = head + "7".repeat(Math.max(0, bytes - head.length()));
+        String value = isNew && random.nextInt(10) == 0 ? DONE : head + "7".repeat(Math.max(0, bytes - head.length()));
         trafficBytes -= value.length() + ITEM_BYTES;
         client.send(TextClient.store(verb, key, 0, value), answer -> {
             if (answer.equals("STORED")) {
@@ -128,34 +161,39 @@ public final class Caches extends PausingClients<SimCluster> {
     private void read(TextClient client, List<String> keys, Runnable done) {
         String key = keys.isEmpty() ? PREFIX : keys.get(keys.size() - 1 - random.nextInt(Math.min(PAGES, keys.size())));
         Integer version = versions.get(key);
+        int flushed = flushedUpTo.getOrDefault(key, 0);
         client.send("get " + key, answer -> {
             if (version != null && answer.endsWith("END")) {
-                check(key, version, answer.equals("END") ? null : TextClient.valueOf(answer));
+                check(key, version, flushed, answer.equals("END") ? null : TextClient.valueOf(answer));
             }
             done.run();
         });
     }
 
-    private void check(String key, int version, String value) {
-        if (value == null && overfills && key.startsWith(PREFIX)) {
+    /** @param flushed the versions up to this number were flushed before the read began */
+    private void check(String key, int version, int flushed, String value) {
+        boolean isPage = key.matches(PREFIX + "\\d+");
+        if (value == null && isPage && overfills) {
             coverage.saw(Sight.EVICTED);
-        } else if (value == null) {
+        } else if (value == null && !(isPage && (openFlushes > 0 || version <= mayBeFlushedUpTo))) {
             throw cluster.failure("An item is missing that must not be evicted: " + key);
-        } else if (Integer.parseInt(value.substring(0, value.indexOf(' '))) < version && !mayOutliveRefusal(key)) {
-            throw cluster.failure("A page is out of date: " + key + " is older than version " + version);
+        } else if (value != null) {
+            // Only the first version of a key can have the value "done", and the key ends with this version.
+            int found = Integer.parseInt(
+                    value.equals(DONE) ? key.replaceAll("\\D", "") : value.substring(0, value.indexOf(' ')));
+            if (found < version || found <= flushed) {
+                throw cluster.failure("A page is out of date: " + key + " has version " + found + ", but " + version
+                        + " was stored, and " + flushed + " was flushed");
+            }
         }
-    }
-
-    /** A refused set keeps the old version while eviction waits for the prefixes of a new node. */
-    private boolean mayOutliveRefusal(String key) {
-        return cluster.ring().version() > 1 && !writable.contains(key);
     }
 
     @Override
     public void verify(int node) {
         TextClient client = cluster.reader(node);
-        durable.forEach(key -> check(key, versions.get(key), client.value(key)));
-        Settings.some(random, pages, 10).forEach(key -> check(key, versions.get(key), client.value(key)));
+        durable.forEach(key -> check(key, versions.get(key), 0, client.value(key)));
+        Settings.some(random, pages, 10)
+                .forEach(key -> check(key, versions.get(key), flushedUpTo.getOrDefault(key, 0), client.value(key)));
         client.close();
     }
 }

@@ -31,6 +31,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private static final int FAILURES_MAX = 10;
     private static final int ITEM_BYTES = 100;
     private static final int FILLING_KEYS_MAX = 4_000;
+    private static final int STEADY_VALUE_MAX_BYTES = 32 << 10;
     private static final long EXPIRED_MILLIS = 15_000;
     /** With the connections of more backups, nodes could have too many clients. */
     private static final int BACKUPS_MAX = 4;
@@ -57,10 +58,20 @@ public final class Crowd extends PausingClients<SimCluster> {
             long trafficBytes,
             List<Act> acts) {
         /** Draws a few clients that can go on for minutes without needing more memory. Some crowds only read. */
-        public static Habits steady(Random random) {
+        public static Habits steady(Random random, int itemMaxBytes) {
             List<Act> acts = random.nextInt(4) == 0 ? List.of(Act.GET, Act.GET_SEVERAL) : acts(random);
+            // Large values come in narrow commands, because minutes of wide commands would take too long to simulate.
+            boolean isLarge = random.nextInt(3) == 0;
             return new Habits(
-                    6, pick(random, 1, 2, 24, 96), pick(random, 1, 230), 15, 40, 0, false, Long.MAX_VALUE, acts);
+                    6,
+                    pick(random, 1, 2, 24, 96),
+                    pick(random, 1, 230),
+                    isLarge ? Settings.nearBoundary(random, Math.min(itemMaxBytes, STEADY_VALUE_MAX_BYTES)) : 15,
+                    isLarge ? 4 : 40,
+                    0,
+                    false,
+                    Long.MAX_VALUE,
+                    acts);
         }
 
         /** Draws clients that take as much as they can get. Most crowds that fill the memory also overwrite it. */

@@ -54,7 +54,7 @@ final class Judgement {
 
     void judge(History history, List<Key> keys) {
         MemcachedModel.Settings settings = new MemcachedModel.Settings(
-                Math.max(mix.earlyMillis(), cluster.jumpedMillis()) * Clock.NANOS_PER_MILLI,
+                Math.max(mix.earlyMillis(), cluster.jumpedMillis() + cluster.gainedMillis()) * Clock.NANOS_PER_MILLI,
                 LATE_MILLIS * Clock.NANOS_PER_MILLI,
                 MachineClock.WALL_ORIGIN_MILLIS * Clock.NANOS_PER_MILLI,
                 mix.itemMaxBytes());

@@ -53,15 +53,22 @@ final class KeyLists extends PausingClients<SimCluster> {
             }
             clients[client] = cluster.client(node);
             clients[client].sendOnly(pick(random, "lru_crawler metadump all", "stats cachedump 1 0") + "\r\n");
-            read(client, node, List.copyOf(stored), cluster.nowMillis(), new StringBuilder());
+            read(client, node, List.copyOf(stored), votingReplicas(node), cluster.nowMillis(), new StringBuilder());
         });
     }
 
-    private void read(int client, int node, List<String> expected, long askedMillis, StringBuilder list) {
+    private List<Integer> votingReplicas(int node) {
+        return cluster.rafts(node).keySet().stream()
+                .filter(partition -> cluster.rafts(node).get(partition).isVoter())
+                .toList();
+    }
+
+    private void read(
+            int client, int node, List<String> expected, List<Integer> replicas, long askedMillis, StringBuilder list) {
         clients[client].expect(lines -> {
             list.append(lines).append('\n');
             if (!LAST_LINE.matcher(lines.substring(lines.lastIndexOf('\n') + 1)).matches()) {
-                read(client, node, expected, askedMillis, list);
+                read(client, node, expected, replicas, askedMillis, list);
                 return;
             }
             List<String> keys =
@@ -73,7 +80,7 @@ final class KeyLists extends PausingClients<SimCluster> {
             List<String> missing = expected.stream()
                     .filter(key -> isExact
                             && !keys.contains(key)
-                            && cluster.ring().version() == 1
+                            && replicas.contains(cluster.partitionOf(key))
                             && cluster.rafts(node).containsKey(cluster.partitionOf(key)))
                     .toList();
             if (!missing.isEmpty() || Set.copyOf(keys).size() < keys.size()) {

@@ -18,7 +18,7 @@ import java.util.Random;
  *
  * <p><b>Early expiry.</b> A wrong wall clock never makes an item expire early. But while there are faults, all clocks
  * of a machine may run too fast or jump, even the monotonic clock. Then an item may expire early by up to
- * {@link Mix#earlyMillis}, or after many jumps by up to {@link SimCluster#jumpedMillis}.
+ * {@link Mix#earlyMillis}, or by what the clocks have gained, if that is more.
  */
 public final class MixedWorkload implements Clients {
     /** The name under which {@link Coverage} counts the keys whose histories were checked. */

@@ -27,6 +27,9 @@ import java.util.function.BooleanSupplier;
  */
 final class Restore {
     private static final int DOWN_MILLIS = 500;
+    /** The protocol has times to live in whole seconds. */
+    private static final long ROUNDING_MILLIS = 1_000;
+
     private static final long PATIENCE_MILLIS = 600_000;
 
     private final byte[] backup;
@@ -84,19 +87,24 @@ final class Restore {
 
     private void requireAll(TextClient client, List<ItemRecord> items, long lastCas) {
         for (ItemRecord item : items) {
-            if (item.expiresAtMillis() != ItemRecord.NEVER) {
-                continue; // its expiry depends on the wall clocks of both clusters
-            }
             String key = text(item.key());
             String head =
                     "VALUE " + key + " " + Integer.toUnsignedString(item.flags()) + " " + item.value().length + " ";
             String answer = client.ask("gets " + key);
+            if (answer.equals("END") && mayHaveExpired(item)) {
+                continue;
+            }
             String cas = answer.startsWith(head) ? answer.substring(head.length(), answer.indexOf("\r\n")) : "0";
             if (Long.parseLong(cas) <= lastCas || !TextClient.valueOf(answer).equals(text(item.value()))) {
                 throw cluster.failure("A restored item is wrong: " + answer + " instead of " + head
                         + "and a cas id above " + lastCas);
             }
         }
+    }
+
+    private boolean mayHaveExpired(ItemRecord item) {
+        long nowMillis = cluster.clock(cluster.nodes().get(0)).wallMillis();
+        return item.expiresAtMillis() != ItemRecord.NEVER && item.expiresAtMillis() <= nowMillis + ROUNDING_MILLIS;
     }
 
     static String text(byte[] bytes) {

@@ -1,0 +1,34 @@
+package io.ringleader.node.session;
+
+import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.CommandWriter;
+import io.ringleader.store.Encodable;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Decides what a client's {@code flush_all} removes.
+ *
+ * @param cached the prefixes on which all nodes agree
+ * @param isUpgraded whether all nodes speak {@link #SINCE_VERSION}
+ */
+public record FlushScope(boolean onlyCaches, Supplier<CachePrefixes> cached, BooleanSupplier isUpgraded) {
+    /** The first version of the protocol whose nodes can flush only their caches. */
+    public static final int SINCE_VERSION = 10;
+
+    static final String NOT_AGREED =
+            "not applied: flush_all removes only cached items here, but not all nodes run release"
+                    + " 0.5.0 or later and have a cache prefix in common";
+
+    /** Returns the command for each partition; empty if the nodes cannot flush their caches now. */
+    Optional<Encodable> command(boolean isOfOperator, long exptime) {
+        if (isOfOperator || !onlyCaches) {
+            return Optional.of(out -> CommandWriter.flushAll(out, exptime));
+        }
+        CachePrefixes prefixes = cached.get();
+        return prefixes.isEmpty() || !isUpgraded.getAsBoolean()
+                ? Optional.empty()
+                : Optional.of(out -> CommandWriter.flushCache(out, exptime, prefixes.encode()));
+    }
+}

@@ -1,0 +1,28 @@
+package io.ringleader.node.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.node.apply.CacheMessage.Prefixes;
+import io.ringleader.store.CachePrefixes;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CacheAgreementTest {
+    private static final CachePrefixes PAGES = new CachePrefixes(List.of("page:"));
+
+    @Test
+    void aNewNodeThatHasNotSentItsPrefixesNeitherStopsNorWidensEviction() {
+        CacheAgreement wrongFile = new CacheAgreement(1, new CachePrefixes(List.of("")), "");
+        wrongFile.learn(new Prefixes(2, 1, PAGES), true);
+        wrongFile.agreed(List.of(1, 2), true);
+
+        assertThat(wrongFile.agreed(List.of(1, 3), true)).isEqualTo(PAGES);
+    }
+
+    @Test
+    void aNodeOfRelease040LearnsNoPrefixThatHasKeptKeys() {
+        Prefixes file = new Prefixes(1, 1, new CachePrefixes(List.of("app:", "page:"), List.of("app:session:")));
+
+        assertThat(CacheCodec.forVersion(9, file)).isEqualTo(new Prefixes(1, 1, PAGES));
+    }
+}
