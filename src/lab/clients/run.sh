@@ -4,7 +4,7 @@
 # table, and a third for lock libraries.
 #   --write    also puts the tables into docs/compatibility.md, docs/clients.md and docs/locks.md
 # ONLY=regex: only kills a node, and only for clients whose names match. ONLY=locks: only the lock libraries.
-# ONLY=caches: Django and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
+# ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
 # What is missing is installed if that is possible (apt-get as root, npm); what cannot be is said so in the table.
 # PORT: client port of the first node (21411); those of the second cluster are 10 higher, those of the third 20.
 set -uo pipefail
@@ -45,6 +45,14 @@ need "$python -c 'import cachalot'" python3-django-cachalot
 need '[[ -d /usr/share/php/Symfony/Component/Cache ]]' php-symfony-cache
 need '[[ -d /usr/share/php/Symfony/Component/Lock ]]' php-symfony-lock
 need 'command -v memcached' memcached
+if [[ ${ONLY:-} == caches ]]; then
+    need '[[ -d /usr/share/php/Symfony/Component/RateLimiter ]]' php-symfony-rate-limiter
+    need '[[ -d /usr/share/php/Symfony/Component/HttpFoundation ]]' php-symfony-http-foundation
+    for part in Cache Config Container Session; do
+        need "[[ -d /usr/share/php/Illuminate/$part ]]" "php-illuminate-${part,}"
+    done
+    need 'ruby -e "require %q(action_dispatch); require %q(dalli); require %q(rack/attack)"' 'ruby ruby-actionpack ruby-dalli ruby-rack-attack'
+fi
 if [[ ${ONLY:-} == caches || ${ONLY:-} == hit-rate ]]; then
     install_missing
     [[ $ONLY == caches ]] && program=run.py || program=hit_rate.py

@@ -1,4 +1,4 @@
-"""A Django site that caches its queries with cachalot, and keeps sessions and locks in the same cluster. See run.py."""
+"""A Django site that caches its queries with cachalot, and keeps sessions, locks and limits in the same cluster. See run.py."""
 import os
 import sys
 
@@ -11,8 +11,8 @@ SERVER = {
     "OPTIONS": {"timeout": 6, "retry_timeout": 0, "retry_attempts": 1000},
 }
 settings.configure(
-    CACHES={"default": SERVER, "queries": {**SERVER, "KEY_PREFIX": "queries"}},
-    CACHALOT_CACHE="queries",
+    CACHES={"default": {**SERVER, "KEY_PREFIX": "pages"}, "kept": SERVER},
+    SESSION_CACHE_ALIAS="kept",
     SESSION_ENGINE="django.contrib.sessions.backends.cache",
     INSTALLED_APPS=["cachalot"],
     DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
@@ -21,7 +21,7 @@ settings.configure(
 )
 django.setup()
 from django.contrib.sessions.backends.cache import SessionStore  # noqa: E402: the settings come first
-from django.core.cache import cache  # noqa: E402
+from django.core.cache import caches  # noqa: E402
 from django.db import connection, models, reset_queries  # noqa: E402
 
 
@@ -51,12 +51,20 @@ def keep(name: str) -> str:
     session["user"] = name
     session.create()
     sessions[name] = session.session_key
-    return "kept" if cache.add(f"lock-{name}", "mine", 3600) else "error the lock is taken"
+    caches["kept"].add(f"limit-{name}", 0, 3600)
+    caches["kept"].incr(f"limit-{name}")
+    return "kept" if caches["kept"].add(f"lock-{name}", "mine", 3600) else "error the lock is taken"
 
 
 def check(name: str) -> str:
     has_session = SessionStore(sessions[name]).get("user") == name
-    return "kept" if has_session and not cache.add(f"lock-{name}", "of a rival", 3600) else "lost"
+    has_lock = not caches["kept"].add(f"lock-{name}", "of a rival", 3600)
+    return "kept" if has_session and has_lock and caches["kept"].get(f"limit-{name}") == 1 else "lost"
+
+
+def clear() -> str:
+    caches["default"].clear()
+    return "cleared"
 
 
 with connection.schema_editor() as editor:
@@ -64,7 +72,7 @@ with connection.schema_editor() as editor:
 for line in sys.stdin:
     command, *words = line.split()
     try:
-        answer = page(*map(int, words)) if command == "page" else keep(*words) if command == "keep" else check(*words)
+        answer = page(*map(int, words)) if command == "page" else {"keep": keep, "check": check, "clear": clear}[command](*words)
     except Exception as error:  # the user of a site would see an error page
         answer = f"error {error!r}"
     print(answer, flush=True)

@@ -1,13 +1,16 @@
 #!/usr/bin/python3
-"""Lets Django with cachalot and Symfony Cache write ten times as much as a cluster of 20 MiB holds, beside sessions and locks.
+"""Runs the recipes of docs/clients.md: four frameworks write ten times as many pages as a cluster of 20 MiB holds.
 
-Halfway through, a node is killed with SIGKILL, and later it is started again. The exit code is 1 if a site gets an error, if a
-session or lock is lost, or if the cache does not work at the end.
+Beside the pages, they keep sessions, locks and rate limits. Meanwhile each of them clears its cache, a backup is made, and a node
+is killed with SIGKILL and started again. The exit code is 1 if a site gets an error, if a session, lock or limit is lost or is
+missing in the backup, if a page survives the clearing, or if the cache does not work at the end.
 
-A site reads lines "page NUMBER BYTES", "keep NAME" and "check NAME". It answers "hit", "miss", "kept", "lost" or "error ...".
+A site reads lines "page NUMBER BYTES", "clear", "keep NAME" and "check NAME". It answers "hit", "miss", "cleared", "kept", "lost"
+or "error ...".
 """
 import collections
 import itertools
+import subprocess
 import sys
 import threading
 import time
@@ -17,18 +20,27 @@ HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "failover"))
 from clients import Client, copy, debian  # noqa: E402
-from run import PORT, SCRIPTS, WORK, Cluster, Process, stats  # noqa: E402
+from run import PORT, ROOT, SCRIPTS, WORK, Cluster, Process, stats  # noqa: E402
 
 MIB = 1 << 20
 MEMORY_BYTES = 20 * MIB
-BYTES_OF_SITE = 5 * MEMORY_BYTES
+BYTES_OF_SITE = 10 * MEMORY_BYTES // 4
 PAGE_SIZES = [2_000] * 20 + [30_000] * 15 + [200_000] * 4 + [900_000]
 PAGES_PER_SESSION = 10
 RECENT_PAGES = 10
-SETTINGS = f'[limits]\nmemory_bytes = {MEMORY_BYTES}\n[cache]\nprefixes = ["queries:", "pages:"]\n'
+PAGES_PER_CLEARING = 700
+SETTINGS = f"""flush_only_caches = true
+[limits]
+memory_bytes = {MEMORY_BYTES}
+[cache]
+prefixes = ["pages:", "app:"]
+keep = ["app:_session_id:", "app:rack::attack:", "app:lock:"]
+"""
 SITES = [
-    Client("Django with cachalot", "django_site.py", debian("python3-django-cachalot")),
-    Client("Symfony Cache", "symfony_site.php", debian("php-symfony-cache")),
+    Client("Django", "django_site.py", debian("python3-django")),
+    Client("Laravel", "laravel_site.php", debian("php-illuminate-session")),
+    Client("Rails", "rails_site.rb", debian("ruby-actionpack")),
+    Client("Symfony", "symfony_site.php", debian("php-symfony-rate-limiter")),
 ]
 
 
@@ -43,6 +55,7 @@ class Visits:
         self.pages = 0
         self.cached_bytes = 0
         self.errors = 0
+        self.survivors = 0
         self.thread = threading.Thread(target=self.browse, daemon=True)
 
     def ask(self, command: str) -> str:
@@ -61,9 +74,16 @@ class Visits:
     def browse(self) -> None:
         for size in itertools.takewhile(lambda _: self.cached_bytes < BYTES_OF_SITE, itertools.cycle(PAGE_SIZES)):
             if self.pages % PAGES_PER_SESSION == 0:
-                self.names.append(f"{self.prefix}{self.pages}")
-                self.ask(f"keep {self.names[-1]}")
+                self.ask(f"keep {self.prefix}-{self.pages}-")
+                self.names.append(f"{self.prefix}-{self.pages}-")
+            if self.pages % PAGES_PER_CLEARING == PAGES_PER_CLEARING - 1:
+                self.clear()
             self.page(size)
+
+    def clear(self) -> None:
+        pages = [self.page(PAGE_SIZES[0]) for _ in range(RECENT_PAGES)]
+        self.ask("clear")
+        self.survivors += sum(self.ask(page) == "hit" for page in pages)
 
     def hits(self) -> int:
         return sum(self.ask(self.page(PAGE_SIZES[0])) == "hit" for _ in range(RECENT_PAGES))
@@ -77,10 +97,23 @@ def await_share(all_visits: list[Visits], share: float) -> None:
         time.sleep(0.01)
 
 
+def back_up(cluster: Cluster, all_visits: list[Visits]) -> bool:
+    """Makes a backup, and returns whether it has the lock of every name that was kept before."""
+    names = [name for visits in all_visits for name in visits.names]
+    file = WORK / "data/backup"
+    subprocess.run([ROOT / "bin/ringleader", "backup", "--config", cluster.config, "--out", file], check=True)
+    content = file.read_bytes()
+    found = sum(name.encode() in content for name in names)
+    print(f"The backup has {found} of {len(names)} locks.\n")
+    return found == len(names)
+
+
 def show(cluster: Cluster, all_visits: list[Visits]) -> bool:
     """Prints the table, and returns whether all is well."""
     for visits in all_visits:
         visits.thread.start()
+    await_share(all_visits, 0.15)
+    is_well = back_up(cluster, all_visits)
     await_share(all_visits, 0.5)
     cluster.kill(1)
     await_share(all_visits, 0.75)
@@ -88,15 +121,15 @@ def show(cluster: Cluster, all_visits: list[Visits]) -> bool:
     for visits in all_visits:
         visits.thread.join()
     cluster.await_node(1)
-    print("| site | pages | MiB cached | errors | sessions and locks kept | new pages that are hits |")
-    print("| --- | --- | --- | --- | --- | --- |")
-    is_well = True
+    print("| site | pages | MiB cached | errors | sessions, locks and limits kept | new pages that are hits | old pages after clearing |")
+    print("| --- | --- | --- | --- | --- | --- | --- |")
     for site, visits in zip(SITES, all_visits):
+        visits.clear()
         hits, kept = visits.hits(), visits.kept()
         name = f"{site.name} {site.find_version(SCRIPTS).partition('+')[0]}"
         print(f"| {name} | {visits.pages} | {visits.cached_bytes // MIB} | {visits.errors} |", end="")
-        print(f" {kept} of {len(visits.names)} | {hits} of {RECENT_PAGES} |")
-        is_well &= visits.errors == 0 and kept == len(visits.names) and hits == RECENT_PAGES
+        print(f" {kept} of {len(visits.names)} | {hits} of {RECENT_PAGES} | {visits.survivors} |")
+        is_well &= visits.errors + visits.survivors == 0 and kept == len(visits.names) and hits == RECENT_PAGES
     found = stats(2)
     print(f"\nNode 2 holds {int(found['bytes']) / MIB:.1f} MiB, and has evicted {found['evictions']} items.")
     return is_well
@@ -112,7 +145,7 @@ def main() -> None:
     try:
         for node in (2, 3):
             cluster.await_node(node)
-        all_visits = [Visits(site, node) for site, node in zip(SITES, (2, 3))]
+        all_visits = [Visits(site, node) for site, node in zip(SITES, (2, 3, 2, 3))]
         if not show(cluster, all_visits):
             sys.exit(f"A site has noticed something; see the logs in {WORK}.")
     finally:
