@@ -42,6 +42,11 @@ public final class Budget {
         public long limitBytes() {
             return commonBytes + reserveBytes;
         }
+
+        /** Returns how much of the common part the budget can {@linkplain Budget#lend lend}. */
+        public long loanBytes() {
+            return commonBytes / 4 * 3;
+        }
     }
 
     /** The holder of a claim that may wait. The budget calls these methods in a task of their own. */
@@ -76,6 +81,7 @@ public final class Budget {
     private long peakBytes;
     private long shortages;
     private boolean isServeDue;
+    private volatile long lentBytes;
 
     /** @param patienceNanos how long a holder waits until it is {@linkplain Waiter#onOverdue overdue} */
     public Budget(Size size, Loop loop, long patienceNanos) {
@@ -125,7 +131,15 @@ public final class Budget {
 
     /** Returns how much of the common part is free. */
     public long freeBytes() {
-        return size.commonBytes() - commonBytes;
+        return Math.max(0, size.commonBytes() - lentBytes - commonBytes);
+    }
+
+    /**
+     * Gives most of the common part to the items of a nearly full node, or takes it back. Holders keep what they have, and
+     * the reserve still serves each waiter. Any thread may call this.
+     */
+    public void lend(boolean isLent) {
+        lentBytes = isLent ? size.loanBytes() : 0;
     }
 
     public int waiters() {

@@ -20,10 +20,6 @@ final class ArgumentHints {
                 .filter(i -> program.getSubcommands().containsKey(args.get(i)))
                 .findFirst()
                 .orElse(-1);
-        if (at < 0 && !args.isEmpty() && args.get(0).matches("-[plmcI].*")) {
-            return Optional.of(
-                    "The flags of memcached come after serve. Try:\n\n    ringleader serve " + String.join(" ", args));
-        }
         if (at < 0 || at > 0 && !args.get(0).startsWith("-")) {
             return Optional.empty();
         }

@@ -1,7 +1,9 @@
 package io.ringleader.config;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.budget.Budget.Size;
 import io.ringleader.budget.Regions;
+import java.util.stream.Stream;
 
 /**
  * The table of all that a node holds for a while, apart from its items. docs/configuration.md explains the rows. Each
@@ -160,6 +162,16 @@ public record Budgets(Limits limits) {
                 + 2 * Regions.of(entryBytes())
                 + partitions * PARTITION_BYTES;
         return forClients + forReplicas + forPeers + buffers;
+    }
+
+    /** Returns how much less than {@link #heapBytes} the budgets take while they {@linkplain Budget#lend lend}. */
+    long loanBytes(int peers) {
+        Stream<Size> once = Stream.of(requests(), answers());
+        Stream<Size> twice = Stream.of(commands(), openTransactions(), commits(), uncommitted(), unapplied(), reads());
+        long forPeers = 2 * unsynced().loanBytes() + 2 * catchUp().loanBytes() + frames().loanBytes();
+        return once.mapToLong(Size::loanBytes).sum()
+                + 2 * twice.mapToLong(Size::loanBytes).sum()
+                + (peers == 0 ? 0 : forPeers);
     }
 
     /** For a budget that counts the lengths of arrays. An array takes up to twice its length, see {@link Regions}. */

@@ -76,24 +76,23 @@ final class Checks {
     private void checkListening(Map<String, String> seen, WrittenNode written, String machine) {
         NodeConfig node = written.node();
         Listening listening = node.listening();
-        String clientKey = written.path() + (listening.client().equals(node.client()) ? ".client" : ".client_listen");
         String peerKey = written.path() + (listening.peer().equals(node.peer()) ? ".peer" : ".peer_listen");
-        if (!listening.client().equals(node.client())) {
-            checkUnique(seen, "address " + listening.client() + " on " + machine, clientKey, "Use another port.");
-        }
         if (!listening.peer().equals(node.peer())) {
             checkUnique(seen, "address " + listening.peer() + " on " + machine, peerKey, "Use another port.");
         }
         boolean known = !problems.isWrong(written.path() + ".client") && !problems.isWrong(written.path() + ".peer");
-        boolean everyAddress =
-                listening.client().isWildcard() || listening.peer().isWildcard();
-        if (known
-                && everyAddress
-                && listening.client().port() == listening.peer().port()) {
-            problems.error(
-                    clientKey,
-                    "It takes port " + listening.peer().port() + " on every address, but peer needs this port.",
-                    "Use another port.");
+        for (HostPort client : listening.clients()) {
+            String clientKey = written.path() + (client.equals(node.client()) ? ".client" : ".client_listen");
+            if (!client.equals(node.client())) {
+                checkUnique(seen, "address " + client + " on " + machine, clientKey, "Use another port.");
+            }
+            boolean everyAddress = client.isWildcard() || listening.peer().isWildcard();
+            if (known && everyAddress && client.port() == listening.peer().port()) {
+                problems.error(
+                        clientKey,
+                        "It takes port " + client.port() + " on every address, but peer needs this port.",
+                        "Use another port.");
+            }
         }
         node.http().ifPresent(http -> checkHttp(seen, written, machine, http));
         listening
@@ -111,7 +110,7 @@ final class Checks {
         checkUnique(seen, "address " + http + (http.isWildcard() ? " on " + machine : ""), key, "Use another port.");
         if (!problems.isWrong(key)
                 && http.isWildcard()
-                && (http.port() == listening.client().port()
+                && (listening.clients().stream().anyMatch(client -> client.port() == http.port())
                         || http.port() == listening.peer().port())) {
             problems.error(
                     key, "Port " + http.port() + " is taken by client or peer of this node.", "Use another port.");
@@ -282,9 +281,9 @@ final class Checks {
             atLeast(
                     Schema.MEMORY,
                     limits.memoryBytes(),
-                    most * (limits.itemMaxBytes() + Limits.COMMAND_OVERHEAD_BYTES),
+                    limits.itemMaxBytes() + Limits.COMMAND_OVERHEAD_BYTES,
                     "at least item_max_bytes (" + limits.itemMaxBytes() + ") and " + Limits.COMMAND_OVERHEAD_BYTES
-                            + " more for each of the up to " + most + " partitions of a node");
+                            + " more");
         }
     }
 

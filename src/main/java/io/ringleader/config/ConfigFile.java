@@ -308,7 +308,7 @@ public final class ConfigFile {
         String name = id == Schema.NODE_ID.fallback() ? path : "node" + id;
         Path data = table.text("data", this::path).orElseGet(() -> resolve(Path.of("data", name)));
         Listening listening = new Listening(
-                table.text("client_listen", HostPort::parse).orElse(client),
+                clientAddresses(table, client),
                 table.text("peer_listen", HostPort::parse).orElse(peer),
                 localSocket(table));
         return new WrittenNode(
@@ -331,6 +331,18 @@ public final class ConfigFile {
     private static HostPort standIn(String path, TomlTable toml, String key) {
         String text = toml.get(List.of(key)) instanceof String written ? written : "";
         return new HostPort(HostPort.hostOf(text).orElse(path), 1);
+    }
+
+    private List<HostPort> clientAddresses(TableReader table, HostPort client) {
+        String key = "client_listen";
+        if (!table.isList(key)) {
+            return List.of(table.text(key, HostPort::parse).orElse(client));
+        }
+        List<HostPort> addresses = table.texts(key, "[\"127.0.0.1:11211\", \"[::1]:11211\"]", HostPort::parse);
+        if (addresses.isEmpty() && !table.has("client_socket") && !problems.isWrong(table.path(key))) {
+            problems.error(table.path(key), "No client could connect.", "Add an address, or set client_socket.");
+        }
+        return addresses;
     }
 
     private Optional<Listening.LocalSocket> localSocket(TableReader table) {

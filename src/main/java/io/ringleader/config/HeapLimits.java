@@ -1,15 +1,17 @@
 package io.ringleader.config;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
 
 /**
  * Computes limits that fit into a heap. The heap holds the items of a node, their log, and all unfinished requests.
  * With higher limits, a node could accept more data than fits into its heap, and crash. The other replicas have the
  * same data, so they would crash, too.
+ *
+ * @param written the limits of the configuration
+ * @param partitions how many partitions have a replica on the node
+ * @param evicts whether the node has cache prefixes
  */
-public final class HeapLimits {
-    private static final Logger log = LoggerFactory.getLogger(HeapLimits.class);
+public record HeapLimits(Limits written, long partitions, int peers, boolean evicts) {
     private static final long MIB = 1L << 20;
 
     /** How much heap Java and a node without data take. In a tiny heap, they get 1 / OWN_SHARE. */
@@ -44,48 +46,62 @@ public final class HeapLimits {
     /** A lowered limit for values is this much below a power of two, so that a batch needs no further region. */
     private static final long HEADERS_BYTES = 8 << 10;
 
-    private HeapLimits() {}
+    /** Items take up to 1 / HOLES_SHARE more heap than their size, unless their values are very large. */
+    private static final int HOLES_SHARE = 7;
+
+    public static HeapLimits of(ClusterConfig config, int node) {
+        return new HeapLimits(
+                config.limits(),
+                config.ring().replicaCount(node),
+                config.nodes().size() - 1,
+                !config.cache().prefixes().isEmpty());
+    }
 
     /**
-     * Lowers the configured limits to what the heap has room for, on a node with this many partitions and peers. A
-     * limit that is 0 in the configuration gets its value here. If {@code walMaxBytes} is too small to work, this
-     * method raises it. Logs a warning if the node can have fewer clients than configured.
+     * Lowers the configured limits to what the heap has room for. A limit that is 0 in the configuration gets its value
+     * here. If {@code walMaxBytes} is too small to work, this method raises it.
      */
-    public static Limits fit(Limits written, long partitions, int peers, long heapBytes) {
-        Limits inForce = compute(written, partitions, peers, heapBytes);
-        if (inForce.maxConnections() < written.maxConnections()) {
-            log.warn(
-                    "This node serves at most {} clients instead of {} (limits.max_connections), because the heap"
-                            + " may grow only to {} MiB. Start the node with -Xmx{}m, or lower max_connections.",
-                    inForce.maxConnections(),
-                    written.maxConnections(),
-                    heapBytes / MIB,
-                    written.maxConnections() * HEAP_PER_CONNECTION_BYTES / MIB + 1);
-        }
-        return inForce;
-    }
-
-    private static Limits compute(Limits written, long partitions, int peers, long heapBytes) {
+    public Limits fit(long heapBytes) {
         long itemMax = written.itemMaxBytes();
-        long itemHeap = itemHeapBytes(written, itemMax, partitions, peers, heapBytes);
-        while (itemHeap < heapBytes / ITEMS_SHARE && itemMax > ITEM_MAX_LEAST_BYTES) {
+        while (itemHeapBytes(itemMax, heapBytes) < heapBytes / ITEMS_SHARE && itemMax > ITEM_MAX_LEAST_BYTES) {
             itemMax = Math.max(ITEM_MAX_LEAST_BYTES, Long.highestOneBit(itemMax) - HEADERS_BYTES);
-            itemHeap = itemHeapBytes(written, itemMax, partitions, peers, heapBytes);
         }
-        return lowered(written, itemMax, partitions, heapBytes, itemHeap);
+        long ownBytes = itemHeapBytes(itemMax, heapBytes);
+        long loanBytes = ownBytes == 0 ? 0 : budgets(itemMax, heapBytes).loanBytes(peers);
+        // If memory_bytes leaves heap unused, more clients may connect.
+        long spareBytes = written.memoryBytes() == 0 ? 0 : Math.max(0, ownBytes + loanBytes - configuredHeapBytes());
+        long more =
+                Math.min(written.maxConnections() - usualConnections(heapBytes), spareBytes / Budgets.CONNECTION_BYTES);
+        if (evicts) { // a cache is always full, so its items would never return the loan
+            loanBytes = Math.min(loanBytes, more * Budgets.CONNECTION_BYTES);
+        }
+        long itemHeap = ownBytes + loanBytes - more * Budgets.CONNECTION_BYTES;
+        return lowered(itemMax, heapBytes, usualConnections(heapBytes) + more, itemHeap, loanBytes);
     }
 
-    /** Returns how much heap is left for items if values may have {@code itemMax} bytes. */
-    private static long itemHeapBytes(Limits written, long itemMax, long partitions, int peers, long heapBytes) {
+    /** Returns how much heap the items take when they have reached {@code memory_bytes}. */
+    public long configuredHeapBytes() {
+        return written.memoryBytes() + written.memoryBytes() / HOLES_SHARE;
+    }
+
+    private long usualConnections(long heapBytes) {
+        return Math.min(written.maxConnections(), heapBytes / HEAP_PER_CONNECTION_BYTES);
+    }
+
+    private Budgets budgets(long itemMax, long heapBytes) {
+        return lowered(itemMax, heapBytes, usualConnections(heapBytes), 0, 0).budgets();
+    }
+
+    /** Returns how much heap is left for items without a loan, if values may have {@code itemMax} bytes. */
+    private long itemHeapBytes(long itemMax, long heapBytes) {
         long collector = Math.max(heapBytes / 100 * COLLECTOR_PERCENT, Math.min(COLLECTOR_MIN_BYTES, heapBytes / 8));
-        long budgets =
-                lowered(written, itemMax, partitions, heapBytes, 0).budgets().heapBytes(partitions, peers);
+        long budgets = budgets(itemMax, heapBytes).heapBytes(partitions, peers);
         long left = Math.max(0, heapBytes - collector - Math.min(OWN_BYTES, heapBytes / OWN_SHARE) - budgets);
         return left - left / (LOG_SHARE + 1);
     }
 
     /** The largest frame stays as it is, because nodes refuse each other if their largest frames differ. */
-    private static Limits lowered(Limits written, long itemMax, long partitions, long heapBytes, long itemHeap) {
+    private Limits lowered(long itemMax, long heapBytes, long connections, long itemHeap, long loanBytes) {
         long commandMax = itemMax + Limits.COMMAND_OVERHEAD_BYTES;
         long batchMax = Math.min(written.batchMaxBytes(), Math.max(commandMax, heapBytes / 128));
         long appendMax = Math.min(written.maxAppendBytes(), Math.max(batchMax, heapBytes / 256));
@@ -104,7 +120,7 @@ public final class HeapLimits {
         return new Limits(
                 memory,
                 itemMax,
-                Math.min(written.maxConnections(), heapBytes / HEAP_PER_CONNECTION_BYTES),
+                connections,
                 usual.connectionOutputMaxBytes(),
                 buffersMax,
                 buffersMax / 4,
@@ -123,7 +139,8 @@ public final class HeapLimits {
                 usual.peerBacklogMaxBytes(),
                 written.loopThreads(),
                 written.socketThreads(),
-                itemHeap);
+                itemHeap,
+                loanBytes);
     }
 
     /**
@@ -132,8 +149,8 @@ public final class HeapLimits {
      * that an earlier release has stored in the same heap.
      */
     public static long itemHeapMaxBytes(Limits inForce, long partitions, int peers) {
-        long itemHeap = inForce.itemHeapBytes();
-        return itemHeap == 0
+        long itemHeap = inForce.itemHeapBytes() - inForce.loanBytes();
+        return inForce.itemHeapBytes() == 0
                 ? Long.MAX_VALUE
                 : itemHeap + itemHeap / LOG_SHARE + inForce.budgets().heapBytes(partitions, peers) * 2 / 3;
     }
@@ -142,13 +159,23 @@ public final class HeapLimits {
      * Returns how many MiB of heap a node needs, so that values may be as large as configured and items may take this
      * much.
      */
-    public static long heapMiBFor(Limits written, long partitions, int peers, long itemHeapBytes) {
-        long heapMiB = 1 + itemHeapBytes / MIB;
-        while (itemHeapBytes(written, written.itemMaxBytes(), partitions, peers, heapMiB * MIB)
-                < Math.max(itemHeapBytes, heapMiB * MIB / ITEMS_SHARE)) {
-            heapMiB += 1 + heapMiB / 64;
+    public long heapMiBFor(long itemHeapBytes) {
+        return leastHeapMiB(fit -> fit.itemHeapBytes() >= itemHeapBytes);
+    }
+
+    /** Like {@link #heapMiBFor}, for as many clients as configured. */
+    public long heapMiBForConnections() {
+        return leastHeapMiB(fit -> fit.maxConnections() == written.maxConnections());
+    }
+
+    private long leastHeapMiB(Predicate<Limits> isEnough) {
+        for (long heapMiB = 1; true; heapMiB += 1 + heapMiB / 128) {
+            long heapBytes = heapMiB * MIB;
+            if (itemHeapBytes(written.itemMaxBytes(), heapBytes) >= heapBytes / ITEMS_SHARE
+                    && isEnough.test(fit(heapBytes))) {
+                return heapMiB;
+            }
         }
-        return heapMiB;
     }
 
     /**

@@ -41,6 +41,7 @@ package io.ringleader.config;
  *     clients; 0: the node chooses, depending on the number of processors
  * @param itemHeapBytes how much heap the items may take, including the holes that removed items leave.
  *     {@link HeapLimits#fit} computes it; 0 if it is unknown
+ * @param loanBytes the part of {@code itemHeapBytes} that the budgets lend, see {@link #needsLoan}
  */
 public record Limits(
         long memoryBytes,
@@ -64,7 +65,8 @@ public record Limits(
         long peerBacklogMaxBytes,
         int loopThreads,
         int socketThreads,
-        long itemHeapBytes) {
+        long itemHeapBytes,
+        long loanBytes) {
     /**
      * A log may grow to this many times the size that triggers a snapshot, while other snapshots of the node are
      * written or sent.
@@ -139,7 +141,29 @@ public record Limits(
                 Math.max(Math.min(8 * frameMax, buffersMax), frameMax + FRAME_OVERHEAD_BYTES),
                 loopThreads,
                 socketThreads,
-                itemHeapBytes);
+                itemHeapBytes,
+                0);
+    }
+
+    /** Returns the limits of a configuration that sets only these three. */
+    public static Limits usual(long memoryBytes, long itemMaxBytes, long maxConnections) {
+        return of(
+                memoryBytes,
+                itemMaxBytes,
+                maxConnections,
+                Schema.CLIENT_BUFFERS_MAX.fallback(),
+                Schema.UNCOMMITTED_MAX.fallback(),
+                Schema.SNAPSHOT_LOG.fallback(),
+                0,
+                0,
+                0,
+                0);
+    }
+
+    /** Returns whether items and connections take more heap than they have without the loan of the budgets. */
+    public boolean needsLoan(long usedHeapBytes, long connections) {
+        long unusedBytes = (maxConnections - connections) * Budgets.CONNECTION_BYTES;
+        return loanBytes > 0 && usedHeapBytes > itemHeapBytes - loanBytes + unusedBytes;
     }
 
     public Budgets budgets() {

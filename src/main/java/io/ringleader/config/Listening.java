@@ -1,15 +1,32 @@
 package io.ringleader.config;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The addresses at which the process of a node listens. If the process runs in a container or behind address
  * translation, clients and other nodes connect to other addresses than these.
  *
+ * @param clients empty if clients use only the unix socket
  * @param socket unix socket for clients on this machine; empty if there is none
  */
-public record Listening(HostPort client, HostPort peer, Optional<LocalSocket> socket) {
+public record Listening(List<HostPort> clients, HostPort peer, Optional<LocalSocket> socket) {
+    /** Copies the list. */
+    public Listening {
+        clients = List.copyOf(clients);
+    }
+
+    public Listening(HostPort client, HostPort peer, Optional<LocalSocket> socket) {
+        this(List.of(client), peer, socket);
+    }
+
+    /** Returns the TCP addresses for clients, with commas between them. */
+    public String clientsText() {
+        return clients.stream().map(HostPort::toString).collect(Collectors.joining(","));
+    }
+
     /**
      * A unix socket.
      *

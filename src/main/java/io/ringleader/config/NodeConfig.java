@@ -67,7 +67,9 @@ public record NodeConfig(
                 peer,
                 data,
                 new Listening(
-                        widen(listening.client(), clientHost(), isIpv6),
+                        listening.clients().stream()
+                                .map(address -> widen(address, clientHost(), isIpv6))
+                                .toList(),
                         widen(listening.peer(), peer.host(), isIpv6),
                         listening.socket()),
                 http.map(address -> widen(address, clientHost(), isIpv6)),

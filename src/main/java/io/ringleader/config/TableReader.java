@@ -49,6 +49,10 @@ final class TableReader {
         return value(key) != null;
     }
 
+    boolean isList(String key) {
+        return value(key) instanceof TomlArray;
+    }
+
     private Object value(String key) {
         return table.get(List.of(key));
     }

@@ -288,6 +288,12 @@ final class ItemPages {
         return Math.max(allPageBytes, bytesWithUsualHoles()) - surplusBytes() + allRoundingBytes;
     }
 
+    /** Returns by how much a cell of this size raises {@link #mostBytes}. */
+    static long mostBytesOf(int cellBytes) {
+        return (cellBytes > LARGE_BYTES ? HeapRegions.arrayBytes(cellBytes) : cellBytes)
+                + cellBytes / (HOLES_SHARE - 1);
+    }
+
     private long bytesWithUsualHoles() {
         return (allPageBytes - allHoleBytes) / (HOLES_SHARE - 1) * HOLES_SHARE;
     }

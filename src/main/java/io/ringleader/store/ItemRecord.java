@@ -24,6 +24,16 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         this(key, flags, expiresAtMillis, stale, value, false);
     }
 
+    /** Returns the size with which the item counts against the memory limit. */
+    public long sizeBytes() {
+        return Item.sizeBytes(key.length, value.length);
+    }
+
+    /** Returns how much heap a store needs for the item at least: its cell and its slot in the hash table. */
+    public long leastHeapBytes() {
+        return ItemPages.mostBytesOf(ItemPages.cellBytes(Item.HEADER_BYTES + key.length + value.length)) + Long.BYTES;
+    }
+
     /**
      * Appends the item.
      *

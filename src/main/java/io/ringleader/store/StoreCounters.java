@@ -78,6 +78,13 @@ public final class StoreCounters {
         }
     }
 
+    /** Clears all counts that entries have caused. */
+    public void forgetEntries() {
+        long restored = get(Counter.TRANSACTIONS_RESTORED);
+        clear();
+        add(Counter.TRANSACTIONS_RESTORED, restored);
+    }
+
     void clear() {
         Arrays.fill(counts, 0);
     }

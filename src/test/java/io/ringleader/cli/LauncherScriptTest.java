@@ -1,8 +1,10 @@
 package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.ringleader.JavaCommand;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +44,15 @@ class LauncherScriptTest {
     void install() throws IOException {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         script = Files.copy(SCRIPT, bin.resolve("ringleader"), StandardCopyOption.COPY_ATTRIBUTES);
-        Files.createFile(bin.resolve("ringleader.jar"));
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(bin.resolve("ringleader.jar")), manifest).close();
         home = fakeJavaHome().toString();
     }
 
@@ -84,27 +99,20 @@ class LauncherScriptTest {
         assertThat(run(script, Map.of("JAVA_HOME", home), "status").output).doesNotContain("-Xms");
     }
 
-    /** The real Java does not see these control groups, like a Java that misses the limit of its container. */
     @Test
-    void theHeapFitsIntoTheLimitOfAControlGroup() throws Exception {
-        Path grep = Files.writeString(directory.resolve("grep"), """
-                #!/bin/sh
-                case $3 in
-                    /proc/self/cgroup) echo 0::/pod/node ;;
-                    /sys/fs/cgroup/pod/node/memory.max) echo 1000000000 ;;
-                    /sys/fs/cgroup/pod/memory.max) echo 300000000 ;;
-                    *) exit 1 ;;
-                esac
-                """);
-        assertThat(grep.toFile().setExecutable(true)).isTrue();
-        String path = directory + ":" + System.getenv("PATH");
+    void theFlagsOfMemcachedSizeTheHeap() throws Exception {
+        assertThat(run(script, Map.of("JAVA_HOME", home), "memcached", "-m 64", "--data", directory + "/new").output)
+                .containsPattern("<-Xmx1..m>");
+    }
 
-        assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path), "serve").output)
-                .contains("<-XX:MaxRAM=300000000>", "<-Xms8m>");
-        assertThat(run(script, Map.of("JAVA_HOME", home, "PATH", path, "JAVA_TOOL_OPTIONS", "-XX:MaxRAM=200m"), "serve")
-                        .output)
-                .as("a lower limit of the user stays")
-                .doesNotContain("<-XX:MaxRAM=300000000>");
+    @Test
+    void rootMustNameAUserThatExists() throws Exception {
+        assumeThat(System.getProperty("user.name")).isEqualTo("root");
+
+        Result result = run(script, Map.of("JAVA_HOME", home), "-u", "no-such-user");
+
+        assertThat(result.code).isEqualTo(2);
+        assertThat(result.output).contains("-u no-such-user: there is no such user.");
     }
 
     @Test
@@ -150,7 +158,7 @@ class LauncherScriptTest {
         Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
-                case "$*" in *PrintFlagsFinal*) exec '%s' "$@" ;; esac
+                case "$*" in *serve.Launch*) exec '%s' "$@" ;; esac
                 printf '<%%s>' "locale=${LC_ALL:-$LANG}" "messages=${LC_ALL:-$LC_MESSAGES}" "$@"
                 echo
                 exit 42

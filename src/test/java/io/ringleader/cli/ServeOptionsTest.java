@@ -2,11 +2,19 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.serve.MemcachedFlags;
+import io.ringleader.config.CacheConfig;
+import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.config.Listening;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,6 +46,66 @@ class ServeOptionsTest extends CommandHarness {
         assertThat(config.timeouts().trashMillis()).isEqualTo(86_400_000);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            memcached;-m;256M                                 | 256
+            -m 8192;--extended=modern,track_sizes;-I 5m;-u 11 | 8192
+            serve;-m;64;-I;5m;-d;-P;pid                       | 64
+            -vv;-m;1;-m;16                                    | 16
+            --memory-limit=2g;-o;no_lru_crawler               | 2048
+            """)
+    void theCommandLinesOfMemcachedAreAccepted(String words, long memoryMiB) throws ConfigException {
+        assertThat(run(MemcachedFlags.asServe((words + ";--print-config").split(";"))))
+                .as("%s", err)
+                .isZero();
+
+        assertThat(ConfigFile.parse(out.toString(), Path.of("a.toml")).limits().memoryBytes())
+                .isEqualTo(memoryMiB << 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-h", "-V", "--config", "status"})
+    void otherFirstWordsDoNotMeanServe(String word) {
+        assertThat(MemcachedFlags.asServe(new String[] {word})).containsExactly(word);
+    }
+
+    @Test
+    void aNodeListensAtEachAddress() throws ConfigException {
+        assertThat(printed("-l 127.0.0.1,::1 -l 10.0.0.1:12211")
+                        .nodes()
+                        .get(0)
+                        .listening()
+                        .clientsText())
+                .isEqualTo("127.0.0.1:11211,[::1]:11211,10.0.0.1:12211");
+    }
+
+    @Test
+    void aSocketClosesThePort() throws ConfigException {
+        Listening listening =
+                printed("-p 11211 -s /run/a.sock -a 0770").nodes().get(0).listening();
+
+        assertThat(listening.clients()).isEmpty();
+        assertThat(listening.socket()).contains(new Listening.LocalSocket(Path.of("/run/a.sock"), 0770));
+    }
+
+    @Test
+    void flagsThatProtectTakeEffect(@TempDir Path directory) throws ConfigException, IOException {
+        Path users = Files.writeString(directory.resolve("users"), "ann:apple\n");
+
+        ClientAccess access = printed("-F -o idle_timeout=60 -Y " + users).clientAccess();
+
+        assertThat(access.refuseFlushAll()).isTrue();
+        assertThat(access.idleMillis()).isEqualTo(60_000);
+        assertThat(access.passwords()).containsEntry("ann", "apple");
+    }
+
+    @Test
+    void flagsProtectSessionsInsideACache() throws ConfigException {
+        assertThat(printed("--cache-prefix a --cache-keep as --flush-only-caches")
+                        .cache())
+                .isEqualTo(new CacheConfig(List.of("a"), List.of("as"), true));
+    }
+
     @Test
     void aFlagTurnsTheTrashOff() throws ConfigException {
         assertThat(printed("--no-trash").timeouts().trashMillis()).isZero();
@@ -56,14 +124,17 @@ class ServeOptionsTest extends CommandHarness {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            -m 16                           | -m is 16 but must be at least 17
+            -m 1                            | -m is 1 but must be at least twice the largest value
+            -m lots                         | -m is lots but must be a number of MiB
             -I 1g                           | -I is 1g but must be a size from 1k to 256m
             -c 0                            | -c: 0 is out of range
             -p 70000                        | -p is 70000 but must be 1 to 65535
-            -l a,b                          | a node listens at one address
+            -s a -a 9                       | -a: "9" is no file mode
             --data ~/x                      | only a shell replaces ~
-            -d                              | A node stays in the foreground
-            -S                              | Set auth_file
+            -o modern,ssl_key=a             | -o ssl_key=a: Ringleader has no encryption
+            -o drop_privileges              | Use SystemCallFilter
+            --flush-only-caches             | flush_all would remove nothing
+            -S                              | Write -Y FILE
             --udp-port=11211                | does not speak UDP
             --config a.toml --node 1 -m 64  | -m is only for a node without --config
             """)

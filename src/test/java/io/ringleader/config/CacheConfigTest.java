@@ -30,8 +30,9 @@ class CacheConfigTest {
 
     @Test
     void prefixesAreRead() throws ConfigException {
-        ClusterConfig config = parse("[cache]\nprefixes = [\"views:\", \"\", \":1:views.\"]");
-        assertThat(config.cache().prefixes()).containsExactly("views:", "", ":1:views.");
+        ClusterConfig config = parse("[cache]\nprefixes = [\"views:\", \":1:views.\"]\nkeep = [\"views:user:\"]");
+        assertThat(config.cache().prefixes()).containsExactly("views:", ":1:views.");
+        assertThat(config.cache().kept()).containsExactly("views:user:");
         assertThat(config.warnings()).isEmpty();
     }
 
@@ -55,6 +56,18 @@ class CacheConfigTest {
         assertThatThrownBy(() -> parse("[cache]\nprefixes = " + value))
                 .hasMessageContaining("demo.toml:2: cache.prefixes:")
                 .hasMessageContaining(problem);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        { prefixes = ["", "session:"] }           | move them to cache.keep
+        { prefixes = ["app:v:"], keep = ["app"] } | none of them is evicted
+        """)
+    void aPrefixWithoutEffectGetsAWarning(String table, String warning) throws ConfigException {
+        assertThat(parse("cache = " + table + "\n").warnings())
+                .singleElement()
+                .asString()
+                .contains(warning);
     }
 
     @Test

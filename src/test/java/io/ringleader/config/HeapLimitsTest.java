@@ -25,10 +25,43 @@ class HeapLimitsTest {
         return ConfigFile.parse(text + limits, Path.of("demo.toml")).limits();
     }
 
+    private static Limits fit(Limits written, long partitions, int peers, long heapBytes) {
+        return new HeapLimits(written, partitions, peers, false).fit(heapBytes);
+    }
+
+    @Test
+    void theBudgetsLendOnlyWhileItemsAndConnectionsNeedIt() throws ConfigException {
+        Limits limits = fit(written(""), PARTITIONS, PEERS, 256 * MIB);
+        long ownBytes = limits.itemHeapBytes() - limits.loanBytes();
+
+        assertThat(limits.needsLoan(ownBytes, limits.maxConnections())).isFalse();
+        assertThat(limits.needsLoan(ownBytes + 1, limits.maxConnections())).isTrue();
+        assertThat(limits.needsLoan(ownBytes + 1, 0)).isFalse();
+    }
+
+    @Test
+    void aFullCacheLeavesTheBudgetsAlone() throws ConfigException {
+        assertThat(new HeapLimits(written(""), PARTITIONS, PEERS, true)
+                        .fit(256 * MIB)
+                        .loanBytes())
+                .isZero();
+    }
+
+    @Test
+    void clientsGetTheHeapThatTheItemsMayNotUse() throws ConfigException {
+        Limits limits = fit(written("memory_bytes = 50_000_000\n"), PARTITIONS, PEERS, 256 * MIB);
+
+        assertThat(limits.maxConnections()).isEqualTo(10_000);
+        assertThat(limits.itemHeapBytes()
+                        - limits.loanBytes()
+                        + limits.budgets().heapBytes(PARTITIONS, PEERS))
+                .isLessThan(256 * MIB * 9 / 10);
+    }
+
     @Test
     void withoutSettingsMostOfTheHeapHoldsItems() throws ConfigException {
         for (long heapMiB : new long[] {256, 512, 1_024, 16_384}) {
-            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, PEERS, heapMiB * MIB);
+            Limits inForce = fit(written(""), PARTITIONS, PEERS, heapMiB * MIB);
             assertThat(inForce.memoryBytes()).isBetween(heapMiB * MIB / 2, heapMiB * MIB * 9 / 10);
             assertThat(inForce.walMaxBytes()).isGreaterThan(inForce.memoryBytes() * 2 / 3);
         }
@@ -37,7 +70,7 @@ class HeapLimitsTest {
     @Test
     void theLogsOfAllPartitionsAreSmallerThanTheirItems() throws ConfigException {
         for (long heapMiB : new long[] {64, 256, 1_024}) {
-            Limits inForce = HeapLimits.fit(written(""), PARTITIONS, PEERS, heapMiB * MIB);
+            Limits inForce = fit(written(""), PARTITIONS, PEERS, heapMiB * MIB);
             long logBytes =
                     PARTITIONS * (Limits.LOG_GROWTH_MAX * inForce.snapshotLogBytes() + inForce.logMemoryBytes());
             assertThat(logBytes).isLessThan(inForce.memoryBytes());
@@ -48,8 +81,10 @@ class HeapLimitsTest {
     void itemsAndAllBudgetsFitIntoEveryHeap() throws ConfigException {
         for (long heapMiB = 32; heapMiB < 100_000; heapMiB += heapMiB / 8) {
             for (int peers : new int[] {0, 2, 8, 50}) {
-                Limits inForce = HeapLimits.fit(written(""), PARTITIONS, peers, heapMiB * MIB);
-                assertThat(inForce.itemHeapBytes() + inForce.budgets().heapBytes(PARTITIONS, peers))
+                Limits inForce = fit(written(""), PARTITIONS, peers, heapMiB * MIB);
+                assertThat(inForce.itemHeapBytes()
+                                - inForce.loanBytes()
+                                + inForce.budgets().heapBytes(PARTITIONS, peers))
                         .as("%d MiB, %d peers", heapMiB, peers)
                         .isLessThan(heapMiB * MIB * 9 / 10);
             }
@@ -58,60 +93,55 @@ class HeapLimitsTest {
 
     @Test
     void aSmallHeapLowersTheLargestValueButNotTheLargestFrame() throws ConfigException {
-        Limits small = HeapLimits.fit(written(""), PARTITIONS, PEERS, 64 * MIB);
+        Limits small = fit(written(""), PARTITIONS, PEERS, 64 * MIB);
         assertThat(small.itemMaxBytes()).isBetween(100_000L, MIB - 1);
         assertThat(small.frameMaxBytes()).isEqualTo(written("").frameMaxBytes());
-        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 128 * MIB).itemMaxBytes())
+        assertThat(fit(written(""), PARTITIONS, PEERS, 128 * MIB).itemMaxBytes())
                 .isEqualTo(MIB);
     }
 
     /** Release 0.3.0 stored 8,360,000 items in the 1,542 MiB that it had for them. */
     @Test
     void twoGibibytesHaveRoomForEightMillionItems() throws ConfigException {
-        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 2_048 * MIB).itemHeapBytes())
+        assertThat(fit(written(""), PARTITIONS, PEERS, 2_048 * MIB).itemHeapBytes())
                 .isGreaterThan(1_542 * MIB * 8_000 / 8_360);
     }
 
     @Test
     void theLogHasRoomForManyOrLargePartitionsUnlessTheFileLimitsIt() throws ConfigException {
         long heapBytes = 32_768 * MIB;
-        assertThat(HeapLimits.fit(written(""), 1_024, PEERS, heapBytes).walMaxBytes())
-                .isGreaterThan(1_024 * 2 * 4 * MIB);
+        assertThat(fit(written(""), 1_024, PEERS, heapBytes).walMaxBytes()).isGreaterThan(1_024 * 2 * 4 * MIB);
         Limits large = written("memory_bytes = 8_000_000_000\n");
-        assertThat(HeapLimits.fit(large, PARTITIONS, PEERS, heapBytes).walMaxBytes())
-                .isGreaterThan(8_000_000_000L * 2 / 3);
+        assertThat(fit(large, PARTITIONS, PEERS, heapBytes).walMaxBytes()).isGreaterThan(8_000_000_000L * 2 / 3);
         Limits limited = written("wal_max_bytes = 1_000_000_000\n");
-        assertThat(HeapLimits.fit(limited, PARTITIONS, PEERS, heapBytes).walMaxBytes())
-                .isEqualTo(1_000_000_000);
+        assertThat(fit(limited, PARTITIONS, PEERS, heapBytes).walMaxBytes()).isEqualTo(1_000_000_000);
     }
 
     @Test
     void settingsInTheFileAreUpperBounds() throws ConfigException {
         Limits little =
                 written("memory_bytes = 50_000_000\nsnapshot_log_bytes = 1_000_000\nwal_max_bytes = 300_000_000\n");
-        Limits inForce = HeapLimits.fit(little, PARTITIONS, PEERS, 8_192 * MIB);
+        Limits inForce = fit(little, PARTITIONS, PEERS, 8_192 * MIB);
         assertThat(inForce.memoryBytes()).isEqualTo(50_000_000);
         assertThat(inForce.snapshotLogBytes()).isEqualTo(1_000_000);
         assertThat(inForce.walMaxBytes()).isEqualTo(300_000_000);
         Limits much = written("memory_bytes = 536_870_912\n");
-        assertThat(HeapLimits.fit(much, PARTITIONS, PEERS, 256 * MIB).memoryBytes())
-                .isLessThan(192 * MIB);
+        assertThat(fit(much, PARTITIONS, PEERS, 256 * MIB).memoryBytes()).isLessThan(192 * MIB);
     }
 
     @Test
     void connectionsTakeOnlyASmallPartOfTheHeap() throws ConfigException {
-        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 512 * MIB).maxConnections())
+        assertThat(fit(written(""), PARTITIONS, PEERS, 512 * MIB).maxConnections())
                 .isBetween(2_000L, 3_000L);
-        assertThat(HeapLimits.fit(written(""), PARTITIONS, PEERS, 2_048 * MIB).maxConnections())
+        assertThat(fit(written(""), PARTITIONS, PEERS, 2_048 * MIB).maxConnections())
                 .isEqualTo(10_000);
     }
 
     @Test
     void theRecommendedHeapIsEnough() throws ConfigException {
         Limits much = written("memory_bytes = 536_870_912\n");
-        long heapMiB = HeapLimits.heapMiBFor(much, PARTITIONS, PEERS, much.memoryBytes());
-        assertThat(HeapLimits.fit(much, PARTITIONS, PEERS, heapMiB * MIB).memoryBytes())
-                .isEqualTo(much.memoryBytes());
+        long heapMiB = new HeapLimits(much, PARTITIONS, PEERS, false).heapMiBFor(much.memoryBytes());
+        assertThat(fit(much, PARTITIONS, PEERS, heapMiB * MIB).memoryBytes()).isEqualTo(much.memoryBytes());
         assertThat(heapMiB).isLessThan(2_048);
     }
 }

@@ -40,6 +40,7 @@ class LimitsTest {
                         64 * MIB,
                         0,
                         0,
+                        0,
                         0));
     }
 

@@ -93,11 +93,8 @@ class GreedyClientsIT {
                     ? ProcessCluster.alone(processes, settings)
                     : new ProcessCluster(processes, settings);
             cluster.nodes.forEach(node -> node.withHeapMiB(heapMiB).withRealCollector());
-            limits = HeapLimits.fit(
-                    ConfigFile.load(Path.of(cluster.config())).limits(),
-                    PARTITIONS,
-                    cluster.nodes.size() - 1,
-                    heapMiB * MIB);
+            limits =
+                    HeapLimits.of(ConfigFile.load(Path.of(cluster.config())), 1).fit(heapMiB * MIB);
             valueBytes = (int) Math.min(
                     limits.itemMaxBytes(), pick(20_000, 140_000, 350_000, 530_000, 1_000_000, Greed.VALUE_MAX_BYTES));
         }

@@ -85,7 +85,7 @@ class ResourcesIT {
                 .withHeapMiB(HEAP_MIB);
         node.start();
         assertThat(node.awaitExit()).isEqualTo(1);
-        assertThat(node.log()).contains("An item may have 64 MiB", "Start with -Xmx");
+        assertThat(node.log()).contains("An item may have 64 MiB", "Start the node with -Xmx");
     }
 
     @Test

@@ -66,6 +66,31 @@ class SingleNodeIT {
     }
 
     @Test
+    void itRunsInTheBackgroundAndIsRestoredWithoutAFile() throws IOException {
+        ProcessNode node = new ProcessNode(1, directory, file, processes);
+        String address = "127.0.0.1:" + node.clientPort;
+        String backup = directory.resolve("backup").toString();
+        Path pidFile = directory.resolve("pid");
+        List<String> command = withoutAFile(node.clientPort, "-d", "-P", pidFile.toString());
+        command.remove("--exit-with-parent");
+        assertThat(processes.run(command).with(0)).contains("evicts nothing", "--cache-prefix");
+        ProcessHandle daemon = ProcessHandle.of(
+                        Long.parseLong(Files.readString(pidFile).strip()))
+                .orElseThrow();
+        try (SocketClient client = new SocketClient(node.clientPort)) {
+            fill(node.clientPort);
+            processes.ringleader("backup", "--node", address, "--out", backup).with(0);
+            assertThat(client.command("flush_all")).isEqualTo("OK");
+
+            processes.ringleader("restore", backup, "--node", address).with(0);
+
+            awaitAllKeys(node);
+        } finally {
+            daemon.destroyForcibly();
+        }
+    }
+
+    @Test
     void itGrowsIntoAClusterWithItsData() throws IOException {
         for (int id = 1; id <= 3; id++) {
             nodes.add(new ProcessNode(id, directory, file, processes));

@@ -59,7 +59,7 @@ class ListenAddressTest {
                         Optional.empty(),
                         true)
                 .listeningAsAnnounced(ListenAddress::isOnlyIpv6);
-        assertThat(node.listening().client().host()).isEqualTo(forClients);
+        assertThat(node.listening().clients().get(0).host()).isEqualTo(forClients);
         assertThat(node.http().orElseThrow().host()).isEqualTo(forClients);
         assertThat(node.listening().peer().host()).isEqualTo(forPeers);
     }

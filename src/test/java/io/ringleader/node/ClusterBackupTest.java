@@ -47,6 +47,19 @@ class ClusterBackupTest {
         assertThat(client.ask(HOLD + 0)).startsWith("SERVER_ERROR transactions were not held until now in partition ");
     }
 
+    @Test
+    void aHoldEndsWithItsConnection() {
+        OneThreadCluster cluster = running(7).withLatency();
+        TextClient backup = cluster.client(1);
+        assertThat(backup.ask(HOLD + 16_000)).isEqualTo("OK");
+
+        backup.close();
+        cluster.runMillis(200);
+
+        assertThat(cluster.client(2).ask(TextClient.transaction("set a 0 0 1\r\n1\r\n")))
+                .isEqualTo("STORED");
+    }
+
     /** Begins 100 holds, which prevent new transactions. A node accepts no more at the same time. */
     private static TextClient beginHolds(OneThreadCluster cluster, int millis) {
         TextClient client = cluster.client(1);

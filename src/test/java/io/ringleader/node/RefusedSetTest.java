@@ -69,6 +69,25 @@ class RefusedSetTest {
     }
 
     @Test
+    void aRestartDoesNotCountOldRefusalsAgain() {
+        TextClient client = start(false);
+        for (int i = 0; i < 20; i++) {
+            client.ask(TextClient.set("key" + i, 0, "x".repeat(ITEM_MAX_BYTES)));
+        }
+        cluster.awaitEqualReplicas();
+        cluster.runMillis(500);
+        assertThat(cluster.stats(3, "stats").get("store_no_memory")).isNotEqualTo("0");
+
+        cluster.kill(3);
+        cluster.start(3);
+        cluster.awaitEqualReplicas();
+
+        assertThat(cluster.stats(3, "stats"))
+                .containsEntry("store_no_memory", "0")
+                .containsEntry("total_items", "0");
+    }
+
+    @Test
     void aSetWithoutRoomDeletesTheOldValue() {
         TextClient client = start(true);
         String large = "x".repeat(ITEM_MAX_BYTES);

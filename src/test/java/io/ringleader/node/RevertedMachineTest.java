@@ -128,6 +128,26 @@ class RevertedMachineTest {
         requireAllIsWell();
     }
 
+    /** The node has stored that it was reverted, but perhaps not its new incarnation. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void itsWritesAreNotTakenForRepetitionsIfItCrashesAtOnce(int change) {
+        takeSnapshot(OneThreadCluster.onePartition(4));
+        for (int start = 0; start < 2; start++) {
+            restart(3);
+            cluster.set(3, "key", "later");
+        }
+        revert();
+        cluster.start(3);
+        cluster.crashAtChange(3, 2 * change);
+        cluster.runMillis(3_000);
+        restart(3);
+
+        cluster.set(3, "key", "new");
+
+        requireAllIsWell();
+    }
+
     @Test
     void aNodeThatWasDownDoesNotReportTheLossAgain() {
         takeSnapshot(OneThreadCluster.running(5, options -> {

@@ -103,7 +103,7 @@ class ItemPagesPropertyTest {
                 model.remove(key);
             }
             if (random.nextInt(300) == 0) {
-                pins.add(items.pin());
+                pins.add(items.pin(false));
             }
             if (random.nextInt(300) == 0 && !pins.isEmpty()) {
                 pins.remove(random.nextInt(pins.size())).release();
@@ -153,7 +153,7 @@ class ItemPagesPropertyTest {
         Item before = items.visible(keyOf(1), 0, 1);
         put(1, new byte[99], Item.NEVER);
         assertThat(items.visible(keyOf(1), 0, 1).address()).isEqualTo(before.address());
-        CapturePins.Pin pin = items.pin();
+        CapturePins.Pin pin = items.pin(false);
         put(1, new byte[100], Item.NEVER);
         assertThat(before.valueLength()).isEqualTo(99);
         Item after = items.visible(keyOf(1), 0, 1);

@@ -130,10 +130,13 @@ public final class ClusterOptions implements Cloneable {
     /** The limits of a real node, which replace the small limits above; null if there are none. */
     private Limits realLimits;
 
+    private Limits realLimitsOfCache;
+
     /** Gives the nodes the timeouts and limits that a real node with this heap has if its file sets none of them. */
     public void useDefaults(long heapBytes) {
         ClusterConfig defaults = Settings.defaults();
-        realLimits = HeapLimits.fit(defaults.limits(), partitions, nodes - 1, heapBytes);
+        realLimits = new HeapLimits(defaults.limits(), partitions, nodes - 1, false).fit(heapBytes);
+        realLimitsOfCache = new HeapLimits(defaults.limits(), partitions, nodes - 1, true).fit(heapBytes);
         itemMaxBytes = realLimits.itemMaxBytes();
         heartbeatMillis = defaults.timeouts().heartbeatMillis();
         electionTimeoutMillis = defaults.timeouts().electionTimeoutMinMillis();
@@ -258,7 +261,7 @@ public final class ClusterOptions implements Cloneable {
 
     Limits limits() {
         if (realLimits != null) {
-            return realLimits;
+            return cachePrefixes.isEmpty() ? realLimits : realLimitsOfCache;
         }
         long entriesMaxBytes = Math.max(entriesMinBytes, batchMaxBytes);
         long walSegmentBytes = 2 * frameMaxBytes;
@@ -284,6 +287,7 @@ public final class ClusterOptions implements Cloneable {
                 8 * frameMaxBytes,
                 0,
                 0,
-                itemHeapBytes);
+                itemHeapBytes,
+                0);
     }
 }

@@ -105,8 +105,11 @@ public final class CheckCommand extends Subcommand {
     private void printListening(NodeConfig node) {
         Listening listening = node.listening();
         List<String> places = new ArrayList<>();
-        if (!listening.client().equals(node.client())) {
-            places.add("for clients at " + listening.client());
+        if (!listening.clients().equals(List.of(node.client()))) {
+            places.add(
+                    listening.clients().isEmpty()
+                            ? "at no TCP port for clients"
+                            : "for clients at " + listening.clientsText());
         }
         if (!listening.peer().equals(node.peer())) {
             places.add("for peers at " + listening.peer());

@@ -1,5 +1,6 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.PlainWriter;
@@ -108,12 +109,11 @@ public final class StatusCommand extends Subcommand {
     }
 
     /** Asks all nodes and prints the result. Returns whether the cluster is healthy. */
-    private boolean show(Question question) throws InterruptedException {
-        ClusterReport report = new ClusterReport(
-                file == null
-                        ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
-                        : NodeTarget.askCluster(question.targets(), question.login(), timeoutMillis),
-                question.ring());
+    private boolean show(Question question) throws ConfigException, InterruptedException {
+        List<NodeReport> nodes = file == null
+                ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
+                : NodeTarget.askCluster(question.targets(), question.login(), timeoutMillis);
+        ClusterReport report = new ClusterReport(nodes, question.ring());
         if (partition != null && report.partitions() > 0 && (partition < 0 || partition >= report.partitions())) {
             throw new CommandFailedException(
                     "there is no partition " + partition + "; there are 0 to " + (report.partitions() - 1) + ".");
@@ -127,8 +127,11 @@ public final class StatusCommand extends Subcommand {
             StringWriter text = new StringWriter();
             report.print(new PrintWriter(text), only, file == null ? "FILE" : file.toString());
             if (upgrade) {
-                UpgradeAdvice advice =
-                        UpgradeAdvice.of(report.facts(Optional.empty()), Version.number(), Version.commit());
+                UpgradeAdvice advice = UpgradeAdvice.of(
+                        report.facts(Optional.empty()),
+                        Version.number(),
+                        Version.commit(),
+                        UpgradeMemory.obstacles(ConfigFile.load(file), nodes));
                 text.write("\n" + String.join("\n", advice.lines()) + "\n");
                 isWell = advice.mayGoOn();
             }

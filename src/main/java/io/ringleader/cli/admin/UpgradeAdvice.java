@@ -20,8 +20,9 @@ record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
     /**
      * @param version the release to which the operator upgrades
      * @param commit the commit of this release
+     * @param lackOfMemory see {@link UpgradeMemory}
      */
-    static UpgradeAdvice of(ClusterFacts cluster, String version, String commit) {
+    static UpgradeAdvice of(ClusterFacts cluster, String version, String commit, List<String> lackOfMemory) {
         String release = version + " (" + commit + ")";
         List<ClusterFacts.Node> old = cluster.nodes().stream()
                 .filter(node -> node.up()
@@ -31,6 +32,8 @@ record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
         if (!obstacles.isEmpty()) {
             obstacles.add("Do not stop a node now.");
             return new UpgradeAdvice(false, obstacles);
+        } else if (!lackOfMemory.isEmpty()) {
+            return new UpgradeAdvice(false, lackOfMemory);
         } else if (old.isEmpty()) {
             return new UpgradeAdvice(true, List.of("All nodes run " + release + ". The upgrade is complete."));
         }

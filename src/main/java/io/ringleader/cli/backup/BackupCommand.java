@@ -1,11 +1,9 @@
 package io.ringleader.cli.backup;
 
-import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
-import io.ringleader.config.ConfigFile;
 import io.ringleader.loop.Reason;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.PrivateFiles;
@@ -26,6 +24,7 @@ import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ringleader backup}: writes all items of a running or stopped cluster into one file. */
@@ -42,8 +41,8 @@ public final class BackupCommand extends Subcommand {
     private static final int S_IFMT = 0xf000;
     private static final int S_IFIFO = 0x1000;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
-    private Path file;
+    @Mixin
+    private ClusterOption running;
 
     @Option(
             names = "--data",
@@ -85,23 +84,22 @@ public final class BackupCommand extends Subcommand {
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
-        if ((file == null) == directories.isEmpty()) {
-            throw wrongArguments("Give either --config or --data.");
+        if (running.isGiven() != directories.isEmpty()) {
+            throw wrongArguments("Give either --config, --node or --data.");
         }
-        if (beforeFlush != null && (file != null || beforeFlush < 1)) {
+        if (beforeFlush != null && (running.isGiven() || beforeFlush < 1)) {
             throw wrongArguments("--before-flush needs --data, and its number must be at least 1.");
         }
-        if (file == null && isDurableOnly) {
+        if (!running.isGiven() && isDurableOnly) {
             throw wrongArguments(
                     "--durable-only needs a running cluster, because only its nodes know the cache prefixes.");
         }
-        if (file == null) {
+        if (!running.isGiven()) {
             StoppedCluster cluster = new StoppedCluster(directories, beforeFlush == null ? 0 : beforeFlush);
             deliver(out -> cluster.backUp(new BufferedOutputStream(Channels.newOutputStream(out), 1 << 20), err()));
             return cluster.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
-        ClusterConfig config = ConfigFile.load(file);
-        RunningCluster cluster = new RunningCluster(config, Outside.REAL);
+        RunningCluster cluster = new RunningCluster(running.members());
         deliver(out -> isDurableOnly ? cluster.backUpDurable(out, err()) : cluster.backUp(out, err()));
         return ExitCode.OK;
     }

@@ -5,18 +5,17 @@ import io.ringleader.backup.BackupReader.Summary;
 import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.client.AnyNode;
 import io.ringleader.cli.client.CasGap;
+import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Progress;
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.store.ItemRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -58,9 +57,9 @@ public final class Restoration {
         }
     }
 
-    private final ClusterConfig config;
+    private final Members members;
     private final Outside outside;
-    private final Path file;
+    private final String origin;
     private final boolean keepsExisting;
     private final PrintWriter terminal;
     private final AnyNode cluster;
@@ -73,28 +72,57 @@ public final class Restoration {
     /** How many items of the window the command sends at once. */
     private int pieceItems = FIRST_PIECE_ITEMS;
 
+    private Footprint footprint;
+    private String name;
+    private List<NodeTarget> nodes;
+    /** The command that empties the cluster. */
+    private String flush = "flush_all";
+
     private Counts counts = new Counts(0, 0, 0, 0);
 
     /**
-     * @param file the name of the configuration, for messages
+     * @param origin where the addresses come from, for messages
      * @param keepsExisting whether to store only items whose keys the cluster lacks. Otherwise the cluster must be
      *     empty
      */
-    public Restoration(ClusterConfig config, Path file, boolean keepsExisting, PrintWriter terminal, Outside outside) {
-        this.outside = outside;
-        this.config = config;
-        this.file = file;
+    public Restoration(Members members, String origin, boolean keepsExisting, PrintWriter terminal) {
+        outside = members.outside();
+        this.members = members;
+        this.origin = origin;
         this.keepsExisting = keepsExisting;
         this.terminal = terminal;
-        cluster = new AnyNode(this::servingNode, NodeTarget.login(config), outside);
+        cluster = new AnyNode(this::servingNode, members.login(), outside);
+    }
+
+    /** Checks every byte of the backup, and adds up the memory that its items need. */
+    public Summary verify(InputStream backup) throws IOException {
+        footprint = Footprint.at(ask(members.given()), outside.wallMillis());
+        return BackupReader.read(backup, footprint::add);
+    }
+
+    /** Returns whether the nodes could connect to the nodes of a cluster with this name. */
+    boolean mayMeet(String oldName) {
+        if (members.name().isPresent()) {
+            return members.name().get().equals(oldName);
+        }
+        Members.Found found = find();
+        return found.name().equals(oldName) && found.ring().nodes().size() > 1;
     }
 
     /**
-     * @param summary the result of verifying the same backup
+     * @param summary the result of {@link #verify} for the same backup
      * @throws IOException if the backup cannot be read
      * @throws CommandFailedException if the cluster does not take the items
      */
     public Counts run(Summary summary, InputStream backup) throws IOException {
+        if (members.name().isPresent()) {
+            name = members.name().get();
+            nodes = members.given();
+        } else {
+            Members.Found found = find();
+            name = found.name();
+            nodes = found.nodes();
+        }
         requireSuitable();
         try (cluster) {
             Progress progress = new Progress("restore");
@@ -114,37 +142,53 @@ public final class Restoration {
         }
     }
 
+    private Members.Found find() {
+        try {
+            return members.find();
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    private List<NodeReport> ask(List<NodeTarget> nodes) {
+        try {
+            return NodeTarget.ask(nodes, members.login(), TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
     /**
-     * Asks all nodes of the file for their statistics.
+     * Asks all nodes for their statistics.
      *
      * @throws CommandFailedException if a node belongs to another cluster. Suppose the file is a copy with a new
      *     {@code cluster.name}, but still has the addresses of the old cluster. Then the restore must not write there
      */
     private List<NodeReport> reports() {
-        List<NodeReport> reports;
-        try {
-            reports = NodeTarget.ask(
-                    NodeTarget.of(config.ringRecord(), outside), NodeTarget.login(config), TIMEOUT_MILLIS);
-        } catch (InterruptedException e) {
-            throw interrupted();
-        }
+        List<NodeReport> reports = ask(nodes);
         for (NodeReport report : reports) {
-            String name = report.settings().getOrDefault("cluster_name", config.name());
-            if (!name.equals(config.name())) {
+            String found = report.settings().getOrDefault("cluster_name", name);
+            if (!found.equals(name)) {
                 throw new CommandFailedException("the node at " + report.address() + " belongs to the cluster "
-                        + name + ", but " + file + " describes the cluster " + config.name()
+                        + found + ", but " + origin + " describes the cluster " + name
                         + ". Correct the addresses in this file.");
             }
         }
         return reports;
     }
 
-    /** Checks that the cluster serves, and that it has no items unless they are to be kept. */
+    /** Checks that the cluster serves, has enough memory, and has no items unless they are to be kept. */
     private void requireSuitable() {
         List<NodeReport> reports = reports();
-        if (NodeTarget.serving(NodeTarget.of(config.ringRecord(), outside), reports)
-                .isEmpty()) {
-            throw new CommandFailedException("no node of " + file + " serves. Start the new cluster first.");
+        if (NodeTarget.serving(nodes, reports).isEmpty()) {
+            throw new CommandFailedException("no node of " + origin + " serves. Start the new cluster first.");
+        }
+        footprint.requireRoom(reports);
+        if (reports.stream()
+                .map(NodeReport::settings)
+                .anyMatch(settings -> "no".equals(settings.get("flush_enabled"))
+                        || "yes".equals(settings.get("flush_only_caches")))) {
+            flush = "\"backup flush\"";
         }
         for (NodeReport report : reports) {
             if (!keepsExisting
@@ -159,10 +203,7 @@ public final class Restoration {
     }
 
     private String remedy() {
-        return (config.clientAccess().refuseFlushAll() || config.cache().flushesOnlyCaches()
-                        ? "\"backup flush\""
-                        : "flush_all")
-                + ", sent to one of its nodes, deletes all data of the cluster " + config.name() + ".";
+        return flush + ", sent to one of its nodes, deletes all data of the cluster " + name + ".";
     }
 
     /**
@@ -252,9 +293,9 @@ public final class Restoration {
     }
 
     private NodeTarget servingNode() throws IOException {
-        return NodeTarget.serving(NodeTarget.of(config.ringRecord(), outside), reports()).stream()
+        return NodeTarget.serving(nodes, reports()).stream()
                 .findFirst()
-                .orElseThrow(() -> new IOException("no node of " + file + " serves"));
+                .orElseThrow(() -> new IOException("no node of " + origin + " serves"));
     }
 
     private static CommandFailedException interrupted() {

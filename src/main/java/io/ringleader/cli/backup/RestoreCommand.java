@@ -1,14 +1,11 @@
 package io.ringleader.cli.backup;
 
-import io.ringleader.backup.BackupReader;
 import io.ringleader.backup.BackupReader.Summary;
-import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Input;
 import io.ringleader.cli.common.Subcommand;
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
-import io.ringleader.config.ConfigFile;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,15 +24,15 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Stores all items of a backup in a running, empty cluster. It may have any number of nodes and partitions.",
-            "The backup is verified first."
+            "The backup is verified first, and so is the memory of the nodes."
         },
         mixinStandardHelpOptions = true)
 public final class RestoreCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "The backup, perhaps compressed with gzip. - is standard input.")
     private Path backup;
 
-    @Option(names = "--config", required = true, paramLabel = "FILE", description = "Configuration of the new cluster.")
-    private Path file;
+    @Mixin
+    private ClusterOption cluster;
 
     @Option(
             names = "--old-is-gone",
@@ -50,18 +48,18 @@ public final class RestoreCommand extends Subcommand {
 
     @Override
     public Integer call() throws ConfigException {
-        ClusterConfig config = ConfigFile.load(file);
+        Restoration restoration = new Restoration(cluster.members(), cluster.origin(), keepExisting, err());
         Input input = new Input(backup);
         VerifyCommand.requireExisting(input);
         try (InputStream first = input.open()) {
             if (input.isFile()) {
                 try (InputStream second = input.open()) {
-                    restore(config, BackupReader.read(first, item -> {}), second);
+                    restore(restoration, restoration.verify(first), second);
                 }
             } else {
                 try (FileChannel spool = spool(first)) {
-                    Summary summary = BackupReader.read(Spool.read(spool), item -> {});
-                    restore(config, summary, Spool.read(spool));
+                    Summary summary = restoration.verify(Spool.read(spool));
+                    restore(restoration, summary, Spool.read(spool));
                 }
             }
         } catch (IOException e) {
@@ -84,15 +82,14 @@ public final class RestoreCommand extends Subcommand {
         }
     }
 
-    private void restore(ClusterConfig config, Summary summary, InputStream items) throws IOException {
-        if (summary.cluster().equals(config.name()) && !oldIsGone && !keepExisting) {
-            throw new CommandFailedException("the new cluster and the old one are both called " + config.name()
+    private void restore(Restoration restoration, Summary summary, InputStream items) throws IOException {
+        if (!oldIsGone && !keepExisting && restoration.mayMeet(summary.cluster())) {
+            throw new CommandFailedException("the new cluster and the old one are both called " + summary.cluster()
                     + ", so their nodes could connect to each other. Give the new cluster another cluster.name."
                     + " Or add --old-is-gone, if no node of the old cluster will ever start again."
                     + " To bring items back into the cluster of the backup, add --keep-existing.");
         }
-        Restoration.Counts counts =
-                new Restoration(config, file, keepExisting, err(), Outside.REAL).run(summary, items);
+        Restoration.Counts counts = restoration.run(summary, items);
         out().printf(Locale.ROOT, "%,d items are restored; %,d had expired.%n", counts.stored(), counts.expired());
         if (keepExisting) {
             out().printf(

@@ -197,7 +197,10 @@ public final class RunningCluster {
             List<NodeTarget> serving = NodeTarget.serving(nodes, reports);
             try {
                 if (serving.isEmpty()) {
-                    throw new IOException("no node serves");
+                    throw new IOException("no node serves"
+                            + (nodes.size() < cluster.ring().nodes().size()
+                                    ? ". The addresses in the ring do not lead to this cluster, so name each node with --node"
+                                    : ""));
                 }
                 // use another node in each attempt, because the previous one may not have reached all partitions
                 fixMoments(replicas(cluster, reports), serving.get(attempt % serving.size()), heldMillis);

@@ -32,7 +32,7 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
     /**
      * Asks the given nodes for the ring in force, and adds the other nodes of this ring.
      *
-     * <p>The addresses of the ring count only if the ring has a given address, too. Suppose the user names a copy of a
+     * <p>The addresses of the ring count only if one of them leads to a given node. Suppose the user names a copy of a
      * machine for a test, or a port that a container publishes: the addresses in the ring then lead to another cluster.
      *
      * @throws CommandFailedException if no node knows the ring, or if a node belongs to another cluster
@@ -48,6 +48,8 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
         List<NodeTarget> ofRing = NodeTarget.of(ring, outside);
         if (ofRing.stream().anyMatch(this::isGiven)) {
             ofRing.forEach(node -> nodes.put(node.id(), node));
+        } else if (name.isEmpty() && isProxyOf(ofRing, reports)) {
+            return new Found(cluster, ring, ofRing);
         }
         for (int i = 0; i < given.size(); i++) {
             NodeReport report = reports.get(i);
@@ -57,6 +59,15 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
             }
         }
         return new Found(cluster, ring, List.copyOf(nodes.values()));
+    }
+
+    /** Returns whether a process that has answered at a given address also answers at its address in the ring. */
+    private boolean isProxyOf(List<NodeTarget> ofRing, List<NodeReport> reports) throws InterruptedException {
+        List<NodeTarget> answered = ofRing.stream()
+                .filter(node -> reports.stream().anyMatch(report -> report.id() == node.id()))
+                .toList();
+        return NodeTarget.ask(answered, Optional.empty(), TIMEOUT_MILLIS).stream()
+                .anyMatch(direct -> reports.stream().anyMatch(direct::isOfSameProcess));
     }
 
     private static String whyNoRing(NodeReport node) {

@@ -68,6 +68,18 @@ public record NodeReport(
         return problem.isEmpty();
     }
 
+    /** Returns whether both reports come from one process, and not from a copy of its machine. */
+    boolean isOfSameProcess(NodeReport other) {
+        return isUp()
+                && id == other.id
+                && general("pid", 0) == other.general("pid", -1)
+                && Math.abs(startSeconds() - other.startSeconds()) <= 1;
+    }
+
+    private long startSeconds() {
+        return general("time", 0) - general("uptime", 0);
+    }
+
     /** Returns the release that the node runs; empty if the node is down. */
     public String version() {
         return settings.getOrDefault(
@@ -136,7 +148,7 @@ public record NodeReport(
 
     /** Returns the limit for the memory of the node's items in its configuration; 0 if unknown. */
     public long memoryBytes() {
-        return Long.parseLong(settings.getOrDefault("memory_bytes", "0"));
+        return setting("memory_bytes");
     }
 
     /**
@@ -148,7 +160,13 @@ public record NodeReport(
         return memoryBytes() == 0 ? 1 : (double) general("fitting_bytes", memoryBytes()) / memoryBytes();
     }
 
-    private long general(String name, long fallback) {
+    /** Returns a number of {@code stats settings}; 0 if the node does not report it. */
+    public long setting(String name) {
+        return Long.parseLong(settings.getOrDefault(name, "0"));
+    }
+
+    /** Returns a number of {@code stats}. */
+    public long general(String name, long fallback) {
         String value = general.get(name);
         return value == null ? fallback : Long.parseLong(value);
     }

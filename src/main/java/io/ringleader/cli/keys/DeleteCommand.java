@@ -1,5 +1,6 @@
 package io.ringleader.cli.keys;
 
+import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.common.Progress;
 import io.ringleader.cli.common.Subcommand;
@@ -36,7 +37,8 @@ public final class DeleteCommand extends Subcommand {
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         if (prefix.isEmpty()) { // suppose a script passes a variable that is not set
-            throw wrongArguments("--prefix is empty, which would delete all keys. If you want that, send \"backup flush\" to a node.");
+            throw wrongArguments(
+                    "--prefix is empty, which would delete all keys. If you want that, send \"backup flush\" to a node.");
         }
         Members members = cluster.members();
         Members.Found found = members.find();

@@ -1,5 +1,6 @@
 package io.ringleader.cli.keys;
 
+import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.ConfigException;

@@ -33,6 +33,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -211,7 +212,7 @@ public final class NodeProcess implements AutoCloseable {
      * Creates a thread that does not keep the process alive. Otherwise the process would not end if the node cannot
      * start.
      */
-    private static Thread daemon(String name, Runnable task) {
+    static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
@@ -292,10 +293,19 @@ public final class NodeProcess implements AutoCloseable {
         log.info(
                 "Node {} serves memcached clients at {}{}, data in {}",
                 self.id(),
-                self.client(),
+                isAlone ? clientAddresses() : self.client(),
                 isAlone ? "" : " and peers at " + self.peer(),
                 directory.path());
         self.httpToReach().ifPresent(address -> log.info("See the cluster at http://{}/", address));
+    }
+
+    private String clientAddresses() {
+        return self.listening().socket().map(Object::toString).orElseGet(self.listening()::clientsText);
+    }
+
+    /** See {@link Node#restartHeapBytes}. */
+    OptionalLong restartHeapBytes() {
+        return node.restartHeapBytes();
     }
 
     /** Replaces the users that may log in. Any thread may call this. */

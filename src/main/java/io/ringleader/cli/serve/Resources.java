@@ -34,19 +34,15 @@ final class Resources {
      */
     static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors) throws IOException {
         Limits limits = toDescriptors(written.limits(), descriptors);
-        return written.withLimits(toHeap(
-                limits, written.ring().replicaCount(self.id()), written.nodes().size() - 1));
+        HeapLimits heap = HeapLimits.of(written.withLimits(limits), self.id());
+        return written.withLimits(toHeap(heap, Runtime.getRuntime().maxMemory(), Machine.real()));
     }
 
     /** Says which heap a node needs for its data. */
     static String describe(ItemHeap.TooSmall failure, ClusterConfig written, NodeConfig self) {
-        long heapMiB = HeapLimits.heapMiBFor(
-                written.limits(),
-                written.ring().replicaCount(self.id()),
-                written.nodes().size() - 1,
-                failure.neededBytes);
+        long heapMiB = HeapLimits.of(written, self.id()).heapMiBFor(failure.neededBytes);
         return "Its data does not fit into its heap of " + (Runtime.getRuntime().maxMemory() >> 20)
-                + " MiB. Nothing is lost." + " Start with -Xmx" + heapMiB + "m.";
+                + " MiB. Nothing is lost. " + Machine.real().adviceFor(heapMiB) + ".";
     }
 
     /** Lowers the limit for clients to what the file descriptors allow. */
@@ -72,36 +68,45 @@ final class Resources {
     }
 
     /** Lowers the limits for memory to what the heap allows. */
-    private static Limits toHeap(Limits limits, int partitions, int peers) throws IOException {
-        long heapBytes = Runtime.getRuntime().maxMemory();
+    static Limits toHeap(HeapLimits heap, long heapBytes, Machine machine) throws IOException {
+        Limits limits = heap.written();
         if (heapBytes < ITEMS_PER_HEAP * limits.itemMaxBytes()) {
             throw new IOException("An item may have " + (limits.itemMaxBytes() >> 20)
-                    + " MiB (limits.item_max_bytes), and the heap may"
-                    + " grow to " + (heapBytes >> 20) + " MiB, which a few such items would fill. Start with -Xmx"
-                    + HeapLimits.heapMiBFor(limits, partitions, peers, 0) + "m, or lower item_max_bytes.");
+                    + " MiB (limits.item_max_bytes), and the heap may grow to " + (heapBytes >> 20)
+                    + " MiB, which a few such items would fill. " + machine.adviceFor(heap.heapMiBFor(0))
+                    + ", or lower item_max_bytes.");
         }
-        Limits inForce = HeapLimits.fit(limits, partitions, peers, heapBytes);
+        Limits inForce = heap.fit(heapBytes);
         if (inForce.memoryBytes() == 0) {
-            throw new IOException("The heap may grow to " + (heapBytes >> 20) + " MiB, which leaves no room for items."
-                    + " Start with -Xmx" + HeapLimits.heapMiBFor(limits, partitions, peers, 0) + "m.");
+            throw new IOException("The heap may grow to " + (heapBytes >> 20) + " MiB, which leaves no room for items. "
+                    + machine.adviceFor(heap.heapMiBFor(0)) + ".");
+        }
+        if (inForce.maxConnections() < limits.maxConnections()) {
+            log.warn(
+                    "This node serves at most {} clients instead of {} (limits.max_connections), because the heap"
+                            + " may grow only to {} MiB. {}, or lower max_connections.",
+                    inForce.maxConnections(),
+                    limits.maxConnections(),
+                    heapBytes >> 20,
+                    machine.adviceFor(heap.heapMiBForConnections()));
         }
         if (inForce.itemMaxBytes() < limits.itemMaxBytes()) {
             log.warn(
                     "This node refuses values above {} bytes instead of {} (limits.item_max_bytes), because the heap may"
-                            + " grow only to {} MiB. Start the node with -Xmx{}m, or lower item_max_bytes.",
+                            + " grow only to {} MiB. {}, or lower item_max_bytes.",
                     inForce.itemMaxBytes(),
                     limits.itemMaxBytes(),
                     heapBytes >> 20,
-                    HeapLimits.heapMiBFor(limits, partitions, peers, 0));
+                    machine.adviceFor(heap.heapMiBFor(0)));
         }
         if (inForce.memoryBytes() < limits.memoryBytes()) {
             log.warn(
                     "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
-                            + " {} MiB. Start the node with -Xmx{}m, or lower memory_bytes.",
+                            + " {} MiB. {}, or lower memory_bytes.",
                     inForce.memoryBytes() >> 20,
                     limits.memoryBytes() >> 20,
                     heapBytes >> 20,
-                    HeapLimits.heapMiBFor(limits, partitions, peers, limits.memoryBytes()));
+                    machine.adviceFor(heap.heapMiBFor(heap.configuredHeapBytes())));
         } else {
             log.info(
                     "Items may take {} MiB on this node; the heap may grow to {} MiB.",

@@ -9,6 +9,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
+import io.ringleader.config.HeapLimits;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
@@ -22,10 +23,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +53,8 @@ public final class ServeCommand extends Subcommand {
     /** After a signal, the exit code is this plus the number of the signal, as in shells. */
     private static final int EXIT_BY_SIGNAL = 128;
 
+    private static final long NOTE_SECONDS = 5;
+
     private static final Set<String> WITH_A_FILE = Set.of("--config", "--node", "--exit-with-parent");
 
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
@@ -58,7 +64,7 @@ public final class ServeCommand extends Subcommand {
     private Integer id;
 
     @Mixin
-    private SingleNode single;
+    SingleNode single;
 
     @Option(names = "--exit-with-parent", hidden = true, description = "Exit when standard input ends.")
     private boolean exitWithParent;
@@ -97,14 +103,20 @@ public final class ServeCommand extends Subcommand {
         ClusterConfig config;
         List<String> warnings;
         try {
-            warnings = new ArrayList<>(MemcachedFlags.check(parsed()));
+            warnings = new ArrayList<>(MemcachedFlags.check(parsed(), single.extended));
             config = single.config();
+            if (!single.printsConfig) {
+                single.daemon.checkUser().ifPresent(warnings::add);
+            }
         } catch (IllegalArgumentException e) {
             return refuse(e.getMessage());
         }
         if (single.printsConfig) {
             out().append(single.text(config.nodes().get(0).data().toString())).flush();
             return ExitCode.OK;
+        }
+        if (single.daemon.needsChild()) {
+            return Daemon.startChild(parsed().originalArgs(), out());
         }
         warnings.addAll(SingleNode.warnings(config));
         return serve(config, config.node(SingleNode.ID).orElseThrow(), warnings);
@@ -122,19 +134,29 @@ public final class ServeCommand extends Subcommand {
         log().info("Node {} of cluster {} starts: {}", self.id(), config.name(), Version.text());
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
         warnings.forEach(warning -> log().warn("{}", warning));
+        if (config.cache().prefixes().isEmpty()) {
+            log().info(
+                            "This node evicts nothing: if its memory is full, it refuses writes. {}",
+                            file == null
+                                    ? "With --cache-prefix '', it evicts as memcached does."
+                                    : "cache.prefixes names keys that it may evict.");
+        }
         try {
             refuseFirstFormats(config, self);
             if (file == null) {
                 requireAlone(self.data());
             }
             NodeConfig listening = self.listeningAsAnnounced(ListenAddress::isOnlyIpv6);
+            OptionalLong noted = HeapNote.read(self.data());
             NodeProcess opened = NodeProcess.open(
                     config.withNode(listening),
                     listening,
                     file == null,
                     (loop, cause) -> stopAtOnce(config, self, loop, cause));
+            noteHeap(config, self, noted, opened);
             opened.start();
             node.complete(opened);
+            single.daemon.onServing();
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
             throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e));
@@ -146,6 +168,24 @@ public final class ServeCommand extends Subcommand {
         }
         new CountDownLatch(1).await();
         return ExitCode.OK;
+    }
+
+    /** Keeps the {@link HeapNote} of the directory up to date. */
+    private void noteHeap(ClusterConfig config, NodeConfig self, OptionalLong found, NodeProcess opened)
+            throws IOException {
+        if (file != null || config.limits().memoryBytes() == 0) {
+            HeapNote.delete(self.data());
+            return;
+        }
+        if (found.isEmpty()) {
+            log().info(
+                            "-m limits the heap from the next start on, because the node must first learn what its items need.");
+        }
+        HeapNote note = new HeapNote(
+                self.data(), found, HeapLimits.of(config, self.id()).configuredHeapBytes());
+        Executors.newSingleThreadScheduledExecutor(task -> NodeProcess.daemon("heap-note", task))
+                .scheduleWithFixedDelay(
+                        () -> opened.restartHeapBytes().ifPresent(note::look), 2, NOTE_SECONDS, TimeUnit.SECONDS);
     }
 
     /**

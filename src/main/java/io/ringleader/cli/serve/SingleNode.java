@@ -1,13 +1,12 @@
 package io.ringleader.cli.serve;
 
+import static java.util.Map.entry;
+
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
-import io.ringleader.config.HostPort;
-import io.ringleader.net.ListenAddress;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.ringleader.config.Limits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -27,45 +27,41 @@ import picocli.CommandLine.Spec;
 final class SingleNode {
     static final int ID = 1;
 
-    private static final int USUAL_PORT = 11211;
-    /** The node opens no port for peers. This port stands only in its ring, and in the printed file. */
-    private static final int PEER_PORT = 12211;
-
     private static final long MIB = 1 << 20;
+    private static final int USUAL_CONNECTIONS = 10_000;
     private static final Pattern SIZE = Pattern.compile("(\\d{1,10})([kKmM]?)");
-    private static final Map<String, String> OPTION_OF_SETTING = Map.of(
-            "limits.memory_bytes", "-m",
-            "limits.item_max_bytes", "-I",
-            "limits.max_connections", "-c",
-            "cache.prefixes", "--cache-prefix",
-            "cache.keep", "--cache-keep",
-            "cluster.flush_only_caches", "--flush-only-caches",
-            "node[1].client", "-l",
-            "node[1].data", "--data");
+    private static final Pattern MEMORY = Pattern.compile("(\\d{1,7})(?:([mg])i?b?)?", Pattern.CASE_INSENSITIVE);
+    private static final Map<String, String> OPTION_OF_SETTING = Map.ofEntries(
+            entry("limits.memory_bytes", "-m"),
+            entry("limits.item_max_bytes", "-I"),
+            entry("limits.max_connections", "-c"),
+            entry("cache.prefixes", "--cache-prefix"),
+            entry("cache.keep", "--cache-keep"),
+            entry("cluster.flush_only_caches", "--flush-only-caches"),
+            entry("cluster.auth_file", "-Y"),
+            entry("timeouts.client_idle_millis", "-o idle_timeout"),
+            entry("node[1].client", "-l"),
+            entry("node[1].client_listen", "-l"),
+            entry("node[1].client_socket", "-s"),
+            entry("node[1].client_socket_mode", "-a"),
+            entry("node[1].data", "--data"));
 
-    @Option(
-            names = {"-p", "--port"},
-            paramLabel = "PORT",
-            description = "The port for clients (11211).")
-    private Integer port;
-
-    @Option(
-            names = {"-l", "--listen"},
-            paramLabel = "HOST",
-            description = "The address for clients; * means all ($RINGLEADER_LISTEN, otherwise 127.0.0.1).")
-    private String listen = variable("RINGLEADER_LISTEN", "127.0.0.1");
+    @Mixin
+    private ListenOptions listen;
 
     @Option(
             names = {"-m", "--memory-limit"},
             paramLabel = "MIB",
-            description = "Memory for items, in MiB (as much as the heap has room for).")
-    private Integer memoryMiB;
+            description =
+                    "Memory for items, in MiB (as much as the heap has room for). The process takes up to one and a"
+                            + " half times as much, plus 200 MiB.")
+    private String memory;
 
     @Option(
             names = {"-c", "--conn-limit"},
             paramLabel = "N",
             description = "The most clients at a time (10000).")
-    private Integer connections;
+    private int connections = USUAL_CONNECTIONS;
 
     @Option(
             names = {"-I", "--max-item-size"},
@@ -103,9 +99,36 @@ final class SingleNode {
     private boolean noTrash;
 
     @Option(
+            names = {"-F", "--disable-flush-all"},
+            description = "Refuse flush_all.")
+    private boolean refusesFlushAll;
+
+    @Option(
+            names = {"-A", "--enable-shutdown"},
+            description = "Let clients stop the node with the command shutdown.")
+    private boolean allowsShutdown;
+
+    @Option(
+            names = {"-Y", "--auth-file"},
+            paramLabel = "FILE",
+            description = "Clients must log in. Each line of the file has user:password.")
+    private Path authFile;
+
+    @Option(
+            names = {"-o", "--extended"},
+            paramLabel = "OPTION",
+            split = ",",
+            description =
+                    "idle_timeout=SECONDS disconnects idle clients. Options that only tune memcached are ignored.")
+    List<String> extended = new ArrayList<>();
+
+    @Mixin
+    Daemon daemon;
+
+    @Option(
             names = "--print-config",
-            description = "Print a configuration file for this node instead of starting it. You need the file for"
-                    + " backups, and to add nodes.")
+            description =
+                    "Print a configuration file for this node instead of starting it. You need the file to add nodes.")
     boolean printsConfig;
 
     @Spec(Spec.Target.MIXEE)
@@ -113,7 +136,7 @@ final class SingleNode {
         MemcachedFlags.addTo(serve);
     }
 
-    private static String variable(String name, String fallback) {
+    static String variable(String name, String fallback) {
         String value = System.getenv().getOrDefault(name, "");
         return value.isEmpty() ? fallback : value;
     }
@@ -143,7 +166,6 @@ final class SingleNode {
 
     /** Returns the configuration file. The cluster has the same name as in the file of the Debian package. */
     String text(String directory) {
-        HostPort client = client();
         if (data.isBlank()) {
             throw new IllegalArgumentException("--data is empty. Name a directory, such as ./data.");
         }
@@ -165,19 +187,16 @@ final class SingleNode {
                 %s
                 [[node]]
                 id = %d
-                client = "%s"
-                peer = "127.0.0.1:%d"
-                data = %s
+                %sdata = %s
                 """,
                 ClusterConfig.DEFAULT_PARTITIONS,
-                flushesOnlyCaches ? "flush_only_caches = true\n" : "",
-                noTrash ? "[timeouts]\ntrash_millis = 0\n\n" : "",
-                limits(),
+                accessLines(),
+                timeoutLines(),
+                limitLines(),
                 quoted(cachePrefixes),
                 keptPrefixes.isEmpty() ? "" : "keep = [" + quoted(keptPrefixes) + "]\n",
                 ID,
-                client,
-                client.port() == PEER_PORT ? PEER_PORT + 1 : PEER_PORT,
+                listen.lines(),
                 ConfigFile.quoted(directory));
     }
 
@@ -185,49 +204,58 @@ final class SingleNode {
         return texts.stream().map(ConfigFile::quoted).collect(Collectors.joining(", "));
     }
 
-    /** As in memcached, {@code -l} may have a port, which wins over {@code -p}. */
-    private HostPort client() {
-        if (port != null && (port < 1 || port > 65_535)) {
-            throw new IllegalArgumentException("-p is " + port + " but must be 1 to 65535.");
-        } else if (listen.contains(",")) {
-            throw new IllegalArgumentException(
-                    "-l is " + listen + ", but a node listens at one address. For all" + " addresses, write -l '*'.");
-        }
-        boolean isBareIpv6 = !listen.startsWith("[") && listen.indexOf(':') != listen.lastIndexOf(':');
-        String host = listen.equals("*") ? everyAddress() : isBareIpv6 ? "[" + listen + "]" : listen;
-        boolean hasPort = host.contains(":") && !host.endsWith("]");
-        try {
-            return HostPort.of(hasPort ? host : host + ":" + (port == null ? USUAL_PORT : port));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "-l is \"" + listen + "\" but must be an address, such as 127.0.0.1, ::1 or localhost:11211.", e);
-        }
+    private String accessLines() {
+        return (flushesOnlyCaches ? "flush_only_caches = true\n" : "")
+                + (refusesFlushAll ? "refuse_flush_all = true\n" : "")
+                + (allowsShutdown ? "allow_shutdown_command = true\n" : "")
+                + (authFile == null
+                        ? ""
+                        : "auth_file = "
+                                + ConfigFile.quoted(authFile.toAbsolutePath().toString()) + "\n");
     }
 
-    private static String everyAddress() {
-        try {
-            return ListenAddress.hasIpv6() ? "[::]" : "0.0.0.0";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private String timeoutLines() {
+        long idleSeconds = MemcachedFlags.idleSeconds(extended);
+        String lines = (noTrash ? "trash_millis = 0\n" : "")
+                + (idleSeconds == 0 ? "" : "client_idle_millis = " + idleSeconds * 1_000 + "\n");
+        return lines.isEmpty() ? "" : "[timeouts]\n" + lines + "\n";
     }
 
-    private String limits() {
-        long itemMaxBytes = itemMaxBytes();
-        StringBuilder lines = new StringBuilder("item_max_bytes = " + itemMaxBytes + "\n");
-        if (memoryMiB != null) {
-            long leastMiB = ClusterConfig.DEFAULT_PARTITIONS * (itemMaxBytes + 1024) / MIB + 1;
-            if (memoryMiB < leastMiB) {
-                throw new IllegalArgumentException("-m is " + memoryMiB + " but must be at least " + leastMiB
-                        + ", because each of the " + ClusterConfig.DEFAULT_PARTITIONS
-                        + " partitions needs room for the largest value (-I " + itemMax + "). Raise -m, or lower -I.");
-            }
-            lines.append("memory_bytes = ").append(memoryMiB * MIB).append('\n');
+    private String limitLines() {
+        return "item_max_bytes = " + itemMaxBytes() + "\n"
+                + (memory == null ? "" : "memory_bytes = " + memoryBytes() + "\n")
+                + (connections == USUAL_CONNECTIONS ? "" : "max_connections = " + connections + "\n");
+    }
+
+    /**
+     * Returns the limits of {@link #config}, without the time that parsing a file takes.
+     *
+     * @throws IllegalArgumentException if an option is wrong
+     */
+    Limits limits() {
+        return Limits.usual(memory == null ? 0 : memoryBytes(), itemMaxBytes(), connections);
+    }
+
+    Path data() {
+        return Path.of(data);
+    }
+
+    boolean evicts() {
+        return !cachePrefixes.isEmpty();
+    }
+
+    private long memoryBytes() {
+        Matcher size = MEMORY.matcher(memory);
+        if (!size.matches()) {
+            throw new IllegalArgumentException(
+                    "-m is " + memory + " but must be a number of MiB, such as 64, 256m or 2g.");
         }
-        if (connections != null) {
-            lines.append("max_connections = ").append(connections).append('\n');
+        long bytes = Long.parseLong(size.group(1)) * ("g".equalsIgnoreCase(size.group(2)) ? 1024 * MIB : MIB);
+        if (bytes < 2 * itemMaxBytes()) {
+            throw new IllegalArgumentException("-m is " + memory + " but must be at least twice the largest value (-I "
+                    + itemMax + "). Raise -m, or lower -I.");
         }
-        return lines.toString();
+        return bytes;
     }
 
     private long itemMaxBytes() {

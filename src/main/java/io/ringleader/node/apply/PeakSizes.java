@@ -35,6 +35,10 @@ final class PeakSizes {
         size.peakBytes = Math.max(size.peakBytes, heapBytes);
     }
 
+    long sum() {
+        return peakSum;
+    }
+
     /** Called when a snapshot of the partition begins, or when its store is removed. */
     void forget(int partition) {
         Size size = sizes.remove(partition);

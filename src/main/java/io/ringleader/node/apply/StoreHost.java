@@ -27,11 +27,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -117,6 +119,8 @@ public final class StoreHost {
         PartitionStore store;
         long appliedTerm;
         boolean isWithheld;
+        /** The last entry that was in the log when the node started. */
+        long recoveredIndex;
     }
 
     private final int partitions;
@@ -157,6 +161,7 @@ public final class StoreHost {
     private Digester comparison;
     private BiConsumer<Integer, List<Unsettled>> whenUnsettled = (partition, transactions) -> {};
     private Consumer<StoredRing> whenRingChanged = ring -> {};
+    private LongConsumer whenHeapUsed = bytes -> {};
     private long ringVersion;
     private long itemSum;
     private long byteSum;
@@ -166,6 +171,7 @@ public final class StoreHost {
     private volatile long items;
 
     private volatile long bytes;
+    private volatile OptionalLong restartHeapBytes = OptionalLong.empty();
 
     /** @param resultSender sends the results of the store loop */
     public StoreHost(
@@ -213,6 +219,11 @@ public final class StoreHost {
     /** Adds an empty partition. */
     public void add(int partition) {
         add(partition, new PartitionStore(partition, partitions), 0);
+    }
+
+    /** Called at the start. An earlier process has counted and logged the effects of the entries up to this index. */
+    public void replay(int partition, long lastIndex) {
+        slots.get(partition).recoveredIndex = lastIndex;
     }
 
     /** Drops a partition whose replica was deleted. */
@@ -318,6 +329,11 @@ public final class StoreHost {
         whenRingChanged = then;
     }
 
+    /** Sets the function that receives how much heap the items and their old versions take, at least once a second. */
+    public void whenHeapUsed(LongConsumer then) {
+        whenHeapUsed = then;
+    }
+
     /** Sets who computes and compares the digests of replicas. Called before the node starts. */
     public void compareWith(Digester compares) {
         comparison = compares;
@@ -405,7 +421,9 @@ public final class StoreHost {
         int commandBytes = entry.type() == EntryType.COMMANDS ? entry.length() : 0;
         PartitionStore.Outcome outcome =
                 slot.store.apply(entry.index(), entry.bytes(), entry.offset(), commandBytes, results);
-        if (slot.store.counters().get(Counter.OUT_OF_MEMORY) > refusalsBefore) {
+        if (entry.index() <= slot.recoveredIndex) {
+            slot.store.counters().forgetEntries();
+        } else if (slot.store.counters().get(Counter.OUT_OF_MEMORY) > refusalsBefore) {
             long maxBytes = CommandBatch.partitionMaxBytes(entry.bytes(), entry.offset());
             full.refused(partition, slot.store.usedBytes(), maxBytes, byteSum, clock.monotonicNanos());
         }
@@ -596,6 +614,10 @@ public final class StoreHost {
                         .sum(),
                 byteSum);
         cache.report();
+        whenHeapUsed.accept(use.presentBytes() + Math.max(0, use.oldBytes() - itemHeapBytes / HeapLimits.LOG_SHARE));
+        if (slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.recoveredIndex)) {
+            restartHeapBytes = OptionalLong.of(peaks.sum());
+        }
         raft.run(ticks -> ticks.onSizes(sizes, use));
     }
 
@@ -723,6 +745,14 @@ public final class StoreHost {
 
     public Budget readBudget() {
         return reads.room.budget;
+    }
+
+    /**
+     * Returns how much heap the items would need at a restart, see {@link PeakSizes}; empty until the node has applied its
+     * log. Any thread may call this.
+     */
+    public OptionalLong restartHeapBytes() {
+        return restartHeapBytes;
     }
 
     /** Returns the number of items in all partitions of this node. Any thread may call this. */

@@ -27,6 +27,7 @@ public final class GroupRecovery {
     private final StoreHost storeHost;
     private final RaftHost raftHost;
     private final List<ItemHeap.Loading> loadings = new ArrayList<>();
+    private final Map<Integer, Long> lastIndexes = new HashMap<>();
 
     public GroupRecovery(
             Consumer<Runnable> snapshotReaders, SnapshotKeeper snapshots, StoreHost storeHost, RaftHost raftHost) {
@@ -57,6 +58,7 @@ public final class GroupRecovery {
             } else {
                 storeHost.add(partition);
             }
+            storeHost.replay(partition, lastIndexes.get(partition));
         }
         loadings.forEach(ItemHeap.Loading::end);
     }
@@ -69,6 +71,7 @@ public final class GroupRecovery {
             PartitionGroup group = raftHost.add(each.getKey(), each.getValue());
             long fileBytes = point.equals(SnapshotPoint.NONE) ? 0 : snapshots.fileBytes(each.getKey(), point);
             group.snapshotBytes = fileBytes;
+            lastIndexes.put(each.getKey(), group.raft.lastIndex());
             bytes += fileBytes + group.raft.logBytesAfterSnapshot();
         }
         return bytes;

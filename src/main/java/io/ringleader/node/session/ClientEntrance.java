@@ -3,6 +3,7 @@ package io.ringleader.node.session;
 import io.ringleader.budget.Budget;
 import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
 import io.ringleader.memcached.Limits;
 import io.ringleader.net.Network;
@@ -20,7 +21,9 @@ public final class ClientEntrance {
     public static void open(
             Listening listening, ClientAccess access, Network network, ClientServices services, NodeQueries queries)
             throws IOException {
-        network.listen(listening.client().toSocketAddress(), () -> new ClientSession(services, queries));
+        for (HostPort address : listening.clients()) {
+            network.listen(address.toSocketAddress(), () -> new ClientSession(services, queries));
+        }
         if (listening.socket().isPresent()) {
             Listening.LocalSocket socket = listening.socket().get();
             network.listen(socket.path(), permissions(socket.mode()), () -> new ClientSession(services, queries));

@@ -1,14 +1,17 @@
 package io.ringleader.node.status;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.session.Watchers;
 import io.ringleader.store.CachePrefixes;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Answers {@code stats settings}: first with memcached's settings, under memcached's names, and then with the settings
@@ -38,10 +41,15 @@ record SettingsStatistics(
     private void memcached(Map<String, Object> values) {
         values.put("maxbytes", memoryBytes);
         values.put("maxconns", config.limits().maxConnections());
-        values.put("tcpport", self.listening().client().port());
+        List<HostPort> addresses = self.listening().clients();
+        values.put("tcpport", addresses.isEmpty() ? 0 : addresses.get(0).port());
         values.put("evictions", cached.isEmpty() ? "off" : "on");
         values.put("num_threads", process.getOrDefault("threads", "1"));
-        values.put("inter", self.listening().client().host());
+        values.put(
+                "inter",
+                addresses.isEmpty()
+                        ? "NULL"
+                        : addresses.stream().map(HostPort::host).collect(Collectors.joining(",")));
         Optional<Listening.LocalSocket> socket = self.listening().socket();
         values.put("domain_socket", socket.map(unix -> unix.path().toString()).orElse("NULL"));
         values.put("umask", socket.map(Listening.LocalSocket::modeText).orElse("700"));
@@ -60,6 +68,7 @@ record SettingsStatistics(
         values.put("node_id", self.id());
         values.put("partitions", config.partitions());
         values.put("memory_bytes", config.limits().memoryBytes());
+        values.put("item_heap_bytes", config.limits().itemHeapBytes());
         values.put("replicas", replicas);
         values.put("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
         values.put("reads", config.reads().mode().word());

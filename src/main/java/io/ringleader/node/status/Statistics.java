@@ -199,7 +199,7 @@ public final class Statistics implements NodeQueries {
             boolean local = state.remoteAddress().startsWith("unix");
             String listening = local
                     ? parts.self().listening().socket().orElseThrow().toString()
-                    : "tcp:" + parts.self().listening().client();
+                    : "tcp:" + parts.self().listening().clientsText();
             lines.stat(prefix + "addr", local ? state.remoteAddress() : "tcp:" + state.remoteAddress());
             lines.stat(prefix + "listen_addr", listening);
             lines.stat(prefix + "state", state.watching() ? "conn_watch" : "conn_read");

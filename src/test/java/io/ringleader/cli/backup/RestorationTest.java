@@ -2,9 +2,10 @@ package io.ringleader.cli.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.backup.BackupReader;
 import io.ringleader.backup.BackupWriter;
+import io.ringleader.cli.client.Members;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
@@ -15,12 +16,20 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RestorationTest {
     private static final int ITEMS = 3_000;
+
+    @TempDir
+    Path directory;
 
     /** Returns a backup in which each item has its key as its value. */
     private static byte[] backup() throws IOException {
@@ -42,6 +51,62 @@ class RestorationTest {
         return file.toByteArray();
     }
 
+    private static Restoration.Counts restore(OneThreadCluster cluster, byte[] backup) throws IOException {
+        Members members = Members.of(cluster.config(), new Terminal(cluster, 600_000));
+        Restoration restoration = new Restoration(members, "new.toml", false, new PrintWriter(Writer.nullWriter()));
+        return restoration.run(restoration.verify(new ByteArrayInputStream(backup)), new ByteArrayInputStream(backup));
+    }
+
+    private static OneThreadCluster small(List<String> cachePrefixes) {
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+            options.partitions = 1;
+            options.memoryBytes = 200_000;
+            options.itemHeapBytes = 4_000_000;
+            options.cachePrefixes = cachePrefixes;
+        });
+        cluster.awaitVoters();
+        cluster.runMillis(3_000);
+        return cluster;
+    }
+
+    @Test
+    void aBackupThatDoesNotFitIsRefusedBeforeAnyItemIsStored() {
+        OneThreadCluster cluster = small(List.of());
+
+        assertThatThrownBy(() -> restore(cluster, backup()))
+                .hasMessageContaining("nothing was restored. Raise -m or limits.memory_bytes to 1 MiB.")
+                .hasMessageContaining("(-Xmx");
+        assertThat(cluster.stats(1, "stats")).containsEntry("curr_items", "0");
+    }
+
+    @Test
+    void cachedItemsNeedNotFit() throws IOException {
+        assertThat(restore(small(List.of("key")), backup()).stored()).isEqualTo(ITEMS);
+    }
+
+    @Test
+    void theNameOfATransactionStaysANameInsideACache() throws IOException, InterruptedException {
+        OneThreadCluster old = small(List.of("key"));
+        String body = "once key-name 0\r\n";
+        old.client(1).ask("append ringleader:transaction 0 0 " + body.length() + "\r\n" + body);
+        old.set(1, "key-value", "done");
+        Path file = directory.resolve("backup");
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            new RunningCluster(old.config(), new Terminal(old, 600_000))
+                    .backUp(out, new PrintWriter(Writer.nullWriter()));
+        }
+        OneThreadCluster cluster = small(List.of("key"));
+
+        restore(cluster, Files.readAllBytes(file));
+        for (int i = 0; i < 500; i++) {
+            cluster.set(1, "key" + i, "x".repeat(1_000));
+        }
+
+        assertThat(cluster.client(1).ask("get key-name key-value"))
+                .contains("key-name")
+                .doesNotContain("key-value");
+    }
+
     @Test
     void aClusterThatIsTooSlowForAWholeWindowGetsAllItems() throws IOException {
         OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
@@ -53,14 +118,7 @@ class RestorationTest {
         });
         cluster.awaitVoters();
         cluster.runMillis(2_000);
-        byte[] backup = backup();
-        PrintWriter notes = new PrintWriter(Writer.nullWriter());
-        Restoration restoration =
-                new Restoration(cluster.config(), Path.of("new.toml"), false, notes, new Terminal(cluster, 600_000));
-
-        Restoration.Counts counts = restoration.run(
-                BackupReader.read(new ByteArrayInputStream(backup), item -> {}), new ByteArrayInputStream(backup));
-
+        Restoration.Counts counts = restore(cluster, backup());
         assertThat(counts).isEqualTo(new Restoration.Counts(ITEMS, 0, 0, 0));
         TextClient client = cluster.client(1);
         assertThat(IntStream.range(0, ITEMS)).allMatch(i -> ("key" + i).equals(client.value("key" + i)));

@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import io.ringleader.backup.BackupReader;
 import io.ringleader.backup.BackupReader.Summary;
 import io.ringleader.cli.backup.Restoration;
+import io.ringleader.cli.client.Members;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -59,13 +59,9 @@ final class Restore {
         List<ItemRecord> items = new ArrayList<>();
         try {
             Summary summary = BackupReader.read(new ByteArrayInputStream(backup), items::add);
-            new Restoration(
-                            cluster.config(),
-                            Path.of("new.toml"),
-                            false,
-                            new PrintWriter(Writer.nullWriter()),
-                            new Terminal(cluster, PATIENCE_MILLIS))
-                    .run(summary, new ByteArrayInputStream(backup));
+            Members members = Members.of(cluster.config(), new Terminal(cluster, PATIENCE_MILLIS));
+            Restoration restoration = new Restoration(members, "new.toml", false, new PrintWriter(Writer.nullWriter()));
+            restoration.run(restoration.verify(new ByteArrayInputStream(backup)), new ByteArrayInputStream(backup));
             cluster.runMillis(4 * DOWN_MILLIS);
             requireAll(cluster.awaitLeaders().client(cluster.anyNode(random)), items, summary.lastCas());
         } catch (IOException | CommandFailedException e) {

@@ -1,8 +1,5 @@
-package io.ringleader.cli.keys;
+package io.ringleader.cli.client;
 
-import io.ringleader.cli.client.Members;
-import io.ringleader.cli.client.NodeTarget;
-import io.ringleader.cli.client.Outside;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.HostPort;
@@ -16,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that name a running cluster. */
-final class ClusterOption {
+public final class ClusterOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
@@ -26,10 +23,19 @@ final class ClusterOption {
     @Option(
             names = "--node",
             paramLabel = "HOST:PORT",
-            description = "Client address of a node, instead of --config. You may repeat it.")
+            description = "Client address of a node or of a load balancer, instead of --config. You may repeat it.")
     private List<String> addresses = new ArrayList<>();
 
-    Members members() throws ConfigException {
+    public boolean isGiven() {
+        return file != null || !addresses.isEmpty();
+    }
+
+    /** Returns the file or the addresses, for messages. */
+    public String origin() {
+        return file != null ? file.toString() : "--node " + String.join(", ", addresses);
+    }
+
+    public Members members() throws ConfigException {
         if ((file == null) == addresses.isEmpty()) {
             throw new ParameterException(command.commandLine(), "Give either --config or --node.");
         } else if (file != null) {

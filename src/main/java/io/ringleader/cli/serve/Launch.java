@@ -1,0 +1,102 @@
+package io.ringleader.cli.serve;
+
+import static io.ringleader.cli.serve.Machine.MIB;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HeapLimits;
+import io.ringleader.config.Limits;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import picocli.CommandLine;
+
+/**
+ * Decides what Java cannot change once it runs: the heap and the user of a node. {@code bin/ringleader} runs this class
+ * first, with the same arguments. It prints a line with flags for Java, and a line with the user of {@code -u}, if any.
+ *
+ * @param javaFlags the flags of the user for Java
+ * @param javaHeapBytes the heap that Java has chosen with these flags
+ */
+public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes) {
+    /** With {@code -m}, the process may take this much more than one and a half times {@code -m}. */
+    private static final long SIZED_EXTRA_BYTES = 200 * MIB;
+    /** With this heap, a node can still say how much memory it needs. */
+    private static final long HEAP_MIN_BYTES = 24 * MIB;
+    /** A larger heap does not shrink below this size. Otherwise G1 would shrink it and let it grow all the time. */
+    private static final long STEADY_HEAP_BYTES = 256 * MIB;
+
+    /** Prints the two lines. */
+    public static void main(String[] args) {
+        List<String> flags =
+                new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        flags.remove("-XX:MaxRAMPercentage=60"); // of bin/ringleader
+        Launch launch = new Launch(Machine.real(), flags, Runtime.getRuntime().maxMemory());
+        launch.lines(MemcachedFlags.asServe(args)).forEach(System.out::println);
+    }
+
+    List<String> lines(String... args) {
+        boolean serves = args.length > 0 && args[0].equals("serve");
+        Optional<SingleNode> single = serves ? single(args) : Optional.empty();
+        List<String> flags = new ArrayList<>();
+        long heapBytes = javaHeapBytes;
+        if (machine.isKnown() && (!serves || has("-XX:MaxRAMPercentage=")) && !hasHeapSize()) {
+            // "ringleader local" divides the heap among its nodes, but only without -Xmx.
+            flags.add("-XX:MaxRAM=" + machine.memoryBytes());
+            heapBytes = Math.min(javaHeapBytes, machine.usualHeapBytes());
+        } else if (serves && !hasHeapSize() && !has("-XX:MaxRAMPercentage=")) {
+            long usualBytes = Math.min(javaHeapBytes, machine.usualHeapBytes());
+            heapBytes = single.flatMap(this::sizedHeapBytes).orElse(usualBytes);
+            heapBytes = Math.max(HEAP_MIN_BYTES, heapBytes);
+            flags.add("-Xmx" + heapBytes / MIB + "m");
+        }
+        flags.add(heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m");
+        return List.of(
+                String.join(" ", flags),
+                single.filter(node -> !node.printsConfig)
+                        .flatMap(node -> node.daemon.user())
+                        .orElse(""));
+    }
+
+    private boolean hasHeapSize() {
+        return has("-Xmx") || has("-XX:MaxHeapSize=");
+    }
+
+    private boolean has(String flag) {
+        return javaFlags.stream().anyMatch(each -> each.startsWith(flag));
+    }
+
+    /** Returns the options of a single node; empty if there is a file, or a mistake that {@code serve} will report. */
+    private static Optional<SingleNode> single(String[] args) {
+        List<String> options = List.of(args).subList(1, args.length);
+        if (options.stream().anyMatch(word -> word.startsWith("--config"))) {
+            return Optional.empty(); // without the time for parsing
+        }
+        try {
+            ServeCommand serve = CommandLine.populateCommand(new ServeCommand(), options.toArray(String[]::new));
+            serve.single.limits();
+            return Optional.of(serve.single);
+        } catch (CommandLine.ParameterException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the heap for {@code -m}; empty without {@code -m}, or if the directory may need any heap. */
+    private Optional<Long> sizedHeapBytes(SingleNode node) {
+        Limits written = node.limits();
+        OptionalLong storedBytes = HeapNote.read(node.data());
+        if (written.memoryBytes() == 0 || storedBytes.isEmpty()) {
+            return Optional.empty();
+        }
+        HeapLimits limits = new HeapLimits(written, ClusterConfig.DEFAULT_PARTITIONS, 0, node.evicts());
+        long heapBytes = Math.max(
+                Machine.heapWithin(written.memoryBytes() * 3 / 2 + SIZED_EXTRA_BYTES),
+                Math.max(limits.heapMiBFor(limits.configuredHeapBytes()), limits.heapMiBForConnections()) * MIB);
+        long itemHeapBytes = limits.fit(heapBytes).itemHeapBytes();
+        if (storedBytes.getAsLong() > itemHeapBytes + itemHeapBytes / 8) { // a restart may exceed the limit a little
+            heapBytes = limits.heapMiBFor(storedBytes.getAsLong()) * MIB;
+        }
+        return Optional.of(Math.min(heapBytes, machine.largestHeapBytes()));
+    }
+}

@@ -1,0 +1,106 @@
+package io.ringleader.cli.serve;
+
+import static io.ringleader.cli.serve.Machine.MIB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.config.HeapLimits;
+import io.ringleader.config.Limits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The heap that a node gets. */
+class LaunchTest {
+    private static final long LARGE_MIB = 100_000;
+
+    @TempDir
+    Path data;
+
+    private String flags(long machineMiB, List<String> javaFlags, String options) {
+        Launch launch = new Launch(new Machine(machineMiB * MIB), javaFlags, machineMiB * MIB * 6 / 10);
+        return launch.lines(("serve --data " + data + " " + options).split(" ")).get(0);
+    }
+
+    private long heapMiB(long machineMiB, String options) {
+        return Long.parseLong(flags(machineMiB, List.of(), options).replaceFirst("-Xmx(\\d+)m.*", "$1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 16, 64, 128, 256, 512, 1_024, 8_192})
+    void theHeapHasRoomForAllItemsAndClients(int memoryMiB) {
+        HeapLimits limits = new HeapLimits(Limits.usual(memoryMiB * MIB, MIB, 10_000), 16, 0, true);
+
+        Limits inForce = limits.fit(heapMiB(LARGE_MIB, "--cache-prefix= -m " + memoryMiB) * MIB);
+
+        assertThat(inForce.itemHeapBytes()).isGreaterThanOrEqualTo(limits.configuredHeapBytes());
+        assertThat(inForce.maxConnections()).isEqualTo(10_000);
+        assertThat(inForce.itemMaxBytes()).isEqualTo(MIB);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 16, 64, 128, 256, 512, 1_024, 8_192})
+    void theHeapLeavesRoomForTheRestOfTheProcess(int memoryMiB) {
+        assertThat(heapMiB(LARGE_MIB, "--cache-prefix= -m " + memoryMiB) * 105 / 100 + 90)
+                .isLessThan(memoryMiB * 3L / 2 + 200);
+    }
+
+    @Test
+    void aHeapOfTheUserWins() {
+        assertThat(flags(LARGE_MIB, List.of("-Xmx2g"), "-m 64")).doesNotContain("-Xmx");
+    }
+
+    @Test
+    void theHeapFitsIntoTheContainer() {
+        assertThat(heapMiB(256, "-m 1024")).isBetween(140L, 154L);
+        assertThat(heapMiB(1_000, "")).isEqualTo(600);
+    }
+
+    @Test
+    void aDirectoryOfAnEarlierReleaseGetsTheUsualHeap() throws IOException {
+        Files.createFile(data.resolve("identity"));
+
+        assertThat(heapMiB(LARGE_MIB, "-m 64")).isEqualTo(LARGE_MIB * 6 / 10);
+    }
+
+    @Test
+    void aLowerLimitCountsOnlyWhenTheItemsHaveShrunk() {
+        new HeapNote(data, OptionalLong.of(0), 1_000 * MIB);
+        assertThat(heapMiB(LARGE_MIB, "-m 64")).isGreaterThan(1_000);
+
+        new HeapNote(data, HeapNote.read(data), 64 * MIB).look(70 * MIB);
+
+        assertThat(heapMiB(LARGE_MIB, "-m 64")).isLessThan(200);
+    }
+
+    @Test
+    void adviceNamesNoHeapThatTheMachineLacks() {
+        assertThat(new Machine(256 * MIB).adviceFor(300))
+                .isEqualTo("Give the machine or container 501 MiB instead of 256");
+        assertThat(new Machine(512 * MIB).adviceFor(300)).isEqualTo("Start the node with -Xmx300m");
+    }
+
+    @Test
+    void theLowestLimitOfTheControlGroupsCounts() throws IOException {
+        write("proc/meminfo", "MemTotal:        8000000 kB\n");
+        write("proc/self/cgroup", "0::/pod/node\n");
+        write("sys/fs/cgroup/pod/node/memory.max", "max\n");
+        write("sys/fs/cgroup/pod/memory.max", "300000000\n");
+        assertThat(Machine.read(data, List.of("-XX:MaxRAM=1g")).memoryBytes()).isEqualTo(300_000_000);
+        assertThat(Machine.read(data, List.of("-XX:MaxRAM=200m")).memoryBytes()).isEqualTo(200 * MIB);
+
+        write("proc/self/cgroup", "4:memory:/docker/a\n");
+        write("sys/fs/cgroup/memory/memory.limit_in_bytes", "400000000\n");
+        assertThat(Machine.read(data, List.of()).memoryBytes()).isEqualTo(400_000_000);
+    }
+
+    private void write(String name, String text) throws IOException {
+        Files.createDirectories(data.resolve(name).getParent());
+        Files.writeString(data.resolve(name), text);
+    }
+}
