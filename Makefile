@@ -182,6 +182,10 @@ bench-memory: build ## Measure the memory that an item takes, how many fit into 
 	@java -Xmx4g -XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:G1HeapRegionSize=1m -XX:MaxNewSize=32m \
 		-cp target/classes:$(JAR) io.ringleader.lab.compare.StoreStalls # the heap as in bin/ringleader
 
+bench-resident: build ## Measure the resident memory of a full cache beside memcached (SECONDS=30, ARGS="64 1024" are the values of -m)
+	@src/lab/bin/install-memcached.sh
+	@src/lab/bin/resident-memory.sh $(or $(SECONDS),30) $(or $(ARGS),64 1024)
+
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
 	@$(MEASURE).RestartBench $(ARGS)
 

@@ -64,6 +64,15 @@ class BudgetTest {
     }
 
     @Test
+    void aBudgetThatLendsKeepsAQuarterAndItsReserve() {
+        budget.lend(true);
+
+        IntStream.range(0, 200).forEach(i -> ask(50, Budget.ANY));
+
+        assertThat(budget.usedBytes()).isBetween(100L, COMMON_BYTES / 4 + 50L);
+    }
+
+    @Test
     void aLaneThatNeverReleasesLeavesHalfToOtherLanes() {
         IntStream.range(0, 100).forEach(i -> ask(50, STUCK));
         assertThat(budget.usedBytes()).isLessThanOrEqualTo(COMMON_BYTES / 2);

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Prints the peak resident memory of memcached and of a single node with the same -m, while 200 clients overfill the cache.
+# Arguments: seconds of load, then the values of -m.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+seconds=$1
+shift
+port=${PORT:-21411}
+work=$(mktemp -d)
+pid=
+trap '[[ -z $pid ]] || kill -9 "$pid"; rm -rf "$work"' EXIT
+
+# Starts a server with the remaining arguments, loads it with keys for three times $1 MiB, and prints its row.
+measure() {
+    local mib=$1
+    shift
+    "$@" -m "$mib" -l 127.0.0.1 -p "$port" -u "$(id -un)" > "$work/log" 2>&1 &
+    pid=$!
+    until (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null; do
+        kill -0 "$pid" || { cat "$work/log" && exit 1; }
+        sleep 0.1
+    done
+    bin/ringleader bench --servers "127.0.0.1:$port" --connections 200 --keys $((mib * 300)) --value-bytes 100-20000 \
+        --get-ratio 0.5 --preload --warmup-seconds 0 --seconds "$seconds" > "$work/bench"
+    printf '%-16s -m %-5s %5d MiB\n' "$1" "$mib" $(($(awk '/^VmHWM/ { print $2 }' "/proc/$pid/status") / 1024))
+    kill "$pid"
+    wait "$pid" || true
+    pid=
+    rm -rf "$work/data"
+}
+
+for mib; do
+    measure "$mib" memcached
+    measure "$mib" bin/ringleader serve --cache-prefix '' --data "$work/data"
+done
