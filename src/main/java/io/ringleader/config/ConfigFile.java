@@ -63,7 +63,7 @@ public final class ConfigFile {
      *     checks run only if there are no other errors
      */
     public static ClusterConfig load(Path file) throws ConfigException {
-        return parse(TextFile.read(file), file, true);
+        return load(TextFile.read(file), file);
     }
 
     /** Returns the text of a configuration file without checking it, for a program that changes the text. */
@@ -82,6 +82,11 @@ public final class ConfigFile {
      */
     public static ClusterConfig parse(String text, Path file) throws ConfigException {
         return parse(text, file, false);
+    }
+
+    /** Like {@link #parse}, but reads the {@code auth_file}, too. */
+    public static ClusterConfig load(String text, Path file) throws ConfigException {
+        return parse(text, file, true);
     }
 
     private static ClusterConfig parse(String text, Path file, boolean readsFiles) throws ConfigException {

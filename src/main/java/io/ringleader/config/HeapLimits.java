@@ -169,7 +169,7 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     }
 
     private long leastHeapMiB(Predicate<Limits> isEnough) {
-        for (long heapMiB = 1; true; heapMiB += 1 + heapMiB / 128) {
+        for (long heapMiB = 1; true; heapMiB += 1 + heapMiB / 1_024) {
             long heapBytes = heapMiB * MIB;
             if (itemHeapBytes(written.itemMaxBytes(), heapBytes) >= heapBytes / ITEMS_SHARE
                     && isEnough.test(fit(heapBytes))) {

@@ -24,7 +24,7 @@ class ServeOptionsTest extends CommandHarness {
         assertThat(run(("serve --print-config " + options).split(" ")))
                 .as("%s", err)
                 .isZero();
-        return ConfigFile.parse(out.toString(), Path.of("/etc/main.toml"));
+        return ConfigFile.load(out.toString(), Path.of("/etc/main.toml"));
     }
 
     @Test
@@ -132,6 +132,7 @@ class ServeOptionsTest extends CommandHarness {
             -s a -a 9                       | -a: "9" is no file mode
             --data ~/x                      | only a shell replaces ~
             -o modern,ssl_key=a             | -o ssl_key=a: Ringleader has no encryption
+            -Y /no/such/file                | -Y:
             -o drop_privileges              | Use SystemCallFilter
             --flush-only-caches             | flush_all would remove nothing
             -S                              | Write -Y FILE

@@ -131,6 +131,7 @@ class ClusterRingTest {
                         + "(node [1-4] incarnation \\d{13} at 127.0.0.[1-4]:3100[1-4]\n){4}"
                         + "(node [2-4] has memory for \\d+ bytes of items\n){3}"
                         + "(node [2-4] has written log \\w{16} to segment \\d+ salt \\w{16} offset \\d+\n){3}"
+                        + "this incarnation writes log \\w{16}\n"
                         + "crc32c [0-9a-f]{8}\n");
     }
 

@@ -6,6 +6,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,24 +129,30 @@ class RevertedMachineTest {
         requireAllIsWell();
     }
 
-    /** The node has stored that it was reverted, but perhaps not its new incarnation. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void itsWritesAreNotTakenForRepetitionsIfItCrashesAtOnce(int change) {
+    /** The node has stored that it was reverted, but has ended before its new incarnation reached the file "nodes". */
+    @Test
+    void itRepeatsNoIncarnationIfItEndsRightAfterNoticing() {
         takeSnapshot(OneThreadCluster.onePartition(4));
-        for (int start = 0; start < 2; start++) {
-            restart(3);
-            cluster.set(3, "key", "later");
-        }
+        byte[] oldNodes = snapshot.content("nodes");
+        long oldIncarnation = incarnationOfNode3();
+        cluster.set(1, "key", "new");
+        cluster.runMillis(1_500);
         revert();
         cluster.start(3);
-        cluster.crashAtChange(3, 2 * change);
-        cluster.runMillis(3_000);
-        restart(3);
+        cluster.runMillis(1_000);
+        cluster.nodes().forEach(cluster::kill);
+        cluster.disk(3).resize("nodes", oldNodes.length);
+        cluster.disk(3).overwrite("nodes", 0, oldNodes);
 
-        cluster.set(3, "key", "new");
+        cluster.start(3);
+        cluster.runMillis(2_000);
 
-        requireAllIsWell();
+        assertThat(incarnationOfNode3()).isGreaterThan(oldIncarnation + 2);
+    }
+
+    private long incarnationOfNode3() {
+        String file = new String(cluster.disk(3).content("nodes"), StandardCharsets.US_ASCII);
+        return Long.parseLong(file.replaceFirst("(?s).*?node 3 incarnation (\\d+).*", "$1"));
     }
 
     @Test

@@ -144,7 +144,7 @@ final class SingleNode {
     /** @throws IllegalArgumentException if an option is wrong; the message names the option */
     ClusterConfig config() {
         try {
-            return ConfigFile.parse(text(data), Path.of("options"));
+            return ConfigFile.load(text(data), Path.of("options"));
         } catch (ConfigException e) {
             throw new IllegalArgumentException(
                     e.problems().stream().map(SingleNode::describe).collect(Collectors.joining("\n")), e);

@@ -98,13 +98,11 @@ class RestorationTest {
         OneThreadCluster cluster = small(List.of("key"));
 
         restore(cluster, Files.readAllBytes(file));
-        for (int i = 0; i < 500; i++) {
-            cluster.set(1, "key" + i, "x".repeat(1_000));
-        }
+        cluster.runMillis(2_000);
 
-        assertThat(cluster.client(1).ask("get key-name key-value"))
-                .contains("key-name")
-                .doesNotContain("key-value");
+        assertThat(cluster.stats(1, "stats"))
+                .containsEntry("curr_items", "2")
+                .containsEntry("cached_bytes", "" + (96 + "key-value".length() + "done".length()));
     }
 
     @Test

@@ -56,7 +56,7 @@ class RunningClusterTest {
     @Test
     void aFollowerIsReadIfTheLeaderIsUnknown() throws Exception {
         dumps.add(WHOLE);
-        assertThat(backUp("follower", 4)).anyMatch(request -> request.matches("backup 0 \\d+ cas"));
+        assertThat(backUp("follower", 4)).anyMatch(request -> request.matches("backup 0 \\d+ lenient"));
         assertThat(dumps).isEmpty();
     }
 
