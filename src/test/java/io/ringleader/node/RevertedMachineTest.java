@@ -132,7 +132,9 @@ class RevertedMachineTest {
     /** The node has stored that it was reverted, but has ended before its new incarnation reached the file "nodes". */
     @Test
     void itRepeatsNoIncarnationIfItEndsRightAfterNoticing() {
-        takeSnapshot(OneThreadCluster.onePartition(4));
+        OneThreadCluster running = OneThreadCluster.onePartition(4);
+        running.runMillis(11_000);
+        takeSnapshot(running);
         byte[] oldNodes = snapshot.content("nodes");
         long oldIncarnation = incarnationOfNode3();
         cluster.set(1, "key", "new");

@@ -138,19 +138,26 @@ public final class VirtualProcess {
                 .forEach(wait -> world.at(0, this, wait));
     }
 
+    /** Returns whether the disk does some work now that takes longer than this. */
+    boolean hasDiskWorkAbove(long nanos) {
+        return diskWaits.stream().anyMatch(wait -> wait.nanos > nanos);
+    }
+
     private void afterDisk(long nanos, Runnable task) {
-        DiskWait wait = new DiskWait(world.elapsedNanos() + nanos, task);
+        DiskWait wait = new DiskWait(nanos, task);
         diskWaits.add(wait);
         world.at(nanos, this, wait);
     }
 
     /** Runs its task only once, even if {@link #finishDiskWork} has planned it a second time. */
     private final class DiskWait implements Runnable, Keeper {
+        final long nanos;
         final long untilNanos;
         private Runnable task;
 
-        DiskWait(long untilNanos, Runnable task) {
-            this.untilNanos = untilNanos;
+        DiskWait(long nanos, Runnable task) {
+            this.nanos = nanos;
+            untilNanos = world.elapsedNanos() + nanos;
             this.task = task;
         }
 

@@ -113,13 +113,26 @@ public final class Routes {
         }
     }
 
+    /**
+     * Lets the search among the remaining nodes begin at this leader. Suppose the ring has changed, and this node's replica
+     * is removed: the router then forgets the leader, but it still leads.
+     */
+    void onLeaderForgotten(int partition, int leader) {
+        searches.put(partition, Math.max(0, outsiders(partition).indexOf(leader)));
+    }
+
     /** Returns the next node to ask that the ring does not assign to the partition; {@code Servers.NO_NODE} if none. */
     private int outsider(int partition) {
+        List<Integer> all = outsiders(partition);
+        int turn = searches.getOrDefault(partition, 0);
+        return all.isEmpty() ? Servers.NO_NODE : all.get(Math.floorMod(turn, all.size()));
+    }
+
+    private List<Integer> outsiders(int partition) {
         Set<Integer> all = new TreeSet<>(ring.nodes());
         all.addAll(connected);
         ring.replicas(partition).forEach(all::remove);
-        int turn = searches.getOrDefault(partition, 0);
-        return all.isEmpty() ? Servers.NO_NODE : List.copyOf(all).get(Math.floorMod(turn, all.size()));
+        return List.copyOf(all);
     }
 
     /**

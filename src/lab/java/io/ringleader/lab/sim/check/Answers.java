@@ -61,7 +61,7 @@ public final class Answers {
      * @param work see {@link Backlog#workOf}
      * @param isAlone whether the connection had no other command in flight
      */
-    private record Asked(String command, int silent, long work, boolean isAlone) {}
+    private record Asked(String command, int silent, long work, boolean isAlone, long sentMillis) {}
 
     private final Scene scene;
     private final SimCluster cluster;
@@ -157,7 +157,8 @@ public final class Answers {
                         text,
                         silent,
                         excuses.backlog.workOf(text, silent, !waiting.isEmpty()),
-                        waiting.isEmpty() && silent == 0));
+                        waiting.isEmpty() && silent == 0,
+                        cluster.nowMillis()));
                 excuses.onWork(node, waiting.getLast().work());
                 silent = 0;
             }
@@ -179,7 +180,7 @@ public final class Answers {
         @Override
         public void answered(String command, int silentBefore, String answer, long waitedMillis) {
             excuses.onWork(node, 0);
-            judge(new Asked(command, silentBefore, 0, false), answer, waitedMillis);
+            judge(new Asked(command, silentBefore, 0, false, cluster.nowMillis() - waitedMillis), answer, waitedMillis);
         }
 
         @Override
@@ -194,11 +195,14 @@ public final class Answers {
         }
 
         private Excuse excuseOf(Asked asked, String error, long askedMillis) {
+            // A node may refuse a command when it arrives, long before the answer has its turn.
+            long decidedMillis =
+                    error.endsWith("is behind with what was asked before") ? asked.sentMillis : askedMillis;
             return excuses.of(
                     node,
                     partitionsOf(asked, error),
-                    askedMillis,
-                    Math.min(askedMillis, beginMillis),
+                    decidedMillis,
+                    Math.min(decidedMillis, beginMillis),
                     NEEDS_LOCKS.matcher(asked.command).find());
         }
 

@@ -94,6 +94,7 @@ final class RouteWatch {
 
     private boolean isHealthy(int node) {
         return cluster.isAwake(node)
+                && !cluster.hasDiskWorkAbove(node, stuckMillis) // a slow sync may outlast its fault
                 && processes.getOrDefault(node, 0) == cluster.starts(node)
                 && cluster.node(node).ring().equals(Optional.of(cluster.ring()))
                 && troubles.stream().noneMatch(each -> each.isGlobal() || each.nodes.equals(List.of(node)));
