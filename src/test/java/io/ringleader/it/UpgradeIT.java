@@ -69,6 +69,7 @@ class UpgradeIT {
         cluster = new ProcessCluster(processes, withCache);
         cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
+        awaitLeader(cluster.node(1)); // otherwise the first transfers of leaderships would delay expiry, like a step
         long setNanos = System.nanoTime();
         try (SocketClient client = cluster.node(2).connect()) {
             assertThat(client.command("set long 0 " + LONG_SECONDS + " 1\r\nx")).isEqualTo("STORED");

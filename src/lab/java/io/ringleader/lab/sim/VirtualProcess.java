@@ -38,6 +38,8 @@ public final class VirtualProcess {
     private final Map<String, Long> stalls = new TreeMap<>();
 
     /** What happens when the disk has done its present work. */
+    private final List<VirtualLoop> loops = new ArrayList<>();
+
     private final Set<DiskWait> diskWaits = new LinkedHashSet<>();
 
     private LoopFailureHandler failureHandler = VirtualProcess::rethrow;
@@ -138,9 +140,10 @@ public final class VirtualProcess {
                 .forEach(wait -> world.at(0, this, wait));
     }
 
-    /** Returns whether the disk does some work now that takes longer than this. */
+    /** Returns whether a call to the disk, or the delay of a loop, is under way and takes longer than this. */
     boolean hasDiskWorkAbove(long nanos) {
-        return diskWaits.stream().anyMatch(wait -> wait.nanos > nanos);
+        return diskWaits.stream().anyMatch(wait -> wait.nanos > nanos)
+                || loops.stream().anyMatch(loop -> loop.plannedDelayNanos > nanos);
     }
 
     private void afterDisk(long nanos, Runnable task) {
@@ -202,7 +205,9 @@ public final class VirtualProcess {
 
     /** Creates a loop like {@link #loop(String, long)}, with a limit that may change. */
     Loop loop(String name, LongSupplier maxDelayNanos) {
-        return new VirtualLoop(name, maxDelayNanos);
+        VirtualLoop loop = new VirtualLoop(name, maxDelayNanos);
+        loops.add(loop);
+        return loop;
     }
 
     /**
@@ -256,6 +261,8 @@ public final class VirtualProcess {
         private final List<Runnable> hooks = new ArrayList<>();
         /** Whether a burst is planned or running. */
         private boolean busy;
+        /** The delay of the planned burst; 0 if there is none. */
+        private long plannedDelayNanos;
 
         VirtualLoop(String name, LongSupplier maxDelayNanos) {
             this.name = name;
@@ -293,10 +300,12 @@ public final class VirtualProcess {
             busy = true;
             long boundNanos = maxDelayNanos.getAsLong();
             long delayNanos = boundNanos == 0 ? 0 : world.random().nextLong(boundNanos);
+            plannedDelayNanos = delayNanos;
             world.at(delayNanos, VirtualProcess.this, this::burst);
         }
 
         private void burst() {
+            plannedDelayNanos = 0;
             long stalledNanos = stalls.getOrDefault(name, 0L) - world.elapsedNanos();
             if (stalledNanos > 0) {
                 world.at(Math.min(stalledNanos, STALL_STEP_NANOS), VirtualProcess.this, this::burst);
