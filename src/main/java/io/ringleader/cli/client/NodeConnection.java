@@ -23,6 +23,7 @@ public final class NodeConnection implements Closeable {
     /** Timeout for commands that move data. */
     public static final int PATIENT_MILLIS = 30_000;
 
+    private static final String UNAUTHENTICATED = "CLIENT_ERROR unauthenticated";
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int LINE_MAX_BYTES = 4 << 20;
 
@@ -31,7 +32,7 @@ public final class NodeConnection implements Closeable {
     private final OutputStream out;
 
     /**
-     * Connects and logs in.
+     * Connects, and logs in if the node requires it.
      *
      * @param login user and password with a space between them; empty if clients need not log in
      * @param timeoutMillis how long to wait for the connection, and later for each part of a reply
@@ -47,7 +48,8 @@ public final class NodeConnection implements Closeable {
             socket.setSoTimeout(timeoutMillis);
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
             out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
-            if (login.isPresent()) {
+            // A node without an auth_file would store the password as an item, which every client could read.
+            if (login.isPresent() && ask("mn").equals(UNAUTHENTICATED)) {
                 String reply = store("set login", login.get().getBytes(StandardCharsets.UTF_8));
                 if (!reply.equals("STORED")) {
                     throw new IOException("it does not accept the login: " + reply);
@@ -78,7 +80,7 @@ public final class NodeConnection implements Closeable {
         Map<String, String> stats = new TreeMap<>();
         for (String line = ask(command); !line.equals("END"); line = line()) {
             String[] words = line.split(" ", 3);
-            if (line.equals("CLIENT_ERROR unauthenticated")) {
+            if (line.equals(UNAUTHENTICATED)) {
                 throw new IOException("clients must log in; give --config, whose auth_file says how");
             } else if (words.length < 2 || !words[0].equals("STAT")) {
                 throw new IOException("it answers \"" + line + "\", which is no statistic");

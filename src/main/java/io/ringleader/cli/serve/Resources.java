@@ -6,6 +6,7 @@ import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
 import java.io.IOException;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,6 +100,9 @@ final class Resources {
                     heapBytes >> 20,
                     machine.adviceFor(heap.heapMiBFor(0)));
         }
+        warnIfLowered("client_buffers_max_bytes", Limits::clientBuffersMaxBytes, limits, inForce);
+        warnIfLowered("uncommitted_max_bytes", Limits::uncommittedMaxBytes, limits, inForce);
+        warnIfLowered("snapshot_log_bytes", Limits::snapshotLogBytes, limits, inForce);
         if (inForce.memoryBytes() < limits.memoryBytes()) {
             log.warn(
                     "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
@@ -114,5 +118,18 @@ final class Resources {
                     heapBytes >> 20);
         }
         return inForce;
+    }
+
+    /** Says nothing about a default, because most heaps lower it. */
+    private static void warnIfLowered(String name, ToLongFunction<Limits> setting, Limits written, Limits inForce) {
+        long bytes = setting.applyAsLong(written);
+        if (setting.applyAsLong(inForce) < bytes
+                && bytes != setting.applyAsLong(Limits.usual(0, written.itemMaxBytes(), 0))) {
+            log.warn(
+                    "limits.{} is {} on this node instead of {}, because the heap has no room for more.",
+                    name,
+                    setting.applyAsLong(inForce),
+                    bytes);
+        }
     }
 }
