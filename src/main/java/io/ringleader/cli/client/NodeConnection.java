@@ -48,8 +48,7 @@ public final class NodeConnection implements Closeable {
             socket.setSoTimeout(timeoutMillis);
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
             out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
-            // A node without an auth_file would store the password as an item, which every client could read.
-            if (login.isPresent() && ask("mn").equals(UNAUTHENTICATED)) {
+            if (login.isPresent() && requiresLogin()) {
                 String reply = store("set login", login.get().getBytes(StandardCharsets.UTF_8));
                 if (!reply.equals("STORED")) {
                     throw new IOException("it does not accept the login: " + reply);
@@ -59,6 +58,11 @@ public final class NodeConnection implements Closeable {
             socket.close();
             throw e;
         }
+    }
+
+    /** A node without an {@code auth_file} would store the password as an item, which every client could read. */
+    private boolean requiresLogin() throws IOException {
+        return endOf("stats settings").equals(UNAUTHENTICATED);
     }
 
     /** Sends a storage command with this value, and returns the reply. */
@@ -92,11 +96,16 @@ public final class NodeConnection implements Closeable {
 
     /** Returns whether the node knows this group of statistics. Nodes of earlier releases answer {@code ERROR}. */
     public boolean knows(String command) throws IOException {
+        return !endOf(command).equals("ERROR");
+    }
+
+    /** Asks for statistics, and returns the last line of the reply. */
+    private String endOf(String command) throws IOException {
         String line = ask(command);
         while (line.startsWith("STAT ")) {
             line = line();
         }
-        return !line.equals("ERROR");
+        return line;
     }
 
     public void send(String text) throws IOException {

@@ -40,6 +40,8 @@ public final class Routes {
     private final Map<Integer, Detour> detours = new HashMap<>();
     /** By partition: how many nodes outside its replicas were asked for the leader, see {@link #another}. */
     private final Map<Integer, Integer> searches = new HashMap<>();
+    /** By partition, see {@link #onLeaderForgotten}. */
+    private final Map<Integer, Integer> formerLeaders = new HashMap<>();
     /** By node: how many relays have failed to reach the node, see {@link #relayFor}. */
     private final Map<Integer, Integer> failedRelays = new HashMap<>();
 
@@ -85,6 +87,13 @@ public final class Routes {
      * the remaining nodes, in turn.
      */
     int another(int partition, Batch batch) {
+        Integer former = formerLeaders.get(partition);
+        if (batch.attempts > 0
+                && former != null
+                && !ring.replicas(partition).contains(former)
+                && isReached(batch, former)) {
+            return former;
+        }
         // Attempts that followed a hint take no turn. Suppose two replicas still name an old leader: the attempts at
         // this old leader could otherwise take all turns of the only replica that knows the new leader.
         int turn = batch.attempts - batch.hints;
@@ -108,31 +117,27 @@ public final class Routes {
      * candidate, and the next batch continues it. So even with a short command timeout, it leaves out no node.
      */
     void onRetry(int partition, int target) {
+        formerLeaders.remove(partition, target);
         if (target == outsider(partition)) {
             searches.merge(partition, 1, Integer::sum);
         }
     }
 
     /**
-     * Lets the search among the remaining nodes begin at this leader. Suppose the ring has changed, and this node's replica
-     * is removed: the router then forgets the leader, but it still leads.
+     * Lets the next search ask this leader early. Suppose the ring has changed, and this node's replica is removed: the
+     * router then forgets the leader, but it still leads.
      */
     void onLeaderForgotten(int partition, int leader) {
-        searches.put(partition, Math.max(0, outsiders(partition).indexOf(leader)));
+        formerLeaders.put(partition, leader);
     }
 
     /** Returns the next node to ask that the ring does not assign to the partition; {@code Servers.NO_NODE} if none. */
     private int outsider(int partition) {
-        List<Integer> all = outsiders(partition);
-        int turn = searches.getOrDefault(partition, 0);
-        return all.isEmpty() ? Servers.NO_NODE : all.get(Math.floorMod(turn, all.size()));
-    }
-
-    private List<Integer> outsiders(int partition) {
         Set<Integer> all = new TreeSet<>(ring.nodes());
         all.addAll(connected);
         ring.replicas(partition).forEach(all::remove);
-        return List.copyOf(all);
+        int turn = searches.getOrDefault(partition, 0);
+        return all.isEmpty() ? Servers.NO_NODE : List.copyOf(all).get(Math.floorMod(turn, all.size()));
     }
 
     /**

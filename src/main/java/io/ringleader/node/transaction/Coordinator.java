@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -100,6 +101,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private static final long OWN_BYTES = 1 << 10;
 
     private static final int MAX_BACKOFF_SHIFT = 6;
+    private static final int OLDEST_BACKOFF_SHIFT = 2;
     /**
      * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
      * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
@@ -456,7 +458,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      */
     private void tryAgain(Transaction transaction) {
         transaction.attempt = null;
-        long mostMillis = 1L << Math.min(MAX_BACKOFF_SHIFT, transaction.attempts);
+        // The oldest loser pauses only briefly. Otherwise new transactions, which try at once, could starve it.
+        boolean isOldest = transactions.stream()
+                .filter(each -> each.attempts >= ORDERLY_FROM)
+                .findFirst()
+                .equals(Optional.of(transaction));
+        long mostMillis = 1L << Math.min(isOldest ? OLDEST_BACKOFF_SHIFT : MAX_BACKOFF_SHIFT, transaction.attempts);
         loop.schedule(Clock.NANOS_PER_MILLI + random.nextLong(mostMillis * Clock.NANOS_PER_MILLI), () -> {
             if (!transaction.isLate(clock.monotonicNanos() + settings.timeoutNanos / 10)) {
                 attempt(transaction);

@@ -139,6 +139,7 @@ public final class Answers {
         private boolean mayBeClosed = cluster.options().clientAccess.idleMillis() > 0;
 
         private boolean isTimed = true;
+        private long reportedWork;
         private long sentMillis;
 
         Judge(int node) {
@@ -178,9 +179,18 @@ public final class Answers {
         }
 
         @Override
-        public void answered(String command, int silentBefore, String answer, long waitedMillis) {
+        public void answered(String command, int silentBefore, long sentAtMillis, String answer, long waitedMillis) {
             excuses.onWork(node, 0);
-            judge(new Asked(command, silentBefore, 0, false, cluster.nowMillis() - waitedMillis), answer, waitedMillis);
+            judge(new Asked(command, silentBefore, 0, false, sentAtMillis), answer, waitedMillis);
+        }
+
+        @Override
+        public void inFlight(List<String> commands) {
+            long work = commands.stream()
+                    .mapToLong(command -> excuses.backlog.workOf(command, 0, commands.size() > 1))
+                    .sum();
+            excuses.onWork(node, work - reportedWork);
+            reportedWork = work;
         }
 
         @Override

@@ -3,6 +3,8 @@ package io.ringleader.lab.sim.check;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.mark.Marks;
+import io.ringleader.node.routing.RouterSettings;
+import java.util.regex.Pattern;
 
 /** Adds up the work that clients have in flight, and remembers when it was last more than the machines can commit in time. */
 final class Backlog {
@@ -12,6 +14,9 @@ final class Backlog {
     static final int STEPS_OF_COMMIT = 3;
     /** Commands that may wait for each other's locks share a commit with only so many commands. */
     private static final int LOCKING_PER_COMMIT = 16;
+
+    /** The reads that change the expiry, in the three protocols. */
+    private static final Pattern TOUCHES = Pattern.compile("gat|mg .* [TNR]|\\x80[\\x1d\\x1e\\x23\\x24]");
 
     private final SimCluster cluster;
     private final Answers.Load load;
@@ -29,12 +34,18 @@ final class Backlog {
      * @param silent how many commands without an answer come directly before this command
      */
     long workOf(String command, int silent, boolean isPipelined) {
-        long batchBytes = cluster.config().limits().batchMaxBytes();
+        // With little memory, the room for the results ends a batch first.
+        long batchBytes = Math.min(
+                cluster.config().limits().batchMaxBytes(),
+                RouterSettings.of(cluster.config()).resultMaxBytes());
         boolean isRead = command.startsWith("g") || command.startsWith("mg");
         long keys = command.startsWith("g")
                 ? command.chars().filter(each -> each == ' ').count()
                 : 1;
-        long bytes = command.length() + (isRead ? keys * load.valueMaxBytes() : 0);
+        // Unless a gat is alone, a node reserves room for the largest value.
+        boolean claimsLargest = TOUCHES.matcher(command).lookingAt() && (isPipelined || silent > 0 || keys > 2);
+        long valueBytes = claimsLargest ? cluster.config().limits().itemMaxBytes() : isRead ? load.valueMaxBytes() : 0;
+        long bytes = command.length() + keys * valueBytes;
         boolean mayLock = silent > 0 || isPipelined || (command.startsWith("gat") && keys > 2);
         int perBatch =
                 Math.min(Marks.size("commands of a batch", 4, 1_024), mayLock ? LOCKING_PER_COMMIT : Integer.MAX_VALUE);

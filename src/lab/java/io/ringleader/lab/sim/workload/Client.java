@@ -63,6 +63,7 @@ final class Client implements Conversation.Listener {
     }
 
     private void act() {
+        reportInFlight();
         if (workload.isStopped()) {
             return;
         }
@@ -114,7 +115,17 @@ final class Client implements Conversation.Listener {
         if (!sent.isEmpty()) {
             conversation.send(sent);
             judge.sent("", false);
+            reportInFlight();
         }
+    }
+
+    private void reportInFlight() {
+        judge.inFlight(
+                conversation.isClosed() || workload.isStopped()
+                        ? List.of()
+                        : conversation.waiting().stream()
+                                .map(each -> each.request().bytes())
+                                .toList());
     }
 
     /**
@@ -148,6 +159,7 @@ final class Client implements Conversation.Listener {
             judge.answered(
                     oldest.request().bytes(),
                     oldest.silent(),
+                    oldest.sentMillis(),
                     dialect == Dialect.TEXT ? piece.head() : BinaryDialect.asLine(piece),
                     waitedMillis);
         }
@@ -156,6 +168,7 @@ final class Client implements Conversation.Listener {
     @Override
     public void answered(Sent sent, List<Heard> heard) {
         answeredMillis = workload.cluster.nowMillis();
+        reportInFlight();
         ClientRequest request = sent.request();
         workload.journal.hears(request, sent.operations(), heard);
         boolean unknown = heard.stream().anyMatch(each -> each.outcome() == Outcome.UNKNOWN);
