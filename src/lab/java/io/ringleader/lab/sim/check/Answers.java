@@ -162,6 +162,11 @@ public final class Answers {
                         cluster.nowMillis()));
                 excuses.onWork(node, waiting.getLast().work());
                 silent = 0;
+            } else if (text.startsWith(
+                    "gat")) { // the client does not read the answers, but the node executes the commands
+                long work = excuses.backlog.workOf(text, 0, true);
+                excuses.onWork(node, work);
+                cluster.world().after(cluster.options().commandTimeoutMillis, () -> excuses.onWork(node, -work));
             }
             onCommand.accept(node);
         }

@@ -17,8 +17,11 @@ import java.util.stream.IntStream;
 final class Refusals {
     /** More than a set takes in addition to the bytes of its command. */
     private static final int OVERHEAD_BYTES = 200;
-    /** In a real heap, large values and the holes between items leave only this share of the limit, at worst. */
-    private static final int HEAP_SHARE = 4;
+    /**
+     * At worst, a byte of items takes this much of a real heap: a large value takes two regions and a seventh of its size for
+     * holes, and the only partition needs room for a copy.
+     */
+    private static final double HEAP_PER_BYTE = 2 * (2 + 1.0 / 7);
 
     /** Nodes wait for the evictions of a leader with a trouble for at least this long. */
     private static final long PATIENCE_MILLIS = 2_000;
@@ -76,7 +79,7 @@ final class Refusals {
 
     private long roomBytes() {
         Limits limits = cluster.config().limits();
-        return limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_SHARE : 1);
+        return (long) (limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_PER_BYTE : 1));
     }
 
     /** Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. */

@@ -12,8 +12,6 @@ import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
-import io.ringleader.raft.Configuration;
-import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
@@ -298,11 +296,11 @@ public final class Disaster {
     }
 
     private void requireRefusal() {
-        List<Configuration> before = configurations();
+        long before = lastRecovery();
         try {
             new Recovery(cluster.file(cluster.ring()), new Terminal(cluster, PATIENCE_MILLIS)).plan();
         } catch (CommandFailedException | InterruptedException e) {
-            if (e.toString().contains("nothing to recover") && configurations().equals(before)) {
+            if (e.toString().contains("nothing to recover") && lastRecovery() == before) {
                 return;
             }
             cluster.note("recover refuses: " + e.getMessage());
@@ -310,11 +308,13 @@ public final class Disaster {
         throw cluster.failure("The command recover does not leave a healthy cluster alone");
     }
 
-    private List<Configuration> configurations() {
+    /** Other changes of the voters may be under way, because a reverted node may have only just returned. */
+    private long lastRecovery() {
         return nodes.stream()
                 .flatMap(node -> cluster.rafts(node).values().stream())
-                .map(Raft::configuration)
-                .toList();
+                .mapToLong(raft -> raft.configuration().version())
+                .max()
+                .orElse(0);
     }
 
     private List<Integer> running() {

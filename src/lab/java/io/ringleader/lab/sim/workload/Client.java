@@ -34,6 +34,7 @@ final class Client implements Conversation.Listener {
     private Conversation conversation;
     private long answeredMillis;
     private int silent;
+    private boolean isAbandoned;
     private TextClient.Listener judge;
 
     Client(MixedWorkload workload, int number, int home, Dialect dialect) {
@@ -54,6 +55,7 @@ final class Client implements Conversation.Listener {
         int node = nodes.contains(home) ? home : nodes.get(workload.draw.below(nodes.size()));
         conversation = new Conversation(dialect, this);
         silent = 0;
+        isAbandoned = false;
         judge = cluster.clientHost().judgeAt(node);
         cluster.connect(node, conversation);
     }
@@ -120,12 +122,20 @@ final class Client implements Conversation.Listener {
     }
 
     private void reportInFlight() {
-        judge.inFlight(
-                conversation.isClosed() || workload.isStopped()
-                        ? List.of()
-                        : conversation.waiting().stream()
-                                .map(each -> each.request().bytes())
-                                .toList());
+        if (conversation.isClosed() && !isAbandoned) { // the node may still execute the commands
+            isAbandoned = true;
+            TextClient.Listener old = judge;
+            workload.cluster
+                    .world()
+                    .after(workload.cluster.options().commandTimeoutMillis, () -> old.inFlight(List.of()));
+        } else if (!conversation.isClosed()) {
+            judge.inFlight(
+                    workload.isStopped()
+                            ? List.of()
+                            : conversation.waiting().stream()
+                                    .map(each -> each.request().bytes())
+                                    .toList());
+        }
     }
 
     /**

@@ -188,7 +188,11 @@ public final class Crowd extends PausingClients<SimCluster> {
 
     private void blunder(int client, String text) {
         trafficBytes -= text.length() + habits.valueBytes;
-        TextClient careless = cluster.clientHost().unjudgedClient(cluster.anyNode(random), !oneIn(4));
+        int node = cluster.anyNode(random);
+        TextClient careless = cluster.clientHost().unjudgedClient(node, !oneIn(4));
+        TextClient.Listener judge = cluster.clientHost().judgeAt(node);
+        judge.inFlight(text.lines().toList());
+        cluster.world().after(cluster.options().commandTimeoutMillis, () -> judge.inFlight(List.of()));
         careless.sendOnly(text);
         cluster.world().after(random.nextInt(pick(random, 3, 50)), () -> {
             careless.close();
