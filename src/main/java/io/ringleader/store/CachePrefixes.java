@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Says which keys may be evicted: those that begin with a cached prefix, and with no kept prefix. Immutable; any thread
+ * A key may be evicted if it begins with a cached prefix, and with no kept prefix. Immutable; any thread
  * may use it.
  */
 public final class CachePrefixes {

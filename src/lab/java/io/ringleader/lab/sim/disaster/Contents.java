@@ -10,13 +10,16 @@ import io.ringleader.store.Op;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.TransactionCommands;
+import io.ringleader.store.TransactionId;
 import io.ringleader.store.Unsettled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The values of the items that never expire, by key.
@@ -33,8 +36,20 @@ record Contents(Map<String, String> undecided, Map<String, String> decided, Map<
         if (stores.stream().allMatch(store -> store.lockedKeys() == 0)) {
             return new Contents(undecided, undecided, undecided);
         }
-        stores.forEach(Contents::commitAll);
-        return new Contents(undecided, decided(load.get()), itemsOf(stores));
+        stores.forEach(store -> end(store, Op.COMMIT, any -> true));
+        return new Contents(undecided, decided(withoutTorn(load.get())), itemsOf(stores));
+    }
+
+    /**
+     * Aborts the prepared transactions of which a participant has lost its vote. Even if another participant has committed
+     * such a transaction, a leader aborts it if the NO arrives first.
+     */
+    private static List<PartitionStore> withoutTorn(List<PartitionStore> stores) {
+        Map<TransactionId, Long> records = stores.stream()
+                .flatMap(store -> store.unsettled().stream())
+                .collect(Collectors.groupingBy(Unsettled::id, Collectors.counting()));
+        stores.forEach(store -> end(store, Op.ABORT, each -> records.get(each.id()) < each.participants().length));
+        return stores;
     }
 
     /** Ends the prepared transactions as {@code backup --data} does, and returns the items. */
@@ -45,13 +60,15 @@ record Contents(Map<String, String> undecided, Map<String, String> decided, Map<
         return itemsOf(stores);
     }
 
-    private static void commitAll(PartitionStore store) {
-        List<Unsettled> prepared =
-                store.unsettled().stream().filter(Unsettled::holdsKeys).toList();
-        ByteWriter commits = new ByteWriter();
-        CommandBatch.begin(commits);
-        prepared.forEach(each -> TransactionCommands.about(commits, Op.COMMIT, each.id()));
-        byte[] batch = commits.toByteArray();
+    private static void end(PartitionStore store, byte op, Predicate<Unsettled> which) {
+        List<Unsettled> prepared = store.unsettled().stream()
+                .filter(Unsettled::holdsKeys)
+                .filter(which)
+                .toList();
+        ByteWriter ends = new ByteWriter();
+        CommandBatch.begin(ends);
+        prepared.forEach(each -> TransactionCommands.about(ends, op, each.id()));
+        byte[] batch = ends.toByteArray();
         CommandBatch.session(
                 batch, CommandBatch.TRANSACTION_SESSIONS + CommandBatch.MAX_SESSION_NODE, 1, 1, prepared.size());
         byte[] entry = CommandBatch.stamp(
