@@ -33,6 +33,7 @@ public final class Answers {
     static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
     private static final Pattern NEEDS_LOCKS = Pattern.compile("(?m)^(append ringleader:transaction|commit|flush_all)");
 
+    private static final Pattern AT_ARRIVAL = Pattern.compile("is behind with what was asked before$|^this node serves nothing");
     private static final Pattern PARTITION = Pattern.compile("partition (\\d+) (\\(replicas|is behind)");
     private static final Pattern SINGLE_KEY =
             Pattern.compile("(?:set|add|delete|incr|touch|m[gsda]|gets?(?= \\S+\r\n$)) ([\\w:]+)[ \r]");
@@ -212,7 +213,7 @@ public final class Answers {
         private Excuse excuseOf(Asked asked, String error, long askedMillis) {
             // A node may refuse a command when it arrives, long before the answer has its turn.
             long decidedMillis =
-                    error.endsWith("is behind with what was asked before") ? asked.sentMillis : askedMillis;
+                    AT_ARRIVAL.matcher(error).find() ? asked.sentMillis : askedMillis;
             return excuses.of(
                     node,
                     partitionsOf(asked, error),
@@ -225,7 +226,9 @@ public final class Answers {
         private List<Integer> partitionsOf(Asked asked, String error) {
             Matcher named = PARTITION.matcher(error);
             Matcher single = SINGLE_KEY.matcher(asked.command);
-            if (named.find()) {
+            if (!cluster.options().cachePrefixes.isEmpty() && load.mayFill && error.contains("no answer yet")) {
+                return partitions; // the write may have waited for the evictions of any partition
+            } else if (named.find()) {
                 return List.of(Integer.parseInt(named.group(1)));
             } else if (asked.isAlone && waiting.isEmpty() && beginMillis == Long.MAX_VALUE && single.lookingAt()) {
                 return List.of(cluster.partitionOf(single.group(1)));

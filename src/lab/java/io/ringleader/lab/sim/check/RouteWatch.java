@@ -1,5 +1,7 @@
 package io.ringleader.lab.sim.check;
 
+import io.ringleader.config.ReadPolicy;
+import io.ringleader.ring.Ring;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
@@ -77,7 +79,7 @@ final class RouteWatch {
             }
             Raft raft = cluster.rafts(leader).get(partition);
             for (int node : healthy) {
-                if (areLinked(node, leader) && !lags(cluster.rafts(node).get(partition), raft)) {
+                if (areLinked(node, leader) && reachesItsZone(node, partition, healthy) && !lags(cluster.rafts(node).get(partition), raft)) {
                     Route route = new Route(node, partition);
                     Working before = working.get(route);
                     if (before != null && before.term == raft.term()) {
@@ -106,6 +108,18 @@ final class RouteWatch {
                 || (cluster.node(one).reaches(other)
                         && cluster.node(other).reaches(one)
                         && troubles.stream().noneMatch(each -> both.containsAll(each.nodes)));
+    }
+
+    /** With read leases, a node without a replica sends its reads to a replica in its own zone. */
+    private boolean reachesItsZone(int node, int partition, List<Integer> healthy) {
+        if (cluster.config().reads().mode() != ReadPolicy.Mode.LOCAL || cluster.rafts(node).containsKey(partition)) {
+            return true;
+        }
+        Ring ring = cluster.ring().ring();
+        String zone = ring.zones().get(node);
+        return ring.replicas(partition).stream()
+                .filter(other -> zone != null && zone.equals(ring.zones().get(other)))
+                .allMatch(other -> healthy.contains(other) && areLinked(node, other));
     }
 
     private boolean commits(int leader, int partition, List<Integer> healthy) {
