@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -232,6 +233,36 @@ class RevertedMachineTest {
         assertThat(cluster.client(1).ask("get key")).startsWith("SERVER_ERROR");
         assertThat(cluster.client(1).ask(TextClient.set("key", 0, "x"))).startsWith("SERVER_ERROR");
         assertThat(cluster.askRaw(1, "lru_crawler metadump all\r\n", "END\r\n")).doesNotContain("key=");
+    }
+
+    @Test
+    void aFormerSingleNodeThatIsCutOffWaitsEvenIfTheRingHasOneReplicaAgain() {
+        cluster = OneThreadCluster.running(12, options -> {
+            options.nodes = 1;
+            options.replicas = 1;
+            options.spares = 2;
+            options.partitions = 8;
+        });
+        snapshot = cluster.disk(1).copy(1);
+        cluster.apply(3, 1, 2, 3);
+        cluster.awaitPlacement();
+        cluster.runMillis(12_000);
+        cluster.kill(1);
+        cluster.replaceDisk(1, snapshot);
+        RingRecord three = cluster.ring();
+        RingRecord one = three.withVersion(3).withNodes(1, three.nodes());
+        cluster.awaitLeaders();
+        assertThat(cluster.order(2, one)).isEqualTo("STORED");
+        cluster.runMillis(200);
+        cluster.kill(3);
+        int partition = one.ring().partitionsOf(1).get(0);
+        cluster.start(1);
+        cluster.runUntil(() -> cluster.node(1).ring().equals(Optional.of(one)), 3_000, "node 1 has the ring");
+        cluster.isolate(1);
+
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.stats(1, "stats raft")).containsKey(partition + ":reverted");
     }
 
     @Test

@@ -674,7 +674,7 @@ public final class StoreHost {
             }
             return;
         }
-        // A reader that has let go leaves holes, and their memory may be enough.
+        // A reader that has ended leaves holes, and their memory may be enough.
         if (!compact() || lackingBytes > spareBytes) {
             readers.relieve(lackingBytes < Math.min(cache.bytes(), 2 * spareBytes));
         }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ public final class RevertGuard {
 
     private final ClusterEntry entry;
     private final LogPositions history;
+    private final IntPredicate reaches;
     private final Loop loop;
     private final Clock clock;
     /** By partition: since when its reverted replica has seemed to be the only replica. */
@@ -56,7 +58,8 @@ public final class RevertGuard {
 
     private boolean isLooking;
 
-    public RevertGuard(ClusterEntry entry, LogPositions history, Loop loop, Clock clock) {
+    public RevertGuard(ClusterEntry entry, LogPositions history, IntPredicate reaches, Loop loop, Clock clock) {
+        this.reaches = reaches;
         this.loop = loop;
         this.entry = entry;
         this.history = history;
@@ -176,8 +179,12 @@ public final class RevertGuard {
                 .filter(group -> isReverted(group.partition, group.raft.id()))
                 .filter(group -> group.raft.configuration().servers().equals(List.of(group.raft.id())))
                 .toList();
-        Optional<Ring> ring =
-                alone.isEmpty() ? Optional.empty() : entry.confirmedRing().map(RingRecord::ring);
+        Optional<Ring> ring = alone.isEmpty()
+                ? Optional.empty()
+                : entry.confirmedRing()
+                        .filter(record -> wouldHearOfVoters(
+                                record, Servers.nodeOf(alone.get(0).raft.id())))
+                        .map(RingRecord::ring);
         long nowNanos = clock.monotonicNanos();
         for (PartitionGroup group : alone) {
             List<Integer> self = List.of(Servers.nodeOf(group.raft.id()));
@@ -188,6 +195,14 @@ public final class RevertGuard {
                 trustAgain(group, replicas, () -> {});
             }
         }
+    }
+
+    /**
+     * Returns whether silence proves that there are no other voters. Suppose the ring has just gone from three replicas to
+     * one, and this node is cut off: the other nodes still have the partition, with all its writes.
+     */
+    private boolean wouldHearOfVoters(RingRecord ring, int self) {
+        return ring.version() == 1 || ring.nodeIds().stream().allMatch(node -> node == self || reaches.test(node));
     }
 
     /** Lets a reverted replica vote and answer again, once this decision is on disk. */

@@ -1,13 +1,13 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.ReadPolicy;
-import io.ringleader.ring.Ring;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.Raft;
+import io.ringleader.ring.Ring;
 import io.ringleader.store.TransactionId;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +79,9 @@ final class RouteWatch {
             }
             Raft raft = cluster.rafts(leader).get(partition);
             for (int node : healthy) {
-                if (areLinked(node, leader) && reachesItsZone(node, partition, healthy) && !lags(cluster.rafts(node).get(partition), raft)) {
+                if (areLinked(node, leader)
+                        && reachesItsZone(node, partition, healthy)
+                        && !lags(cluster.rafts(node).get(partition), raft)) {
                     Route route = new Route(node, partition);
                     Working before = working.get(route);
                     if (before != null && before.term == raft.term()) {
@@ -112,7 +114,8 @@ final class RouteWatch {
 
     /** With read leases, a node without a replica sends its reads to a replica in its own zone. */
     private boolean reachesItsZone(int node, int partition, List<Integer> healthy) {
-        if (cluster.config().reads().mode() != ReadPolicy.Mode.LOCAL || cluster.rafts(node).containsKey(partition)) {
+        if (cluster.config().reads().mode() != ReadPolicy.Mode.LOCAL
+                || cluster.rafts(node).containsKey(partition)) {
             return true;
         }
         Ring ring = cluster.ring().ring();

@@ -112,6 +112,9 @@ final class Conversation implements ConnectionHandler {
     }
 
     private void arrived(Piece piece) {
+        if (piece.head().equals("SERVER_ERROR too many open connections")) {
+            return; // the node closes the connection next, which ends all requests
+        }
         Sent head = waiting.peek();
         while (head != null && !dialect.answers(piece, head.request())) {
             if (isErrorOfSome(piece, head.request())) {
