@@ -49,6 +49,9 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     /** Items take up to 1 / HOLES_SHARE more heap than their size, unless their values are very large. */
     private static final int HOLES_SHARE = 7;
 
+    /** From this heap on, each batch takes one more region, so a slightly smaller heap has more room for items. */
+    private static final long FULL_BATCH_HEAP_BYTES = 256 * MIB;
+
     public static HeapLimits of(ClusterConfig config, int node) {
         return new HeapLimits(
                 config.limits(),
@@ -172,7 +175,8 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
         for (long heapMiB = 1; true; heapMiB += 1 + heapMiB / 1_024) {
             long heapBytes = heapMiB * MIB;
             if (itemHeapBytes(written.itemMaxBytes(), heapBytes) >= heapBytes / ITEMS_SHARE
-                    && isEnough.test(fit(heapBytes))) {
+                    && isEnough.test(fit(heapBytes))
+                    && isEnough.test(fit(Math.max(heapBytes, FULL_BATCH_HEAP_BYTES)))) {
                 return heapMiB;
             }
         }

@@ -138,6 +138,13 @@ class HeapLimitsTest {
     }
 
     @Test
+    void aNodeThatNeedsMoreRoomIsAdvisedALargerHeap() throws ConfigException {
+        HeapLimits limits = new HeapLimits(written(""), PARTITIONS, PEERS, false);
+
+        assertThat(limits.heapMiBFor(limits.fit(256 * MIB).itemHeapBytes() + 1)).isGreaterThan(256);
+    }
+
+    @Test
     void theRecommendedHeapIsEnough() throws ConfigException {
         Limits much = written("memory_bytes = 536_870_912\n");
         long heapMiB = new HeapLimits(much, PARTITIONS, PEERS, false).heapMiBFor(much.memoryBytes());

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 of three has a heap of 256 MiB, of which release 0.3.0 gives 157 MiB to items. */
+/** Node 1 of three has a heap of 256 MiB, of which release 0.3.0 gives 154 MiB to items. */
 class UpgradeMemoryTest {
-    private static final long ROOM_BYTES = 157L << 20;
-    private static final long LIMIT_BYTES = 137L << 20;
+    private static final long ROOM_BYTES = 154L << 20;
+    private static final long LIMIT_BYTES = 134L << 20;
 
     private static List<String> obstacles(String release, int fullPercent) throws ConfigException {
         StringBuilder text = new StringBuilder("[cluster]\nname = \"a\"\n");
