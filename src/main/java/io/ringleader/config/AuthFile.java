@@ -1,6 +1,5 @@
 package io.ringleader.config;
 
-import io.ringleader.config.ConfigFile.BadValueException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,7 @@
 package io.ringleader.config;
 
 import io.ringleader.config.ConfigFile.WrittenNode;
+import io.ringleader.loop.Clock;
 import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,11 +34,15 @@ final class Checks {
         this.problems = problems;
     }
 
-    void run(boolean secretWritten) {
+    void run() {
+        checkSecretsAndLogins();
+        checkRaised(Schema.CLIENT_BUFFERS);
+        checkRaised(Schema.UNCOMMITTED);
+        new CacheChecks(config.settings(), problems).run();
         checkNodes();
         checkReplicas();
         checkPartitions();
-        checkPeersAreTrusted(secretWritten);
+        checkPeersAreTrusted();
         checkMove();
         checkTimeouts();
         checkLargeValues();
@@ -161,8 +166,38 @@ final class Checks {
         }
     }
 
-    private void checkPeersAreTrusted(boolean secretWritten) {
-        if (secretWritten || config.allowUnauthenticatedPeers()) {
+    private boolean isWritten(Setting<?> setting) {
+        return config.settings().has(setting) || problems.isWrong(setting.key());
+    }
+
+    private void checkSecretsAndLogins() {
+        if (isWritten(Schema.PREVIOUS_SECRET) && !isWritten(Schema.PEER_SECRET)) {
+            problems.error(
+                    Schema.PREVIOUS_SECRET.key(),
+                    "There is no peer_secret that replaces it.",
+                    "Write the new secret into cluster.peer_secret.");
+        }
+        if (config.get(Schema.ANY_CLIENTS) && isWritten(Schema.AUTH_FILE)) {
+            problems.warn(
+                    Schema.ANY_CLIENTS.key(),
+                    "Clients without a login may read and write all data.",
+                    "Remove this line when unauthenticated_cmds in \"stats\" no longer grows.");
+        }
+    }
+
+    /** Only warns, so that a node still starts with the files of earlier releases. */
+    private void checkRaised(Setting<Long> setting) {
+        long least = config.limits().settings().get(setting);
+        if (config.settings().has(setting) && config.get(setting) < least) {
+            problems.warn(
+                    setting.key(),
+                    config.get(setting) + " is too little, so the node uses " + least + ".",
+                    "Set it to " + least + " or more.");
+        }
+    }
+
+    private void checkPeersAreTrusted() {
+        if (isWritten(Schema.PEER_SECRET) || config.get(Schema.ANY_PEERS)) {
             return;
         }
         for (WrittenNode written : nodes) {
@@ -240,8 +275,9 @@ final class Checks {
      * lease could end before it is renewed.
      */
     private void checkLease() {
-        ReadPolicy reads = config.reads();
-        long leaseMillis = reads.leaseMillis(config.timeouts());
+        ClusterSettings ofFile = ClusterSettings.ofFile(config.settings());
+        ReadPolicy reads = ReadPolicy.of(ofFile.values());
+        long leaseMillis = ofFile.leases().leaderNanos() / Clock.NANOS_PER_MILLI;
         long heartbeatMillis = config.timeouts().heartbeatMillis();
         if (reads.mode() == ReadPolicy.Mode.LEASE && leaseMillis < 2 * heartbeatMillis && !problems.any()) {
             problems.error(
@@ -252,7 +288,7 @@ final class Checks {
                             + heartbeatMillis + "), or it ends before it is renewed.",
                     "Set a longer election timeout, or write \"index\".");
         }
-        long readLeaseMillis = reads.readLeaseMillis(config.timeouts());
+        long readLeaseMillis = ofFile.leases().holderNanos() / Clock.NANOS_PER_MILLI;
         if (reads.mode() == ReadPolicy.Mode.LOCAL && readLeaseMillis < 2 * heartbeatMillis && !problems.any()) {
             problems.error(
                     "cluster.reads",
@@ -344,7 +380,7 @@ final class Checks {
         return text.toString();
     }
 
-    private void atLeast(Schema.Number number, long value, long least, String reason) {
+    private void atLeast(Setting<Long> number, long value, long least, String reason) {
         if (value < least && !problems.isWrong(number.key())) {
             problems.error(
                     number.key(),

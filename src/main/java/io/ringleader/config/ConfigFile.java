@@ -1,16 +1,17 @@
 package io.ringleader.config;
 
-import io.ringleader.ring.Layout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlParseError;
@@ -20,12 +21,9 @@ import org.tomlj.TomlTable;
 
 /** Reads a configuration file. Any thread may call it; it blocks on the disk. */
 public final class ConfigFile {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern FILE_MODE = Pattern.compile("0?[0-7]{3}");
     /** Finds what a shell would replace in a path: {@code ~}, {@code ~ann}, {@code $HOME} and <code>${HOME}</code>. */
     private static final Pattern SHELL = Pattern.compile("^~|\\$\\{?[A-Za-z_]");
-
-    private static final int SECRET_MIN_LENGTH = 16;
 
     private final Path file;
     private final TomlParseResult toml;
@@ -41,20 +39,6 @@ public final class ConfigFile {
 
     /** A node and its place in the file: {@code node[2]} is the second node. */
     record WrittenNode(String path, NodeConfig node) {}
-
-    /** Says what is wrong with one value, and what would be right. */
-    static final class BadValueException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        final String problem;
-        final String remedy;
-
-        BadValueException(String problem, String remedy) {
-            super(problem + " " + remedy);
-            this.problem = problem;
-            this.remedy = remedy;
-        }
-    }
 
     /**
      * Reads and checks a file. A relative path in the file starts at the directory of the file.
@@ -73,7 +57,7 @@ public final class ConfigFile {
 
     /** Returns the text as a value for a configuration file, in quotes. */
     public static String quoted(String text) {
-        return "\"" + Toml.tomlEscape(text) + "\"";
+        return Setting.toToml(text);
     }
 
     /**
@@ -118,75 +102,66 @@ public final class ConfigFile {
     }
 
     private ClusterConfig read() throws ConfigException {
-        reportUnknownTables();
-        TableReader cluster = table("cluster");
-        TableReader ring = table("ring");
-        TableReader timeouts = table("timeouts");
-        TableReader limits = table("limits");
-
-        cluster.require("name", "\"demo\"");
-        String name = cluster.text("name", ConfigFile::name).orElse("");
-        Optional<String> secret = cluster.text("peer_secret", ConfigFile::secret);
+        List<String> tables = Schema.ALL.stream().map(Setting::table).distinct().toList();
+        reportUnknownTables(tables);
+        Settings settings = Settings.NONE;
+        for (String name : tables) {
+            settings = readTable(name, settings);
+        }
         List<WrittenNode> nodes = nodes();
         ClusterConfig config = new ClusterConfig(
-                name,
-                (int) cluster.number(Schema.PARTITIONS),
-                (int) cluster.number(Schema.REPLICAS),
-                secret,
-                cluster.text("previous_peer_secret", ConfigFile::secret),
-                cluster.flag("allow_unauthenticated_peers"),
-                clientAccess(cluster, timeouts),
-                new RingConfig(
-                        ring.number(Schema.RING_VERSION),
-                        (int) ring.number(Schema.VIRTUAL_NODES),
-                        ring.decimal("load_factor", Schema.LOAD_FACTOR, Schema.LOAD_FACTOR_MIN, Schema.LOAD_FACTOR_MAX),
-                        ring.text("placement", ConfigFile::layout).orElse(Layout.SPREAD),
-                        ring.number(Schema.MOVES_FROM)),
-                timeouts(timeouts),
-                new ReadPolicy(cluster.text("reads", ConfigFile::readMode).orElse(ReadPolicy.Mode.INDEX), (int)
-                        timeouts.number(Schema.CLOCK_DRIFT)),
-                limits(limits),
-                CacheConfig.read(table("cache"), cluster.flag("flush_only_caches"), problems),
+                settings,
+                settings.has(Schema.AUTH_FILE) && readsFiles ? passwords(settings.get(Schema.AUTH_FILE)) : Map.of(),
+                Limits.of(settings),
                 nodes.stream()
                         .map(WrittenNode::node)
                         .sorted(Comparator.comparingInt(NodeConfig::id))
                         .toList(),
                 List.of());
-        boolean secretWritten = cluster.has("peer_secret");
-        if (cluster.has("previous_peer_secret") && !secretWritten) {
-            problems.error(
-                    "cluster.previous_peer_secret",
-                    "There is no peer_secret that replaces it.",
-                    "Write the new secret into cluster.peer_secret.");
-        }
-        new Checks(config, nodes, problems).run(secretWritten);
+        new Checks(config, nodes, problems).run();
         problems.throwIfAny();
-        return config.with(config.limits(), config.nodes(), problems.warnings());
+        return config.withWarnings(problems.warnings());
     }
 
-    private ClientAccess clientAccess(TableReader cluster, TableReader timeouts) {
-        Optional<Path> authFile = cluster.text("auth_file", this::path);
-        Optional<Map<String, String>> passwords =
-                readsFiles ? cluster.text("auth_file", this::passwords) : Optional.empty();
-        return new ClientAccess(
-                authFile,
-                passwords.orElse(Map.of()),
-                cluster.flag("allow_shutdown_command"),
-                timeouts.number(Schema.CLIENT_IDLE),
-                cluster.flag("refused_set_removes"),
-                cluster.flag("refuse_flush_all"),
-                cluster.flag("plain_version"));
+    private Settings readTable(String name, Settings earlier) {
+        TableReader table = table(name);
+        Settings settings = earlier;
+        for (Setting<?> setting : Schema.ALL) {
+            settings = setting.table().equals(name) ? settings.withRead(setting, table) : settings;
+        }
+        if (name.equals(Schema.NAME.table())) {
+            table.require(Schema.NAME.name(), "\"demo\"");
+        } else if (name.equals(Schema.UNCOMMITTED.table())) {
+            settings = withFormerName(settings, table);
+        }
+        table.reportUnknownKeys();
+        return settings;
     }
 
-    private Map<String, String> passwords(String name) throws BadValueException {
+    private Settings withFormerName(Settings settings, TableReader limits) {
+        Optional<Long> bytes = Schema.UNCOMMITTED_OF_NODE.read(limits);
+        if (bytes.isPresent() && settings.has(Schema.UNCOMMITTED)) {
+            problems.warn(
+                    Schema.UNCOMMITTED.key(),
+                    "This setting is ignored, because uncommitted_node_max_bytes is there, too.",
+                    "Remove one of them.");
+        }
+        return bytes.map(value -> settings.with(Schema.UNCOMMITTED, value)).orElse(settings);
+    }
+
+    private Map<String, String> passwords(String authFile) {
+        String key = Schema.AUTH_FILE.key();
         try {
             return AuthFile.parse(
-                    TextFile.read(path(name)),
-                    name,
-                    (problem, remedy) -> problems.warn("cluster.auth_file", problem, remedy));
+                    TextFile.read(Path.of(authFile)),
+                    toml.getString(key),
+                    (problem, remedy) -> problems.warn(key, problem, remedy));
         } catch (ConfigException e) {
-            throw new BadValueException(e.getMessage(), AuthFile.REMEDY);
+            problems.error(key, e.getMessage(), AuthFile.REMEDY);
+        } catch (BadValueException e) {
+            problems.error(key, e.problem, e.remedy);
         }
+        return Map.of();
     }
 
     /**
@@ -206,56 +181,21 @@ public final class ConfigFile {
         }
     }
 
-    private static Timeouts timeouts(TableReader table) {
-        return new Timeouts(
-                table.number(Schema.HEARTBEAT),
-                table.number(Schema.ELECTION_MIN),
-                table.number(Schema.ELECTION_MAX),
-                table.number(Schema.COMMAND),
-                table.number(Schema.STOP),
-                table.number(Schema.TRASH));
-    }
-
-    private Limits limits(TableReader table) {
-        long itemMaxBytes = table.number(Schema.ITEM_MAX);
-        // the limits that the largest item needs
-        Limits least = Limits.of(0, itemMaxBytes, 0, 0, 0, 0, 0, 0, 0, 0);
-        Schema.Number uncommitted = Schema.UNCOMMITTED_MAX;
-        if (table.has(Schema.UNCOMMITTED_NODE_MAX.name())) {
-            if (table.has(uncommitted.name())) {
-                problems.warn(
-                        uncommitted.key(),
-                        "This setting is ignored, because uncommitted_node_max_bytes is there, too.",
-                        "Remove one of them.");
-            }
-            uncommitted = Schema.UNCOMMITTED_NODE_MAX;
-        }
-        return Limits.of(
-                table.number(Schema.MEMORY),
-                itemMaxBytes,
-                table.number(Schema.MAX_CONNECTIONS),
-                table.number(Schema.CLIENT_BUFFERS_MAX, least.clientBuffersMaxBytes()),
-                table.number(uncommitted, least.uncommittedMaxBytes()),
-                table.number(Schema.SNAPSHOT_LOG),
-                table.number(Schema.WAL_MAX),
-                (int) table.number(Schema.LOOP_THREADS),
-                (int) table.number(Schema.SOCKET_THREADS),
-                0);
-    }
-
-    private void reportUnknownTables() {
+    private void reportUnknownTables(List<String> ofSettings) {
+        List<String> known =
+                Stream.concat(ofSettings.stream(), Stream.of("node")).sorted().toList();
         for (String key : toml.keySet()) {
-            TomlPosition position = toml.inputPositionOf(List.of(key));
-            problems.standsAt(key, position == null ? 0 : position.line());
-            if (!Schema.KEYS.containsKey(key)) {
+            problems.standsAt(key, lineOf(toml, key));
+            if (!known.contains(key)) {
                 String kind = toml.get(List.of(key)) instanceof TomlTable ? "table" : "setting outside of a table";
-                problems.error(
-                        key,
-                        "There is no such " + kind + ".",
-                        Nearest.suggestion(
-                                key, Schema.KEYS.keySet().stream().sorted().toList()));
+                problems.error(key, "There is no such " + kind + ".", Nearest.suggestion(key, known));
             }
         }
+    }
+
+    private static int lineOf(TomlTable table, String key) {
+        TomlPosition position = table.inputPositionOf(List.of(key));
+        return position == null ? 0 : position.line();
     }
 
     private TableReader table(String name) {
@@ -264,8 +204,17 @@ public final class ConfigFile {
             problems.error(
                     name, TableReader.describe(value) + " is not a table.", "Begin it with a line [" + name + "].");
         }
-        TomlTable table = value instanceof TomlTable found ? found : Toml.parse("");
-        return new TableReader(name, name, table, problems);
+        return reader(name, value instanceof TomlTable found ? found : Toml.parse(""));
+    }
+
+    private TableReader reader(String place, TomlTable table) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (String key : table.keySet()) {
+            problems.standsAt(place + "." + key, lineOf(table, key));
+            Object value = table.get(List.of(key));
+            values.put(key, value instanceof TomlArray array ? array.toList() : value);
+        }
+        return new TableReader(place, values, problems, this::path);
     }
 
     /** The nodes, in the order of the file. */
@@ -303,30 +252,30 @@ public final class ConfigFile {
      * Reads one node. Wrong values are reported and replaced as far as possible, so that the rest can be checked, too.
      */
     private WrittenNode node(String path, TomlTable toml) {
-        TableReader table = new TableReader("node", path, toml, problems);
+        TableReader table = reader(path, toml);
         table.require("id", "1");
         table.require("client", "\"127.0.0.1:11211\"");
         table.require("peer", "\"127.0.0.1:12211\"");
-        int id = (int) table.number(Schema.NODE_ID);
+        int id = Schema.NODE_ID.read(table).orElse(0L).intValue();
         HostPort client = table.text("client", HostPort::parse).orElseGet(() -> standIn(path, toml, "client"));
         HostPort peer = table.text("peer", HostPort::parse).orElseGet(() -> standIn(path, toml, "peer"));
-        String name = id == Schema.NODE_ID.fallback() ? path : "node" + id;
-        Path data = table.text("data", this::path).orElseGet(() -> resolve(Path.of("data", name)));
+        String name = id == 0 ? path : "node" + id;
+        Path data = table.path("data").orElseGet(() -> resolve(Path.of("data", name)));
         Listening listening = new Listening(
                 clientAddresses(table, client),
                 table.text("peer_listen", HostPort::parse).orElse(peer),
                 localSocket(table));
-        return new WrittenNode(
-                path,
-                new NodeConfig(
-                        id,
-                        client,
-                        peer,
-                        data,
-                        listening,
-                        table.text("http", HostPort::parse),
-                        table.text("zone", ConfigFile::name),
-                        !table.has("leads") || table.flag("leads")));
+        NodeConfig node = new NodeConfig(
+                id,
+                client,
+                peer,
+                data,
+                listening,
+                table.text("http", HostPort::parse),
+                table.text("zone", Texts::name),
+                table.flag("leads").orElse(true));
+        table.reportUnknownKeys();
+        return new WrittenNode(path, node);
     }
 
     /**
@@ -343,9 +292,10 @@ public final class ConfigFile {
         if (!table.isList(key)) {
             return List.of(table.text(key, HostPort::parse).orElse(client));
         }
-        List<HostPort> addresses = table.texts(key, "[\"127.0.0.1:11211\", \"[::1]:11211\"]", HostPort::parse);
-        if (addresses.isEmpty() && !table.has("client_socket") && !problems.isWrong(table.path(key))) {
-            problems.error(table.path(key), "No client could connect.", "Add an address, or set client_socket.");
+        List<HostPort> addresses = table.texts(key, "[\"127.0.0.1:11211\", \"[::1]:11211\"]", HostPort::parse)
+                .orElseThrow();
+        if (addresses.isEmpty() && !table.has("client_socket") && !problems.isWrong(table.placeOf(key))) {
+            problems.error(table.placeOf(key), "No client could connect.", "Add an address, or set client_socket.");
         }
         return addresses;
     }
@@ -411,57 +361,5 @@ public final class ConfigFile {
             named = part;
         }
         return named != null && !TextFile.exists(resolve(named));
-    }
-
-    private static String name(String text) throws BadValueException {
-        if (!NAME.matcher(text).matches()) {
-            throw new BadValueException(
-                    "\"" + text + "\" is not a name.",
-                    "Use 1 to 64 letters, digits, dots, dashes and underscores, the first a letter or digit.");
-        }
-        return text;
-    }
-
-    /**
-     * Checks the name of a cluster or a zone.
-     *
-     * @throws IllegalArgumentException if the name is not valid
-     */
-    static void requireName(String text) {
-        try {
-            name(text);
-        } catch (BadValueException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
-    }
-
-    private static ReadPolicy.Mode readMode(String text) throws BadValueException {
-        return switch (text) {
-            case "index" -> ReadPolicy.Mode.INDEX;
-            case "lease" -> ReadPolicy.Mode.LEASE;
-            case "local" -> ReadPolicy.Mode.LOCAL;
-            default ->
-                throw new BadValueException(
-                        "There are no \"" + text + "\" reads.", "Write \"index\", \"local\" or \"lease\".");
-        };
-    }
-
-    private static Layout layout(String text) throws BadValueException {
-        for (Layout layout : Layout.values()) {
-            if (layout.word().equals(text)) {
-                return layout;
-            }
-        }
-        throw new BadValueException("There is no placement \"" + text + "\".", "Write \"spread\" or \"copysets\".");
-    }
-
-    private static String secret(String text) throws BadValueException {
-        if (text.length() < SECRET_MIN_LENGTH) {
-            // the message does not contain the secret, because errors may be logged
-            throw new BadValueException(
-                    "It has only " + text.length() + " characters.",
-                    "Use at least " + SECRET_MIN_LENGTH + " random ones.");
-        }
-        return text;
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.config;
 
+import io.ringleader.config.Limits.Size;
 import java.util.function.Predicate;
 
 /**
@@ -57,7 +58,7 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
                 config.limits(),
                 config.ring().replicaCount(node),
                 config.nodes().size() - 1,
-                !config.cache().prefixes().isEmpty());
+                !config.get(Schema.CACHE_PREFIXES).isEmpty());
     }
 
     /**
@@ -119,31 +120,19 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
         long walMax = written.walMaxBytes() > 0
                 ? Math.max(written.walMaxBytes(), walLeastBytes(written, partitions))
                 : walMaxBytes(written, partitions, memory);
-        Limits usual = Limits.of(0, written.itemMaxBytes(), 0, buffersMax, 0, snapshotLog, walMax, 0, 0, 0);
-        return new Limits(
-                memory,
-                itemMax,
-                connections,
-                usual.connectionOutputMaxBytes(),
-                buffersMax,
-                buffersMax / 4,
-                batchMax,
-                appendMax,
-                4 * appendMax,
-                usual.maxInflightMessages(),
-                Math.max(uncommittedMax / 2, batchMax),
-                uncommittedMax,
-                snapshotLog,
-                usual.logMemoryBytes(),
-                usual.walSegmentBytes(),
-                walMax,
-                usual.snapshotChunkBytes(),
-                usual.frameMaxBytes(),
-                usual.peerBacklogMaxBytes(),
-                written.loopThreads(),
-                written.socketThreads(),
-                itemHeap,
-                loanBytes);
+        return written.with(Size.FRAME, written.frameMaxBytes())
+                .with(Size.CONNECTION_OUTPUT, written.connectionOutputMaxBytes())
+                .with(Schema.MEMORY, memory)
+                .with(Schema.ITEM_MAX, itemMax)
+                .with(Schema.MAX_CONNECTIONS, connections)
+                .with(Schema.CLIENT_BUFFERS, buffersMax)
+                .with(Schema.UNCOMMITTED, uncommittedMax)
+                .with(Schema.SNAPSHOT_LOG, snapshotLog)
+                .with(Schema.WAL_MAX, walMax)
+                .with(Size.BATCH, batchMax)
+                .with(Size.APPEND, appendMax)
+                .with(Size.ITEM_HEAP, itemHeap)
+                .with(Size.LOAN, loanBytes);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.ringleader.config;
 
-import io.ringleader.config.ConfigFile.BadValueException;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Optional;

@@ -11,6 +11,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Proves that an order comes from an operator, who knows the secret of the cluster, and not from any client. */
 final class OrderProof {
+    static final int BYTES = 32;
+
     private static final String HMAC = "HmacSHA256";
 
     private OrderProof() {}

@@ -13,11 +13,6 @@ import io.ringleader.ring.Layout;
  *     the file describes no move
  */
 public record RingConfig(long version, int virtualNodes, double loadFactor, Layout layout, long movesFrom) {
-    /** The settings of a file that describes no move. */
-    public RingConfig(long version, int virtualNodes, double loadFactor, Layout layout) {
-        this(version, virtualNodes, loadFactor, layout, 0);
-    }
-
     /**
      * Returns whether the operator has said that the machines move away from the addresses of the stored ring. Only
      * this one version counts. Suppose the line stays in the file after the move, and later gets into the file of a copy

@@ -15,15 +15,15 @@ public final class RingOrder {
     public static final String KEY = "ringleader:ring";
 
     private static final String PURPOSE = "ring";
-    private static final int PROOF_BYTES = 32;
 
     private RingOrder() {}
 
     /** Creates an order. If the cluster has no secret, the proof is made with an empty secret. */
     public static byte[] of(RingRecord ring, String clusterName, Optional<String> secret) {
         byte[] record = ring.encode();
-        byte[] order = Arrays.copyOf(OrderProof.of(PURPOSE, record, clusterName, secret), PROOF_BYTES + record.length);
-        System.arraycopy(record, 0, order, PROOF_BYTES, record.length);
+        byte[] order =
+                Arrays.copyOf(OrderProof.of(PURPOSE, record, clusterName, secret), OrderProof.BYTES + record.length);
+        System.arraycopy(record, 0, order, OrderProof.BYTES, record.length);
         return order;
     }
 
@@ -34,11 +34,12 @@ public final class RingOrder {
      * @throws IllegalArgumentException if this is no order for the cluster; the message says why
      */
     public static RingRecord read(byte[] order, String clusterName, List<String> secrets) {
-        if (order.length < PROOF_BYTES) {
-            throw new IllegalArgumentException("An order for another ring has more than " + PROOF_BYTES + " bytes.");
+        if (order.length < OrderProof.BYTES) {
+            throw new IllegalArgumentException(
+                    "An order for another ring has more than " + OrderProof.BYTES + " bytes.");
         }
-        byte[] record = Arrays.copyOfRange(order, PROOF_BYTES, order.length);
-        OrderProof.require(Arrays.copyOf(order, PROOF_BYTES), PURPOSE, record, clusterName, secrets);
+        byte[] record = Arrays.copyOfRange(order, OrderProof.BYTES, order.length);
+        OrderProof.require(Arrays.copyOf(order, OrderProof.BYTES), PURPOSE, record, clusterName, secrets);
         return RingRecord.decode(record);
     }
 }

@@ -2,20 +2,15 @@ package io.ringleader.config;
 
 import io.ringleader.ring.Layout;
 import io.ringleader.ring.Ring;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.tomlj.Toml;
 
 /**
  * The nodes of a cluster with their addresses, and the settings that determine which nodes store each partition. The
@@ -61,9 +56,13 @@ public record RingRecord(
 
         /** @throws IllegalArgumentException if the id is out of range or the zone is not a name */
         public Member {
-            requireRange(Schema.NODE_ID, id);
-            if (zone.isPresent()) {
-                ConfigFile.requireName(zone.get());
+            Schema.NODE_ID.requireRange(id);
+            try {
+                if (zone.isPresent()) {
+                    Texts.name(zone.get());
+                }
+            } catch (BadValueException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
             }
         }
     }
@@ -76,14 +75,11 @@ public record RingRecord(
      */
     public RingRecord {
         nodes = nodes.stream().sorted(Comparator.comparingInt(Member::id)).toList();
-        requireRange(Schema.RING_VERSION, version);
-        requireRange(Schema.PARTITIONS, partitions);
-        requireRange(Schema.REPLICAS, replicas);
-        requireRange(Schema.VIRTUAL_NODES, virtualNodes);
-        if (!(loadFactor >= Schema.LOAD_FACTOR_MIN && loadFactor <= Schema.LOAD_FACTOR_MAX)) {
-            throw new IllegalArgumentException("ring.load_factor is " + loadFactor + " but must be "
-                    + Schema.LOAD_FACTOR_MIN + " to " + Schema.LOAD_FACTOR_MAX + ".");
-        }
+        Schema.RING_VERSION.requireRange(version);
+        Schema.PARTITIONS.requireRange(partitions);
+        Schema.REPLICAS.requireRange(replicas);
+        Schema.VIRTUAL_NODES.requireRange(virtualNodes);
+        Schema.LOAD_FACTOR.requireRange(loadFactor);
         if (replicas > nodes.size()) {
             throw new IllegalArgumentException(
                     replicas + " replicas need as many nodes, but there are " + nodes.size() + ".");
@@ -150,13 +146,6 @@ public record RingRecord(
                         + " ring " + version + ", copy it into the file: \"ringleader ring\" prints it.";
     }
 
-    private static void requireRange(Schema.Number number, long value) {
-        if (value < number.min() || value > number.max()) {
-            throw new IllegalArgumentException(
-                    number.key() + " is " + value + " but must be " + number.min() + " to " + number.max() + ".");
-        }
-    }
-
     /** The ids of the nodes, in ascending order. */
     public List<Integer> nodeIds() {
         return nodes.stream().map(Member::id).toList();
@@ -195,25 +184,23 @@ public record RingRecord(
 
     /** The record in binary form, some 50 bytes for each node. docs/formats.md describes the format. */
     public byte[] encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(layout == Layout.SPREAD ? SPREAD_FORMAT : COPYSETS_FORMAT);
-            out.writeLong(version);
-            out.writeShort(partitions);
-            out.writeByte(replicas);
-            out.writeShort(virtualNodes);
-            out.writeDouble(loadFactor);
-            out.writeShort(nodes.size());
-            for (Member node : nodes) {
-                out.writeShort(node.id);
-                out.writeUTF(node.client.toString());
-                out.writeUTF(node.peer.toString());
-                out.writeUTF(node.zone.orElse(""));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("An address is too long for a ring record.", e);
+        return Binary.encode(this::write);
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeByte(layout == Layout.SPREAD ? SPREAD_FORMAT : COPYSETS_FORMAT);
+        out.writeLong(version);
+        out.writeShort(partitions);
+        out.writeByte(replicas);
+        out.writeShort(virtualNodes);
+        out.writeDouble(loadFactor);
+        out.writeShort(nodes.size());
+        for (Member node : nodes) {
+            out.writeShort(node.id);
+            out.writeUTF(node.client.toString());
+            out.writeUTF(node.peer.toString());
+            out.writeUTF(node.zone.orElse(""));
         }
-        return bytes.toByteArray();
     }
 
     /**
@@ -222,69 +209,59 @@ public record RingRecord(
      * @throws IllegalArgumentException if the bytes are anything else; the message says what is wrong
      */
     public static RingRecord decode(byte[] bytes) {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            int format = in.readUnsignedByte();
-            if (format != SPREAD_FORMAT && format != COPYSETS_FORMAT) {
-                throw new IllegalArgumentException("It has format " + format + ", and this release reads formats "
-                        + SPREAD_FORMAT + " and " + COPYSETS_FORMAT + ".");
-            }
-            Layout layout = format == SPREAD_FORMAT ? Layout.SPREAD : Layout.COPYSETS;
-            long version = in.readLong();
-            int partitions = in.readUnsignedShort();
-            int replicas = in.readUnsignedByte();
-            int virtualNodes = in.readUnsignedShort();
-            double loadFactor = in.readDouble();
-            int count = in.readUnsignedShort();
-            List<Member> nodes = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                int id = in.readUnsignedShort();
-                HostPort client = HostPort.of(in.readUTF());
-                HostPort peer = HostPort.of(in.readUTF());
-                nodes.add(new Member(id, client, peer, Optional.of(in.readUTF()).filter(zone -> !zone.isEmpty())));
-            }
-            if (in.available() > 0) {
-                throw new IllegalArgumentException("There are " + in.available() + " bytes behind its end.");
-            }
-            return new RingRecord(version, partitions, replicas, virtualNodes, loadFactor, layout, nodes);
-        } catch (EOFException e) {
-            throw new IllegalArgumentException(
-                    "A ring record cannot be read: it is cut off after " + bytes.length + " bytes.", e);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("A ring record cannot be read: " + e.getMessage(), e);
+        return Binary.decode("A ring record", bytes, RingRecord::read);
+    }
+
+    static RingRecord read(DataInputStream in) throws IOException {
+        int format = in.readUnsignedByte();
+        if (format != SPREAD_FORMAT && format != COPYSETS_FORMAT) {
+            throw new IllegalArgumentException("It has format " + format + ", and this release reads formats "
+                    + SPREAD_FORMAT + " and " + COPYSETS_FORMAT + ".");
         }
+        Layout layout = format == SPREAD_FORMAT ? Layout.SPREAD : Layout.COPYSETS;
+        long version = in.readLong();
+        int partitions = in.readUnsignedShort();
+        int replicas = in.readUnsignedByte();
+        int virtualNodes = in.readUnsignedShort();
+        double loadFactor = in.readDouble();
+        int count = in.readUnsignedShort();
+        List<Member> nodes = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int id = in.readUnsignedShort();
+            HostPort client = HostPort.of(in.readUTF());
+            HostPort peer = HostPort.of(in.readUTF());
+            nodes.add(new Member(id, client, peer, Optional.of(in.readUTF()).filter(zone -> !zone.isEmpty())));
+        }
+        return new RingRecord(version, partitions, replicas, virtualNodes, loadFactor, layout, nodes);
     }
 
     /**
-     * Returns the text of a configuration file with this ring. All other settings have their defaults.
+     * Returns the text of a configuration file with this ring and these settings. All other settings have their defaults.
      *
-     * @param clusterName name of the cluster, which is not in the record
-     * @param peerSecret the secret to write into the text. Without a secret, the file is valid only if all peer
-     *     addresses are on this machine
+     * @param settings must have the name of the cluster, and no setting of the ring
      */
-    public String toToml(String clusterName, Optional<String> peerSecret) {
-        StringBuilder text = new StringBuilder();
-        text.append("[cluster]\nname = ").append(quoted(clusterName));
-        text.append("\npartitions = ").append(partitions).append("    # fixed when the cluster is created");
-        text.append("\nreplicas = ").append(replicas);
-        peerSecret.ifPresent(secret -> text.append("\npeer_secret = ").append(quoted(secret)));
-        text.append("\n\n[ring]\nversion = ").append(version);
+    public String toToml(Settings settings) {
+        StringBuilder text = new StringBuilder("[cluster]\n").append(settings.toToml("cluster"));
+        text.append("partitions = ").append(partitions).append("    # fixed when the cluster is created");
+        text.append("\nreplicas = ").append(replicas).append('\n');
+        for (String table : List.of("cache", "timeouts")) {
+            String lines = settings.toToml(table);
+            text.append(lines.isEmpty() ? "" : "\n[" + table + "]\n" + lines);
+        }
+        text.append("\n[ring]\nversion = ").append(version);
         text.append("\nvirtual_nodes = ").append(virtualNodes);
         text.append("\nload_factor = ").append(loadFactor).append('\n');
         if (layout != Layout.SPREAD) { // nodes of earlier releases refuse a file with this key
-            text.append("placement = ").append(quoted(layout.word())).append('\n');
+            text.append("placement = ").append(Setting.toToml(layout.word())).append('\n');
         }
         for (Member node : nodes) {
             text.append("\n[[node]]\nid = ").append(node.id);
-            text.append("\nclient = ").append(quoted(node.client.toString()));
-            text.append("\npeer = ").append(quoted(node.peer.toString()));
-            node.zone.ifPresent(zone -> text.append("\nzone = ").append(quoted(zone)));
+            text.append("\nclient = ").append(Setting.toToml(node.client.toString()));
+            text.append("\npeer = ").append(Setting.toToml(node.peer.toString()));
+            node.zone.ifPresent(zone -> text.append("\nzone = ").append(Setting.toToml(zone)));
             text.append('\n');
         }
         return text.toString();
-    }
-
-    private static String quoted(String text) {
-        return "\"" + Toml.tomlEscape(text) + "\"";
     }
 
     /**

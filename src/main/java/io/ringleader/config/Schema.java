@@ -1,118 +1,106 @@
 package io.ringleader.config;
 
+import static io.ringleader.config.Setting.Scope.CLUSTER;
+import static io.ringleader.config.Setting.Scope.FIXED;
+import static io.ringleader.config.Setting.Scope.NODE;
+import static io.ringleader.config.Setting.Scope.RING;
+import static io.ringleader.config.Setting.Scope.SECRET;
+
+import io.ringleader.config.Setting.Scope;
+import io.ringleader.config.TableReader.Parser;
 import io.ringleader.ring.Ring;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** The tables and keys of a configuration file, with the range and the default of each setting that is a number. */
-final class Schema {
+/**
+ * Declares each setting of a configuration file, apart from the tables of the nodes. Parsing, replication, {@code plan},
+ * {@code stats settings} and the test of the table in docs/configuration.md follow from these declarations.
+ */
+public final class Schema {
     private static final long KIB = 1L << 10;
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
-
     private static final long DAY_MILLIS = 86_400_000;
-
+    private static final long TIMEOUT_MAX_MILLIS = 600_000;
     private static final long ANY_MAX = 1L << 50;
 
-    /** A whole number. {@code fallback} is its default. */
-    record Number(String table, String name, long fallback, long min, long max) {
-        String key() {
-            return table + "." + name;
-        }
-    }
+    private static final List<Setting<?>> DECLARED = new ArrayList<>();
 
-    static final Number PARTITIONS =
-            new Number("cluster", "partitions", ClusterConfig.DEFAULT_PARTITIONS, 1, Ring.MAX_PARTITIONS);
-    static final Number REPLICAS = new Number("cluster", "replicas", 3, 1, 15);
+    public static final Setting<String> NAME = text("cluster.name", FIXED, "", Texts::name);
+    public static final Setting<Long> PARTITIONS =
+            number("cluster.partitions", FIXED, ClusterConfig.DEFAULT_PARTITIONS, 1, Ring.MAX_PARTITIONS);
 
-    static final Number RING_VERSION = new Number("ring", "version", 1, 1, ANY_MAX);
-    /** The default 0 means that the file describes no move. */
-    static final Number MOVES_FROM = new Number("ring", "moves_from", 0, 1, ANY_MAX);
+    public static final Setting<Long> REPLICAS = number("cluster.replicas", RING, 3, 1, 15);
+    public static final Setting<String> PEER_SECRET = text("cluster.peer_secret", SECRET, "", Texts::secret);
+    public static final Setting<String> PREVIOUS_SECRET =
+            text("cluster.previous_peer_secret", SECRET, "", Texts::secret);
+    public static final Setting<Boolean> ANY_PEERS = flag("cluster.allow_unauthenticated_peers", NODE);
+    public static final Setting<String> AUTH_FILE = declare(Setting.path("cluster.auth_file", SECRET));
+    public static final Setting<Boolean> ANY_CLIENTS = flag("cluster.allow_unauthenticated_clients", NODE);
+    public static final Setting<String> READS = text("cluster.reads", CLUSTER, "index", Texts::readMode);
+    public static final Setting<Boolean> SHUTDOWN_COMMAND = flag("cluster.allow_shutdown_command", NODE);
+    public static final Setting<Boolean> REFUSED_SET_REMOVES = flag("cluster.refused_set_removes", CLUSTER);
+    public static final Setting<Boolean> PLAIN_VERSION = flag("cluster.plain_version", NODE);
+    public static final Setting<Boolean> REFUSE_FLUSH_ALL = flag("cluster.refuse_flush_all", CLUSTER);
+    public static final Setting<Boolean> FLUSH_ONLY_CACHES = flag("cluster.flush_only_caches", CLUSTER);
 
-    static final Number VIRTUAL_NODES = new Number("ring", "virtual_nodes", 128, 1, Ring.MAX_VIRTUAL_NODES);
-    static final double LOAD_FACTOR = 1.1;
-    static final double LOAD_FACTOR_MIN = 1.0;
-    static final double LOAD_FACTOR_MAX = 10.0;
+    public static final Setting<List<String>> CACHE_PREFIXES = prefixes("cache.prefixes", "[\"views:\", \"pages:\"]");
+    public static final Setting<List<String>> CACHE_KEEP = prefixes("cache.keep", "[\"app:session:\"]");
 
-    static final Number HEARTBEAT = timeout("heartbeat_millis", 50);
-    static final Number ELECTION_MIN = timeout("election_timeout_min_millis", 500);
-    static final Number ELECTION_MAX = timeout("election_timeout_max_millis", 1_000);
-    static final Number COMMAND = timeout("command_timeout_millis", 5_000);
-    static final Number STOP = timeout("stop_millis", 3_000);
+    public static final Setting<Long> RING_VERSION = number("ring.version", RING, 1, 1, ANY_MAX);
+    public static final Setting<Long> VIRTUAL_NODES =
+            number("ring.virtual_nodes", RING, 128, 1, Ring.MAX_VIRTUAL_NODES);
+    public static final Setting<Double> LOAD_FACTOR = declare(Setting.decimal("ring.load_factor", RING, 1.1, 1, 10));
+    public static final Setting<String> PLACEMENT = text("ring.placement", RING, "spread", Texts::layout);
+    /** The default means that the file describes no move. */
+    public static final Setting<Long> MOVES_FROM = number("ring.moves_from", NODE, 0, 1, ANY_MAX);
 
-    static final Number CLIENT_IDLE = new Number("timeouts", "client_idle_millis", 0, 0, 30 * DAY_MILLIS);
-    static final Number TRASH = new Number("timeouts", "trash_millis", DAY_MILLIS, 0, 30 * DAY_MILLIS);
+    public static final Setting<Long> HEARTBEAT = timeout("timeouts.heartbeat_millis", 50);
+    /** With leases, the {@link ClusterSettings} have this setting, too, because it decides the length of a lease. */
+    public static final Setting<Long> ELECTION_MIN = timeout("timeouts.election_timeout_min_millis", 500);
 
-    static final Number CLOCK_DRIFT = new Number("timeouts", "clock_drift_max_percent", 10, 0, 1_000);
+    public static final Setting<Long> ELECTION_MAX = timeout("timeouts.election_timeout_max_millis", 1_000);
+    public static final Setting<Long> COMMAND = timeout("timeouts.command_timeout_millis", 5_000);
+    public static final Setting<Long> STOP = timeout("timeouts.stop_millis", 3_000);
+    public static final Setting<Long> CLIENT_IDLE = number("timeouts.client_idle_millis", NODE, 0, 0, 30 * DAY_MILLIS);
+    public static final Setting<Long> TRASH = number("timeouts.trash_millis", NODE, DAY_MILLIS, 0, 30 * DAY_MILLIS);
+    /** A time daemon may slew one clock by +8.3 % and another by -8.3 %. Then one runs 18 % faster than the other. */
+    public static final Setting<Long> CLOCK_DRIFT = number("timeouts.clock_drift_max_percent", CLUSTER, 25, 0, 1_000);
 
-    /** The default 0 means that {@link HeapLimits} chooses as much as the heap has room for. */
-    static final Number MEMORY = limit("memory_bytes", 0, MIB, ANY_MAX);
+    /** By default, {@link HeapLimits} chooses as much as the heap has room for. */
+    public static final Setting<Long> MEMORY = number("limits.memory_bytes", NODE, 0, MIB, ANY_MAX);
 
-    static final Number ITEM_MAX = limit("item_max_bytes", MIB, KIB, 256 * MIB);
-    static final Number MAX_CONNECTIONS = limit("max_connections", 10_000, 1, 1_000_000);
-    static final Number CLIENT_BUFFERS_MAX = limit("client_buffers_max_bytes", 256 * MIB, 0, ANY_MAX);
-    static final Number UNCOMMITTED_MAX = limit("uncommitted_max_bytes", 256 * MIB, 0, ANY_MAX);
-    /** The same limit as {@link #UNCOMMITTED_MAX}, under the name that it had in commit 6e06ac9. */
-    static final Number UNCOMMITTED_NODE_MAX = limit("uncommitted_node_max_bytes", 256 * MIB, 0, ANY_MAX);
+    public static final Setting<Long> ITEM_MAX = number("limits.item_max_bytes", NODE, MIB, KIB, 256 * MIB);
+    public static final Setting<Long> MAX_CONNECTIONS = number("limits.max_connections", NODE, 10_000, 1, 1_000_000);
+    public static final Setting<Long> CLIENT_BUFFERS =
+            number("limits.client_buffers_max_bytes", NODE, 256 * MIB, 0, ANY_MAX);
+    public static final Setting<Long> UNCOMMITTED = number("limits.uncommitted_max_bytes", NODE, 256 * MIB, 0, ANY_MAX);
+    public static final Setting<Long> SNAPSHOT_LOG = number("limits.snapshot_log_bytes", NODE, 4 * MIB, 4 * KIB, GIB);
+    /** By default, {@link HeapLimits} chooses as much as the partitions need. */
+    public static final Setting<Long> WAL_MAX = number("limits.wal_max_bytes", NODE, 0, MIB, ANY_MAX);
 
-    static final Number SNAPSHOT_LOG = limit("snapshot_log_bytes", 4 * MIB, 4 * KIB, GIB);
-    /** The default 0 means that {@link HeapLimits} chooses as much as the partitions need. */
-    static final Number WAL_MAX = limit("wal_max_bytes", 0, MIB, ANY_MAX);
+    public static final Setting<Long> LOOP_THREADS = number("limits.loop_threads", NODE, 0, 0, 3);
+    public static final Setting<Long> SOCKET_THREADS = number("limits.socket_threads", NODE, 0, 0, 16);
 
-    static final Number LOOP_THREADS = limit("loop_threads", 0, 0, 3);
-    static final Number SOCKET_THREADS = limit("socket_threads", 0, 0, 16);
-
-    static final Number NODE_ID = new Number("node", "id", 0, 1, Ring.MAX_NODE_ID);
-
-    static final Map<String, List<String>> KEYS = Map.of(
-            "cluster",
-                    List.of(
-                            "name",
-                            "partitions",
-                            "replicas",
-                            "peer_secret",
-                            "previous_peer_secret",
-                            "allow_unauthenticated_peers",
-                            "auth_file",
-                            "reads",
-                            "allow_shutdown_command",
-                            "refused_set_removes",
-                            "plain_version",
-                            "refuse_flush_all",
-                            "flush_only_caches"),
-            "cache", List.of("prefixes", "keep"),
-            "ring", List.of("version", "virtual_nodes", "load_factor", "placement", "moves_from"),
-            "timeouts", names(HEARTBEAT, ELECTION_MIN, ELECTION_MAX, COMMAND, STOP, CLIENT_IDLE, TRASH, CLOCK_DRIFT),
-            "limits",
-                    names(
-                            MEMORY,
-                            ITEM_MAX,
-                            MAX_CONNECTIONS,
-                            CLIENT_BUFFERS_MAX,
-                            UNCOMMITTED_MAX,
-                            SNAPSHOT_LOG,
-                            WAL_MAX,
-                            LOOP_THREADS,
-                            SOCKET_THREADS,
-                            UNCOMMITTED_NODE_MAX),
-            "node",
-                    List.of(
-                            "id",
-                            "client",
-                            "peer",
-                            "data",
-                            "client_listen",
-                            "peer_listen",
-                            "client_socket",
-                            "client_socket_mode",
-                            "http",
-                            "zone",
-                            "leads"));
+    /** In the order of the declarations. */
+    public static final List<Setting<?>> ALL = Collections.unmodifiableList(DECLARED);
 
     /**
-     * Settings of commit 6e06ac9 that this release ignores. The text behind each setting says what replaces it, see
-     * {@link Limits#of}.
+     * The settings of the cluster that come into force only together. Suppose new {@code prefixes} came into force
+     * without their {@code keep}: sessions would be evicted.
      */
+    private static final List<List<Setting<?>>> GROUPS =
+            List.of(List.of(READS, ELECTION_MIN, CLOCK_DRIFT), List.of(CACHE_PREFIXES, CACHE_KEEP, FLUSH_ONLY_CACHES));
+
+    static final Setting<Long> NODE_ID = Setting.number("node.id", RING, 0, 1, Ring.MAX_NODE_ID);
+
+    /** The name of {@link #UNCOMMITTED} in commit 6e06ac9. */
+    static final Setting<Long> UNCOMMITTED_OF_NODE =
+            Setting.number("limits.uncommitted_node_max_bytes", NODE, UNCOMMITTED.fallback(), 0, ANY_MAX);
+
+    /** Settings of commit 6e06ac9 that this release ignores, each with what replaces it, see {@link Limits}. */
     static final Map<String, String> DERIVED = Map.ofEntries(
             Map.entry("limits.connection_output_max_bytes", "item_max_bytes decides it"),
             Map.entry("limits.batch_max_bytes", "item_max_bytes decides it"),
@@ -129,15 +117,39 @@ final class Schema {
 
     private Schema() {}
 
-    private static Number timeout(String name, long fallbackMillis) {
-        return new Number("timeouts", name, fallbackMillis, 1, 600_000);
+    /** Returns all settings of the cluster, in the groups that come into force together. */
+    static List<List<Setting<?>>> clusterGroups() {
+        List<List<Setting<?>>> groups = new ArrayList<>(GROUPS);
+        for (Setting<?> setting : ALL) {
+            if (setting.scope() == CLUSTER && GROUPS.stream().noneMatch(group -> group.contains(setting))) {
+                groups.add(List.of(setting));
+            }
+        }
+        return groups;
     }
 
-    private static Number limit(String name, long fallback, long min, long max) {
-        return new Number("limits", name, fallback, min, max);
+    private static <T> Setting<T> declare(Setting<T> setting) {
+        DECLARED.add(setting);
+        return setting;
     }
 
-    private static List<String> names(Number... numbers) {
-        return List.of(numbers).stream().map(Number::name).toList();
+    private static Setting<Long> number(String key, Scope scope, long fallback, long min, long max) {
+        return declare(Setting.number(key, scope, fallback, min, max));
+    }
+
+    private static Setting<Long> timeout(String key, long fallbackMillis) {
+        return number(key, NODE, fallbackMillis, 1, TIMEOUT_MAX_MILLIS);
+    }
+
+    private static Setting<Boolean> flag(String key, Scope scope) {
+        return declare(Setting.flag(key, scope));
+    }
+
+    private static Setting<String> text(String key, Scope scope, String fallback, Parser<?> check) {
+        return declare(Setting.text(key, scope, fallback, check));
+    }
+
+    private static Setting<List<String>> prefixes(String key, String example) {
+        return declare(Setting.texts(key, CLUSTER, example, Texts::prefix));
     }
 }

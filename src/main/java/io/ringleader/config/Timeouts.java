@@ -19,20 +19,4 @@ public record Timeouts(
         long electionTimeoutMaxMillis,
         long commandTimeoutMillis,
         long stopMillis,
-        long trashMillis) {
-    /** Timeouts with the default time for the trash. */
-    public Timeouts(
-            long heartbeatMillis,
-            long electionTimeoutMinMillis,
-            long electionTimeoutMaxMillis,
-            long commandTimeoutMillis,
-            long stopMillis) {
-        this(
-                heartbeatMillis,
-                electionTimeoutMinMillis,
-                electionTimeoutMaxMillis,
-                commandTimeoutMillis,
-                stopMillis,
-                Schema.TRASH.fallback());
-    }
-}
+        long trashMillis) {}

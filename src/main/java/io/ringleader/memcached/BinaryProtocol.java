@@ -107,8 +107,7 @@ final class BinaryProtocol implements Protocol {
                     && breakOff("A client that has not logged in sent a request with the opcode " + code + ".");
         }
         BinaryStatus refusal = refusal(opcode, keyBytes, extrasBytes, valueBytes);
-        boolean mayRemove = limits.refusedSetRemoves() || !limits.cached().get().isEmpty();
-        if (refusal == BinaryStatus.TOO_LARGE && opcode.operation() == Operation.SET && mayRemove) {
+        if (refusal == BinaryStatus.TOO_LARGE && opcode.operation() == Operation.SET && limits.mayRemoveIfRefused()) {
             return removeInstead(opcode, in, keyBytes, extrasBytes, valueBytes, handler);
         }
         if (refusal != BinaryStatus.OK) {

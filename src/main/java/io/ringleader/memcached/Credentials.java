@@ -17,9 +17,26 @@ public final class Credentials {
 
     private volatile List<User> users;
 
+    private final boolean areRequired;
+
     /** @param passwords see {@link #set} */
     public Credentials(Map<String, String> passwords) {
+        this(passwords, true);
+    }
+
+    /** @param areRequired false if clients are served without a login, too */
+    public Credentials(Map<String, String> passwords, boolean areRequired) {
+        this.areRequired = areRequired;
         set(passwords);
+    }
+
+    public boolean areRequired() {
+        return areRequired;
+    }
+
+    /** Whether there is such a user. Used only if logins are optional, because it tells which names exist. */
+    boolean knows(byte[] name) {
+        return users.stream().anyMatch(user -> Arrays.equals(name, user.name));
     }
 
     /**

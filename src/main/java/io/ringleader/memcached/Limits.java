@@ -12,10 +12,7 @@ import java.util.function.Supplier;
  *     come, the connection is closed. The limit of memcached is 2048
  * @param getLineMaxBytes longest line of a {@code get} or {@code gets}; memcached has no such limit
  * @param keysPerBurst how many keys of a {@code get} are passed to the handler at a time
- * @param refusedSetRemoves whether a refused set removes the old value. A set is refused if the new value is too large
- *     or there is no room
- * @param refusesFlushAll whether {@code flush_all} is refused
- * @param cached the keys whose items may be evicted now. A refused set of such a key always removes the old value
+ * @param rules returns the rules in force, which may change at any time
  */
 public record Limits(
         int keyMaxBytes,
@@ -23,10 +20,18 @@ public record Limits(
         int lineMaxBytes,
         int getLineMaxBytes,
         int keysPerBurst,
-        boolean refusedSetRemoves,
-        boolean refusesFlushAll,
-        Supplier<CachePrefixes> cached) {
-    static final Supplier<CachePrefixes> NOTHING_CACHED = () -> CachePrefixes.NONE;
+        Supplier<Rules> rules) {
+    /**
+     * @param refusedSetRemoves whether a refused set removes the old value. A set is refused if the new value is too large
+     *     or there is no room
+     * @param refusesFlushAll whether {@code flush_all} is refused
+     * @param cached the keys whose items may be evicted. A refused set of such a key always removes the old value
+     */
+    public record Rules(boolean refusedSetRemoves, boolean refusesFlushAll, CachePrefixes cached) {
+        public static final Rules USUAL = new Rules(false, false, CachePrefixes.NONE);
+    }
+
+    static final Supplier<Rules> USUAL_RULES = () -> Rules.USUAL;
 
     private static final int KEY_MAX_BYTES = 250;
     private static final int LINE_MAX_BYTES = 2048;
@@ -68,53 +73,30 @@ public record Limits(
 
     /** Creates limits with which a refused set keeps the old value, and {@code flush_all} is allowed. */
     Limits(int keyMaxBytes, int itemMaxBytes, int lineMaxBytes, int getLineMaxBytes, int keysPerBurst) {
-        this(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, false, false, NOTHING_CACHED);
+        this(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, USUAL_RULES);
     }
 
-    /** Returns the same limits, but with this value of {@code refusedSetRemoves}. */
-    public Limits refusedSetRemoves(boolean removes) {
-        return new Limits(
-                keyMaxBytes,
-                itemMaxBytes,
-                lineMaxBytes,
-                getLineMaxBytes,
-                keysPerBurst,
-                removes,
-                refusesFlushAll,
-                cached);
+    public Limits with(Supplier<Rules> other) {
+        return new Limits(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, other);
     }
 
-    /** Returns the same limits, but with this value of {@code refusesFlushAll}. */
-    public Limits refusesFlushAll(boolean refuses) {
-        return new Limits(
-                keyMaxBytes,
-                itemMaxBytes,
-                lineMaxBytes,
-                getLineMaxBytes,
-                keysPerBurst,
-                refusedSetRemoves,
-                refuses,
-                cached);
-    }
-
-    /** Returns the same limits, but with this value of {@code cached}. */
-    public Limits cached(Supplier<CachePrefixes> keys) {
-        return new Limits(
-                keyMaxBytes,
-                itemMaxBytes,
-                lineMaxBytes,
-                getLineMaxBytes,
-                keysPerBurst,
-                refusedSetRemoves,
-                refusesFlushAll,
-                keys);
+    boolean refusesFlushAll() {
+        return rules.get().refusesFlushAll();
     }
 
     /** Returns whether the request is a set that removes the old value if it is refused. */
     boolean removesIfRefused(Request request) {
-        return request.isSet
-                && (refusedSetRemoves
-                        || cached.get().matches(request.keyBuffer(), request.keyOffset(), request.keyLength));
+        if (!request.isSet) {
+            return false;
+        }
+        Rules now = rules.get();
+        return now.refusedSetRemoves || now.cached.matches(request.keyBuffer(), request.keyOffset(), request.keyLength);
+    }
+
+    /** Returns whether {@link #removesIfRefused} is true for any key. */
+    boolean mayRemoveIfRefused() {
+        Rules now = rules.get();
+        return now.refusedSetRemoves || !now.cached.isEmpty();
     }
 
     /** Returns the limits of memcached, but values may have up to {@code itemMaxBytes}. */

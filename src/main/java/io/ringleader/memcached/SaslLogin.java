@@ -24,7 +24,7 @@ final class SaslLogin {
 
     /** Whether the client may send this request now. The opcode is null if it is unknown. */
     boolean allows(Opcode opcode) {
-        return accepted || (opcode != null && opcode.isForAll());
+        return accepted || !credentials.areRequired() || (opcode != null && opcode.isForAll());
     }
 
     /**

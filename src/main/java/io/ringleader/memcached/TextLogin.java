@@ -13,6 +13,10 @@ import java.util.Arrays;
  * value, the value is not skipped. It is read as the next command, so it usually causes a second error. A line that is
  * too short for any login closes the connection.
  *
+ * <p>If logins are optional, the first command other than {@code stats} and {@code version} decides. It is
+ * a login if it is a {@code set} whose value begins with the name of a user and a space. Otherwise the client is served
+ * without a login.
+ *
  * <p>Each connection has its own object, which only the loop of the connection uses.
  */
 final class TextLogin implements Protocol {
@@ -33,7 +37,9 @@ final class TextLogin implements Protocol {
     private final Credentials credentials;
     private final Protocol commands;
     private final Words words = new Words();
+    /** Whether {@link #commands} reads all further commands. */
     private boolean accepted;
+
     private boolean closed;
 
     TextLogin(Credentials credentials, Protocol commands) {
@@ -63,6 +69,13 @@ final class TextLogin implements Protocol {
             if (!hopeless && in.remaining() < neededBytes) {
                 return neededBytes;
             }
+            if (!credentials.areRequired() && !(login && namesUser(array, newline + 1, tokenBytes))) {
+                accepted = hopeless || !mayPrecedeLogin(verbOf(array, start, newline));
+                if (!accepted && !passOn(in, lineBytes, handler)) {
+                    return 0;
+                }
+                continue;
+            }
             if (!handler.beginLocal()) {
                 return 0;
             }
@@ -73,7 +86,8 @@ final class TextLogin implements Protocol {
                 return 0;
             }
             in.position(in.position() + neededBytes);
-            if (isVersion(array, start, newline)) {
+            if (verbOf(array, start, newline) == Verb.VERSION) {
+                // Load balancers ask for the version to see whether the node serves, so this needs no login.
                 handler.version(TextReplies::version);
             } else if (!login) {
                 handler.reply(tokenBytes < 0 ? UNAUTHENTICATED : TOO_LONG);
@@ -89,13 +103,28 @@ final class TextLogin implements Protocol {
         return commands.refuseValue();
     }
 
-    /**
-     * Whether the line asks for the version. This needs no login, because load balancers ask for the version to see
-     * whether the node serves. The binary protocol needs no login for it, either.
-     */
-    private static boolean isVersion(byte[] array, int start, int newline) {
+    private static Verb verbOf(byte[] array, int start, int newline) {
         int end = array[newline - 1] == '\r' ? newline - 1 : newline;
-        return Verb.of(array, start, Words.skipWord(array, start, end) - start) == Verb.VERSION;
+        return Verb.of(array, start, Words.skipWord(array, start, end) - start);
+    }
+
+    private static boolean mayPrecedeLogin(Verb verb) {
+        return verb == Verb.STATS || verb == Verb.VERSION;
+    }
+
+    private boolean namesUser(byte[] array, int from, int length) {
+        int space = indexOf((byte) ' ', array, from, from + length);
+        return space < from + length && credentials.knows(Arrays.copyOfRange(array, from, space));
+    }
+
+    /** Lets {@link #commands} read only the next line. Returns whether the handler has accepted it. */
+    private boolean passOn(ByteBuffer in, int lineBytes, RequestHandler handler) {
+        int limit = in.limit();
+        in.limit(in.position() + lineBytes);
+        commands.consume(in, handler);
+        boolean isRead = !in.hasRemaining();
+        in.limit(limit);
+        return isRead;
     }
 
     /**

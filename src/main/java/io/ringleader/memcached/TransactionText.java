@@ -43,7 +43,7 @@ public final class TransactionText {
     private boolean named;
 
     public TransactionText(Limits limits) {
-        line = new TextLine(limits.refusedSetRemoves(false).cached(Limits.NOTHING_CACHED));
+        line = new TextLine(limits.with(Limits.USUAL_RULES));
     }
 
     /** Whether this is the key to which transactions are appended. */

@@ -13,6 +13,9 @@ public final class ClusterVersion {
     /** The version of this release. */
     public static final int NEWEST = 10;
 
+    /** From this version on, nodes replicate the settings of the cluster. */
+    public static final int SETTINGS_SINCE = 10;
+
     private volatile int version = OLDEST;
 
     public int get() {

@@ -430,7 +430,7 @@ final class Handshake {
     }
 
     private byte[] statement() {
-        byte[] agreement = encodeAgreement(self.agreement());
+        byte[] agreement = encodeAgreement(self.agreement().get());
         byte[] host = self.address().getHostString().getBytes(UTF_8);
         toldIncarnation = newest.apply(self.nodeId()).incarnation();
         Newest ofPeer = newest.apply(peer);
@@ -505,9 +505,9 @@ final class Handshake {
                             + " stop the node that has the wrong data directory, and give it the right one or an"
                             + " empty one");
         }
-        if (!agreement.equals(self.agreement())) {
-            return refuse(
-                    Problem.AGREEMENT, "settings that must be the same on all nodes differ: " + differences(agreement));
+        String differences = differences(self.agreement().get(), agreement);
+        if (!differences.isEmpty()) {
+            return refuse(Problem.AGREEMENT, "settings that must be the same on all nodes differ: " + differences);
         }
         return new Done(peer, version, incarnation, newestHere, address, padded.getLong());
     }
@@ -520,13 +520,20 @@ final class Handshake {
         return marks;
     }
 
-    /** Lists the settings that differ, with both values. */
-    private String differences(SortedMap<String, String> theirs) {
-        TreeSet<String> keys = new TreeSet<>(self.agreement().keySet());
-        keys.addAll(theirs.keySet());
+    /**
+     * Lists the settings that differ, with both values. A node that has the settings of its cluster does not name them,
+     * because it sends them to the other node first.
+     */
+    private String differences(SortedMap<String, String> ours, SortedMap<String, String> theirs) {
+        TreeSet<String> keys = new TreeSet<>(ours.keySet());
+        if (version >= ClusterVersion.SETTINGS_SINCE) {
+            keys.retainAll(theirs.keySet());
+        } else {
+            keys.addAll(theirs.keySet());
+        }
         StringBuilder text = new StringBuilder();
         for (String key : keys) {
-            String own = self.agreement().get(key);
+            String own = ours.get(key);
             String other = theirs.get(key);
             if (own == null || !own.equals(other)) {
                 text.append(text.isEmpty() ? "" : "; ")

@@ -26,7 +26,7 @@ final class Heartbeats {
         nextNanos = nowNanos;
         round = 0;
         roundWanted = false;
-        lease.lead();
+        lease.drop();
     }
 
     void stopLeading() {

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 
 /**
  * A leader with a lease answers reads without a round of heartbeats (thesis §6.4.1). Leases are on if
- * {@link RaftConfig#leaseNanos} is above 0.
+ * {@link RaftConfig#leaseNanos} is above 0, or after {@link Raft#useLeases}.
  *
  * <p>When a voter has received a heartbeat, it does not vote for another node until the shortest election timeout has
  * passed. This also holds after a restart ({@link RaftState}) and in later terms ({@link Election}).
@@ -25,6 +25,7 @@ final class Lease {
 
     private final RaftState state;
     private final LeadershipTransfer transfer;
+    private long lengthNanos;
     /**
      * The rounds of heartbeats that a majority has not answered yet, oldest first. There are only few of them, because
      * a leader without contact to a majority steps down.
@@ -39,13 +40,22 @@ final class Lease {
     Lease(RaftState state, LeadershipTransfer transfer) {
         this.state = state;
         this.transfer = transfer;
+        lengthNanos = state.config.leaseNanos();
+    }
+
+    /** Drops the present lease if the length changes, because voters may have honored earlier rounds for less time. */
+    void setLength(long nanos) {
+        if (nanos != lengthNanos) {
+            lengthNanos = nanos;
+            drop();
+        }
     }
 
     boolean isOn() {
-        return state.config.leaseNanos() > 0;
+        return lengthNanos > 0;
     }
 
-    void lead() {
+    void drop() {
         unconfirmed.clear();
         startNanos = NEVER;
     }
@@ -74,9 +84,7 @@ final class Lease {
      * already arrived at that time.
      */
     boolean isValid(long nowNanos) {
-        return isOn()
-                && nowNanos - startNanos < state.config.leaseNanos()
-                && !transfer.hasAskedForElectionIn(state.term());
+        return isOn() && nowNanos - startNanos < lengthNanos && !transfer.hasAskedForElectionIn(state.term());
     }
 
     String describe(long nowNanos) {
@@ -84,10 +92,10 @@ final class Lease {
             return "";
         }
         StringBuilder text = new StringBuilder(", lease for ");
-        text.append(Math.max(0, startNanos + state.config.leaseNanos() - nowNanos));
+        text.append(Math.max(0, startNanos + lengthNanos - nowNanos));
         text.append(transfer.hasAskedForElectionIn(state.term()) ? ", void" : "");
         for (Round round : unconfirmed) {
-            long ago = Math.min(state.config.leaseNanos(), nowNanos - round.sentNanos());
+            long ago = Math.min(lengthNanos, nowNanos - round.sentNanos());
             text.append(", round " + round.number() + " sent " + ago + " ago");
         }
         return text.toString();

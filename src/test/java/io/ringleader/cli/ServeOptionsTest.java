@@ -3,16 +3,14 @@ package io.ringleader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.serve.MemcachedFlags;
-import io.ringleader.config.CacheConfig;
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.Listening;
+import io.ringleader.config.Schema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +32,7 @@ class ServeOptionsTest extends CommandHarness {
         assertThat(config.limits().memoryBytes()).isEqualTo(64 << 20);
         assertThat(config.limits().maxConnections()).isEqualTo(100);
         assertThat(config.limits().itemMaxBytes()).isEqualTo(2 << 20);
-        assertThat(config.cache().prefixes()).containsExactly("a\"\\", "");
+        assertThat(config.get(Schema.CACHE_PREFIXES)).containsExactly("a\"\\", "");
     }
 
     @Test
@@ -42,7 +40,7 @@ class ServeOptionsTest extends CommandHarness {
         ClusterConfig config = printed("-vv -t 4 -U 0");
         assertThat(config.nodes().get(0).client()).hasToString("127.0.0.1:11211");
         assertThat(config.nodes().get(0).data()).isEqualTo(Path.of("data").toAbsolutePath());
-        assertThat(config.cache().prefixes()).isEmpty();
+        assertThat(config.get(Schema.CACHE_PREFIXES)).isEmpty();
         assertThat(config.timeouts().trashMillis()).isEqualTo(86_400_000);
     }
 
@@ -92,18 +90,20 @@ class ServeOptionsTest extends CommandHarness {
     void flagsThatProtectTakeEffect(@TempDir Path directory) throws ConfigException, IOException {
         Path users = Files.writeString(directory.resolve("users"), "ann:apple\n");
 
-        ClientAccess access = printed("-F -o idle_timeout=60 -Y " + users).clientAccess();
+        ClusterConfig config = printed("-F -o idle_timeout=60 -Y " + users);
 
-        assertThat(access.refuseFlushAll()).isTrue();
-        assertThat(access.idleMillis()).isEqualTo(60_000);
-        assertThat(access.passwords()).containsEntry("ann", "apple");
+        assertThat(config.get(Schema.REFUSE_FLUSH_ALL)).isTrue();
+        assertThat(config.get(Schema.CLIENT_IDLE)).isEqualTo(60_000);
+        assertThat(config.passwords()).containsEntry("ann", "apple");
     }
 
     @Test
     void flagsProtectSessionsInsideACache() throws ConfigException {
-        assertThat(printed("--cache-prefix a --cache-keep as --flush-only-caches")
-                        .cache())
-                .isEqualTo(new CacheConfig(List.of("a"), List.of("as"), true));
+        ClusterConfig config = printed("--cache-prefix a --cache-keep as --flush-only-caches");
+
+        assertThat(config.get(Schema.CACHE_PREFIXES)).containsExactly("a");
+        assertThat(config.get(Schema.CACHE_KEEP)).containsExactly("as");
+        assertThat(config.get(Schema.FLUSH_ONLY_CACHES)).isTrue();
     }
 
     @Test

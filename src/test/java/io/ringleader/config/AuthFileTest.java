@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,29 +39,29 @@ class AuthFileTest {
     @Test
     void usersAreReadFromAFileBesideTheConfiguration() throws Exception {
         ClusterConfig config = load("ann:apple\nbob:with:colon and space\r\n");
-        ClientAccess access = config.clientAccess();
-        assertThat(access.authFile()).contains(directory.resolve("users.txt"));
-        assertThat(access.passwords()).isEqualTo(Map.of("ann", "apple", "bob", "with:colon and space"));
-        assertThat(access.allowShutdownCommand()).isTrue();
+        assertThat(config.get(Schema.AUTH_FILE))
+                .isEqualTo(directory.resolve("users.txt").toString());
+        assertThat(config.passwords()).isEqualTo(Map.of("ann", "apple", "bob", "with:colon and space"));
+        assertThat(config.get(Schema.SHUTDOWN_COMMAND)).isTrue();
         assertThat(config.toString()).doesNotContain("apple", "ann", "colon");
     }
 
     @Test
     void blankLinesAreLeftOut() throws Exception {
-        assertThat(load("\n  \nann:apple\n\n").clientAccess().passwords()).containsOnlyKeys("ann");
+        assertThat(load("\n  \nann:apple\n\n").passwords()).containsOnlyKeys("ann");
     }
 
     @Test
     void aLineThatBeginsWithAHashIsAComment() throws Exception {
         ClusterConfig config = load("# users: one\n  #indented\nann:app#le\n");
-        assertThat(config.clientAccess().passwords()).isEqualTo(Map.of("ann", "app#le"));
+        assertThat(config.passwords()).isEqualTo(Map.of("ann", "app#le"));
         assertThat(config.warnings()).isEmpty();
     }
 
     @Test
     void aCommentThatUsedToBeAUserIsAWarning() throws Exception {
         ClusterConfig config = load("ann:apple\n#bob:pear\n");
-        assertThat(config.clientAccess().passwords()).containsOnlyKeys("ann");
+        assertThat(config.passwords()).containsOnlyKeys("ann");
         assertThat(ConfigFileTest.warningOf(config))
                 .contains("Line 2 of users.txt begins with #")
                 .doesNotContain("pear");
@@ -71,14 +70,14 @@ class AuthFileTest {
     @Test
     void aSpaceBeforeAPasswordIsAWarning() throws Exception {
         ClusterConfig config = load("carl: pear\n");
-        assertThat(config.clientAccess().passwords()).containsEntry("carl", " pear");
+        assertThat(config.passwords()).containsEntry("carl", " pear");
         assertThat(ConfigFileTest.warningOf(config)).contains("Line 1 of users.txt has a space after the colon.");
     }
 
     @Test
     void aSpaceBehindAPasswordIsAWarning() throws Exception {
         ClusterConfig config = load("ann:apple\nbob:pear \n");
-        assertThat(config.clientAccess().passwords()).containsEntry("bob", "pear ");
+        assertThat(config.passwords()).containsEntry("bob", "pear ");
         assertThat(ConfigFileTest.warningOf(config))
                 .contains(
                         "cluster.auth_file: Line 2 of users.txt: It has a typographic or invisible character, or a space")
@@ -88,8 +87,10 @@ class AuthFileTest {
     @Test
     void withoutAFileNobodyNeedsToLogIn() throws Exception {
         String text = CONFIG.replaceAll("(auth_file|allow_shutdown).*\n", "");
-        assertThat(ConfigFile.parse(text, directory.resolve("demo.toml")).clientAccess())
-                .isEqualTo(new ClientAccess(Optional.empty(), Map.of(), false, 0, false, false));
+        assertThat(ConfigFile.parse(text, directory.resolve("demo.toml"))
+                        .settings()
+                        .find(Schema.AUTH_FILE))
+                .isEmpty();
     }
 
     @ParameterizedTest

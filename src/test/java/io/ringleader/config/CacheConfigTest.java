@@ -25,14 +25,14 @@ class CacheConfigTest {
 
     @Test
     void withoutTheTableThereAreNoPrefixes() throws ConfigException {
-        assertThat(parse("").cache()).isEqualTo(CacheConfig.NONE);
+        assertThat(parse("").get(Schema.CACHE_PREFIXES)).isEmpty();
     }
 
     @Test
     void prefixesAreRead() throws ConfigException {
         ClusterConfig config = parse("[cache]\nprefixes = [\"views:\", \":1:views.\"]\nkeep = [\"views:user:\"]");
-        assertThat(config.cache().prefixes()).containsExactly("views:", ":1:views.");
-        assertThat(config.cache().kept()).containsExactly("views:user:");
+        assertThat(config.get(Schema.CACHE_PREFIXES)).containsExactly("views:", ":1:views.");
+        assertThat(config.get(Schema.CACHE_KEEP)).containsExactly("views:user:");
         assertThat(config.warnings()).isEmpty();
     }
 

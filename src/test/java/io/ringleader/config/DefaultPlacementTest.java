@@ -34,7 +34,7 @@ class DefaultPlacementTest {
                 partitions,
                 REPLICAS,
                 128,
-                Schema.LOAD_FACTOR,
+                Schema.LOAD_FACTOR.fallback(),
                 layout);
     }
 

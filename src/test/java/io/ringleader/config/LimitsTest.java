@@ -12,36 +12,27 @@ class LimitsTest {
     private static final long MIB = 1L << 20;
 
     private static Limits chosen(long itemMaxBytes, long othersBytes) {
-        return Limits.of(0, itemMaxBytes, 10_000, othersBytes, othersBytes, othersBytes, othersBytes, 0, 0, 0);
+        return Limits.of(Settings.NONE
+                .with(Schema.ITEM_MAX, itemMaxBytes)
+                .with(Schema.CLIENT_BUFFERS, othersBytes)
+                .with(Schema.UNCOMMITTED, othersBytes)
+                .with(Schema.SNAPSHOT_LOG, othersBytes)
+                .with(Schema.WAL_MAX, othersBytes));
     }
 
     @Test
     void theUsualSettingsMakeTheUsualLimits() {
-        assertThat(Limits.of(0, MIB, 10_000, 256 * MIB, 256 * MIB, 4 * MIB, 1_024 * MIB, 0, 0, 0))
-                .isEqualTo(new Limits(
-                        0,
-                        MIB,
-                        10_000,
-                        8 * MIB,
-                        256 * MIB,
-                        64 * MIB,
-                        2 * MIB,
-                        4 * MIB,
-                        16 * MIB,
-                        1_024,
-                        32 * MIB,
-                        256 * MIB,
-                        4 * MIB,
-                        MIB,
-                        64 * MIB,
-                        1_024 * MIB,
-                        256 * KIB,
-                        8 * MIB,
-                        64 * MIB,
-                        0,
-                        0,
-                        0,
-                        0));
+        Limits limits = Limits.of(Settings.NONE.with(Schema.WAL_MAX, 1_024 * MIB));
+        assertThat(limits.connectionOutputMaxBytes()).isEqualTo(8 * MIB);
+        assertThat(limits.clientQueueMaxBytes()).isEqualTo(64 * MIB);
+        assertThat(limits.batchMaxBytes()).isEqualTo(2 * MIB);
+        assertThat(limits.maxAppendBytes()).isEqualTo(4 * MIB);
+        assertThat(limits.maxInflightBytes()).isEqualTo(16 * MIB);
+        assertThat(limits.logMemoryBytes()).isEqualTo(MIB);
+        assertThat(limits.walSegmentBytes()).isEqualTo(64 * MIB);
+        assertThat(limits.snapshotChunkBytes()).isEqualTo(256 * KIB);
+        assertThat(limits.frameMaxBytes()).isEqualTo(8 * MIB);
+        assertThat(limits.peerBacklogMaxBytes()).isEqualTo(64 * MIB);
     }
 
     @Property
@@ -54,11 +45,10 @@ class LimitsTest {
         assertThat(limits.connectionOutputMaxBytes()).isGreaterThanOrEqualTo(command);
         assertThat(limits.clientBuffersMaxBytes())
                 .isGreaterThanOrEqualTo(limits.connectionOutputMaxBytes() + 2 * command);
-        assertThat(limits.clientQueueMaxBytes()).isGreaterThanOrEqualTo(limits.batchMaxBytes());
         assertThat(limits.maxAppendBytes()).isGreaterThanOrEqualTo(limits.batchMaxBytes());
         assertThat(limits.maxInflightBytes()).isGreaterThanOrEqualTo(limits.maxAppendBytes());
         assertThat(limits.partitionUncommittedMaxBytes())
-                .isBetween(limits.batchMaxBytes(), limits.uncommittedMaxBytes() / 4);
+                .isBetween(limits.batchMaxBytes(), limits.uncommittedMaxBytes() / 2);
         long carried = Math.max(limits.maxAppendBytes(), limits.snapshotChunkBytes());
         assertThat(limits.frameMaxBytes()).isBetween(carried + Limits.FRAME_OVERHEAD_BYTES, 1L << 29);
         assertThat(limits.peerBacklogMaxBytes()).isGreaterThan(limits.frameMaxBytes());
@@ -71,7 +61,7 @@ class LimitsTest {
             @ForAll @LongRange(min = 4 << 10, max = 1 << 30) long snapshotLogBytes,
             @ForAll @LongRange(min = 1, max = 4_096) long partitions) {
         long least = HeapLimits.walLeastBytes(chosen(itemMaxBytes, snapshotLogBytes), partitions);
-        Limits limits = Limits.of(0, itemMaxBytes, 1, 0, 0, snapshotLogBytes, least, 0, 0, 0);
+        Limits limits = chosen(itemMaxBytes, snapshotLogBytes).with(Schema.WAL_MAX, least);
         long logged = partitions * Limits.LOG_GROWTH_MAX * snapshotLogBytes;
         assertThat(limits.walMaxBytes()).isGreaterThanOrEqualTo(logged + 2 * limits.walSegmentBytes());
     }

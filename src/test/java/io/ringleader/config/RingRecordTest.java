@@ -40,8 +40,9 @@ class RingRecordTest {
     @Property(tries = 200)
     void theConfigurationReaderTakesItsText(@ForAll("records") RingRecord record) throws ConfigException {
         String secret = "a \"secret\" with \\ and \n in it";
-        ClusterConfig config =
-                ConfigFile.parse(record.toToml("shop", Optional.of(secret)), Path.of("/etc/ringleader/shop.toml"));
+        ClusterConfig config = ConfigFile.parse(
+                record.toToml(Settings.NONE.with(Schema.NAME, "shop").with(Schema.PEER_SECRET, secret)),
+                Path.of("/etc/ringleader/shop.toml"));
         assertThat(config.ringRecord()).isEqualTo(record);
         assertThat(config.peerSecret()).contains(secret);
         assertThat(config.name()).isEqualTo("shop");

@@ -2,6 +2,7 @@ package io.ringleader.memcached;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.CachePrefixes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -370,7 +371,8 @@ class TextProtocolTest {
             public void endOfKeys() {}
         };
         byte[] line = Wire.bytes("set a 0 0 1001 noreply\r\n");
-        new TextProtocol(LIMITS.refusedSetRemoves(true)).consume(ByteBuffer.wrap(line), handler);
+        new TextProtocol(LIMITS.with(() -> new Limits.Rules(true, false, CachePrefixes.NONE)))
+                .consume(ByteBuffer.wrap(line), handler);
         assertThat(reports).containsExactly(false);
     }
 }

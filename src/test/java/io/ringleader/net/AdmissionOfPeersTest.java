@@ -56,7 +56,7 @@ class AdmissionOfPeersTest {
 
     private static Peers.Identity identity(int id, String host, long cluster) {
         return new Peers.Identity(
-                id, "orchard", address(host), new TreeMap<>(), List.of(), () -> cluster, () -> 0, new ClusterVersion());
+                id, "orchard", address(host), TreeMap::new, List.of(), () -> cluster, () -> 0, new ClusterVersion());
     }
 
     @BeforeEach

@@ -49,7 +49,7 @@ class HandshakeTest {
 
     private static Peers.Identity inCluster(int node, List<String> secrets) {
         return new Peers.Identity(
-                node, "orchard", address(node), AGREEMENT, secrets, () -> 77, () -> 0, new ClusterVersion());
+                node, "orchard", address(node), () -> AGREEMENT, secrets, () -> 77, () -> 0, new ClusterVersion());
     }
 
     private static InetSocketAddress address(int node) {
@@ -153,7 +153,7 @@ class HandshakeTest {
     }
 
     @Test
-    void differentConfigurationsAreNamedKeyByKeyOnBothSides() {
+    void settingsThatBothSidesNameAreComparedKeyByKey() {
         Result result = run(
                 identity(1, Map.of("partitions", "16", "replicas", "3", "same", "x")),
                 2,
@@ -161,9 +161,7 @@ class HandshakeTest {
         for (Refused refused : List.of(result.diallerRefused(), result.acceptorRefused())) {
             assertThat(refused.reason())
                     .contains("partitions is 32 on node 2 and 16 on node 1")
-                    .contains("replicas is not set on node 2 and 3 on node 1")
-                    .contains("itemMaxBytes is 1048576 on node 2 and not set on node 1")
-                    .doesNotContain("same is");
+                    .doesNotContain("same is", "replicas", "itemMaxBytes");
         }
         assertThat(result.acceptorRefused().problem()).isEqualTo(Problem.AGREEMENT);
         assertThat(result.diallerRefused().problem()).isEqualTo(Problem.REFUSED_BY_PEER);

@@ -2,14 +2,11 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.TextClient;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -145,10 +142,7 @@ class AdministrationClusterTest {
 
     @Test
     void aClusterWithUsersRequiresALogin() {
-        OneThreadCluster cluster = OneThreadCluster.running(
-                15,
-                options -> options.clientAccess = new ClientAccess(
-                        Optional.of(Path.of("/users")), Map.of("ann", "apple"), false, 0, false, false));
+        OneThreadCluster cluster = OneThreadCluster.running(15, options -> options.passwords = Map.of("ann", "apple"));
         TextClient client = cluster.client(1);
         assertThat(client.ask("get somekey")).isEqualTo("CLIENT_ERROR unauthenticated");
         long before = cluster.nowMillis();

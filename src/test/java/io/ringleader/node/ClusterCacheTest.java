@@ -6,12 +6,15 @@ import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.config.Schema;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.ClusterFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,8 +31,24 @@ class ClusterCacheTest {
     private OneThreadCluster cluster;
     private int partitions = 4;
 
+    private boolean hasSettings = true;
+
+    /** Without settings, the file of node 2 differs. Then the cluster works as during an upgrade from release 0.4.0. */
+    private OneThreadCluster running(Consumer<ClusterOptions> choices) {
+        OneThreadCluster created = new OneThreadCluster(5, choices);
+        if (!hasSettings) {
+            created.configure(2, created.config().with(Schema.REFUSED_SET_REMOVES, true));
+        }
+        return created.start().awaitLeaders();
+    }
+
+    private void startWithoutSettings(String... prefixes) {
+        hasSettings = false;
+        start(3, prefixes);
+    }
+
     private void start(int nodes, String... prefixes) {
-        cluster = OneThreadCluster.running(5, options -> {
+        cluster = running(options -> {
             options.nodes = nodes;
             options.partitions = partitions;
             options.memoryBytes = MEMORY_BYTES;
@@ -266,7 +285,7 @@ class ClusterCacheTest {
     // ---- flush_all
 
     private void startFlushingOnlyCaches() {
-        cluster = OneThreadCluster.running(5, options -> {
+        cluster = running(options -> {
             options.cachePrefixes = List.of("app:");
             options.keptPrefixes = List.of("app:session:");
             options.flushesOnlyCaches = true;
@@ -303,6 +322,7 @@ class ClusterCacheTest {
 
     @Test
     void flushAllIsRefusedIfTheNodesHaveNoCacheInCommon() {
+        hasSettings = false;
         startFlushingOnlyCaches();
         restartWith(3, "other:");
 
@@ -313,8 +333,25 @@ class ClusterCacheTest {
     // ---- agreement
 
     @Test
+    void aFileWithoutPrefixesChangesNothing() {
+        start(3, "page:");
+        restartWith(3);
+        assertThat(store(3, 200, "page:")).containsOnly("STORED");
+    }
+
+    @Test
+    void aFileThatCallsAllKeysCachedChangesNothing() {
+        start(3, "page:");
+        restartWith(1, "");
+        assertThat(store(1, 120, "session:")).contains(FULL);
+        assertThat(stat(1, "evictions")).isEqualTo("0");
+    }
+
+    // ---- agreement while the cluster has no settings
+
+    @Test
     void aPrefixStaysKeptWhileTheOnlyNodeThatKeepsItIsDown() {
-        start(3, "app:");
+        startWithoutSettings("app:");
         cluster.kill(3);
         cluster.configure(3, cluster.file(cluster.ring(), options -> options.keptPrefixes = List.of("app:s")));
         cluster.start(3);
@@ -332,7 +369,7 @@ class ClusterCacheTest {
 
     @Test
     void oneWrongFileEvictsNothing() {
-        start(3, "page:");
+        startWithoutSettings("page:");
         restartWith(1, "");
         cluster.runUntil(() -> !cluster.ledBy(1).isEmpty(), 20_000, "node 1 leads again");
         List<String> answers = store(1, 120, "session:");
@@ -343,7 +380,7 @@ class ClusterCacheTest {
 
     @Test
     void aPrefixThatOneNodeHasDroppedIsDurableAgain() {
-        start(3, "page:");
+        startWithoutSettings("page:");
         restartWith(3);
         assertThat(store(1, 120, "page:")).contains(FULL);
         assertThat(stat(1, "evictions")).isEqualTo("0");
@@ -351,7 +388,7 @@ class ClusterCacheTest {
 
     @Test
     void nothingIsEvictedBeforeEveryNodeHasSentItsPrefixes() {
-        start(3);
+        startWithoutSettings();
         cluster.kill(3);
         restartWith(1, "page:");
         restartWith(2, "page:");
@@ -360,7 +397,7 @@ class ClusterCacheTest {
 
     @Test
     void evictionContinuesIfANodeStaysDownWhileTheOthersRestart() {
-        start(3, "page:", "späce+\"%");
+        startWithoutSettings("page:", "späce+\"%");
         cluster.nodes().forEach(cluster::crash);
         cluster.start(1);
         cluster.start(2);
@@ -370,7 +407,7 @@ class ClusterCacheTest {
 
     @Test
     void aNodeThatWasDownLearnsFromAThirdNodeThatAPrefixWasDropped() {
-        start(3, "page:");
+        startWithoutSettings("page:");
         cluster.kill(1);
         restartWith(3);
         cluster.kill(3);
@@ -381,7 +418,7 @@ class ClusterCacheTest {
 
     @Test
     void nothingIsEvictedUntilTheUpgradeIsComplete() throws IOException {
-        start(3, "page:");
+        startWithoutSettings("page:");
         for (int node : cluster.nodes()) {
             cluster.kill(node);
             ClusterFile file = ClusterFile.read(cluster.disk(node)).orElseThrow();

@@ -2,9 +2,8 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.ClusterConfig;
-import io.ringleader.config.RingConfig;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import java.util.List;
@@ -122,25 +121,7 @@ class CopiedMachineTest {
 
     /** Starts the node at its address in the ring, and gives it time to connect. */
     private void startWith(int node, RingRecord ring, long movesFrom) {
-        ClusterConfig file = cluster.file(ring);
-        cluster.use(
-                node,
-                new ClusterConfig(
-                        file.name(),
-                        file.partitions(),
-                        file.replicas(),
-                        file.peerSecret(),
-                        file.previousPeerSecret(),
-                        file.allowUnauthenticatedPeers(),
-                        file.clientAccess(),
-                        new RingConfig(
-                                ring.version(), ring.virtualNodes(), ring.loadFactor(), ring.layout(), movesFrom),
-                        file.timeouts(),
-                        file.reads(),
-                        file.limits(),
-                        file.cache(),
-                        file.nodes(),
-                        file.warnings()));
+        cluster.use(node, cluster.file(ring).with(Schema.MOVES_FROM, movesFrom));
         cluster.start(node);
         cluster.runMillis(5_000);
     }

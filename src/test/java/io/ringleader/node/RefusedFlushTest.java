@@ -4,16 +4,14 @@ import static io.ringleader.memcached.BinaryPackets.error;
 import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.ClientAccess;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.TextClient;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** With {@code refuse_flush_all}, a node refuses {@code flush_all}. memcached gives the same answer with {@code -F}. */
 class RefusedFlushTest {
     private final OneThreadCluster cluster = OneThreadCluster.running(
-            32, options -> options.clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, false, true));
+            32, options -> options.settings = options.settings.with(Schema.REFUSE_FLUSH_ALL, true));
     private final TextClient client = cluster.client(1);
 
     @Test

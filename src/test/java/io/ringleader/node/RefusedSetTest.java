@@ -5,10 +5,8 @@ import static io.ringleader.memcached.BinaryPackets.ints;
 import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.ClientAccess;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.TextClient;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,7 +25,7 @@ class RefusedSetTest {
             options.partitions = 1;
             options.itemMaxBytes = ITEM_MAX_BYTES;
             options.memoryBytes = 10 * ITEM_MAX_BYTES;
-            options.clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, removes, false);
+            options.settings = options.settings.with(Schema.REFUSED_SET_REMOVES, removes);
         });
         return cluster.client(1);
     }

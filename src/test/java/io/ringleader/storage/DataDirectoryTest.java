@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,13 +24,22 @@ class DataDirectoryTest {
 
     @Test
     void everyStartHasAHigherIncarnation() throws IOException {
-        long first = openAndClose("c", 1);
+        long last = openAndClose("c", 1);
         for (long start = 1; start <= 4; start++) {
-            assertThat(openAndClose("c", 1)).isEqualTo(first + start);
+            long previous = last;
+            last = openAndClose("c", 1);
+            assertThat(last).isGreaterThan(previous);
         }
         assertThat(Files.readString(path().resolve("identity")))
-                .startsWith("ringleader data directory, format 1\ncluster c\nnode 1\nincarnation " + (first + 4)
-                        + "\ncrc32c ");
+                .startsWith(
+                        "ringleader data directory, format 1\ncluster c\nnode 1\nincarnation " + last + "\ncrc32c ");
+    }
+
+    @Test
+    void aDirectoryThatIsPutBackRepeatsNoIncarnation() {
+        SplittableRandom random = new SplittableRandom(1);
+        assertThat(LongStream.range(0, 100).map(start -> DataDirectory.nextIncarnation(7, random)))
+                .doesNotHaveDuplicates();
     }
 
     /**
@@ -52,7 +63,7 @@ class DataDirectoryTest {
         try (DataDirectory directory = open("c", 1)) {
             new Identity("c", 1, 1_900_000_000_000L).write(directory.disk(), "identity");
         }
-        assertThat(openAndClose("c", 1)).isEqualTo(1_900_000_000_001L);
+        assertThat(openAndClose("c", 1)).isBetween(1_900_000_000_001L, 1_901_000_000_000L);
     }
 
     @Test

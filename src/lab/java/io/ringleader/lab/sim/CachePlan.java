@@ -1,7 +1,8 @@
 package io.ringleader.lab.sim;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.workload.Caches;
 import io.ringleader.lab.sim.workload.Clients;
 import io.ringleader.lab.sim.workload.Workload;
@@ -15,8 +16,9 @@ import java.util.Random;
  *
  * @param overfills whether the cached items are more than the memory holds
  * @param wrongNode this node's file calls all keys cached; 0 if all files are right
+ * @param isWrongAtFirst whether the cluster is founded with the wrong file, and therefore without settings
  */
-record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
+record CachePlan(List<String> prefixes, boolean overfills, int wrongNode, boolean isWrongAtFirst) {
     private static final List<String> OF_CROWDS = List.of("greedy", "steady", "churn");
     /** More than the durable items of any workload need, apart from the history. */
     private static final long TIGHT_BYTES = 256 << 10;
@@ -32,24 +34,25 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode) {
                 && random.nextBoolean();
         boolean overfills = isTight || plan.load.mayFill();
         if (!isTight && random.nextInt(6) >= (overfills ? 4 : 1)) {
-            return new CachePlan(List.of(), false, 0);
+            return new CachePlan(List.of(), false, 0, false);
         }
         List<String> prefixes = new ArrayList<>(List.of(Caches.PREFIX));
-        prefixes.addAll(isTight ? OF_CROWDS : Settings.some(random, OF_CROWDS, pick(random, 0, 2, 3)));
+        prefixes.addAll(isTight ? OF_CROWDS : Draws.some(random, OF_CROWDS, pick(random, 0, 2, 3)));
         options.cachePrefixes = prefixes;
         options.keptPrefixes = List.of(Caches.KEPT);
         options.flushesOnlyCaches =
-                plan.mix.flushes() == 0 && !options.clientAccess.refuseFlushAll() && random.nextInt(3) == 0;
+                plan.mix.flushes() == 0 && !options.settings.get(Schema.REFUSE_FLUSH_ALL) && random.nextInt(3) == 0;
         options.itemHeapBytes = 0; // the check of refusals knows only the limit for items
         options.memoryBytes = isTight ? TIGHT_BYTES : options.memoryBytes;
         // If the ring shrank to the node with the wrong file, all files would agree.
         boolean hasWrongFile = keepsRing && options.nodes > 1 && random.nextBoolean();
-        return new CachePlan(prefixes, overfills, hasWrongFile ? 1 + random.nextInt(options.nodes) : 0);
+        return new CachePlan(
+                prefixes, overfills, hasWrongFile ? 1 + random.nextInt(options.nodes) : 0, random.nextBoolean());
     }
 
-    /** Called before the nodes start. */
-    void spoilFile(SimCluster cluster) {
-        if (wrongNode != 0) {
+    /** Called before the nodes start, and again after they have founded the cluster. */
+    void spoilFile(SimCluster cluster, boolean isFounded) {
+        if (wrongNode != 0 && isFounded != isWrongAtFirst) {
             cluster.configure(wrongNode, cluster.file(cluster.config().ringRecord(), options -> {
                 options.cachePrefixes = List.of("");
                 options.keptPrefixes = List.of();

@@ -1,17 +1,16 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.config.CacheConfig;
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
+import io.ringleader.config.Limits.Size;
 import io.ringleader.config.Listening;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.config.ReadPolicy;
-import io.ringleader.config.RingConfig;
 import io.ringleader.config.RingRecord;
-import io.ringleader.config.Timeouts;
+import io.ringleader.config.Schema;
+import io.ringleader.config.Settings;
 import io.ringleader.ring.Layout;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +60,7 @@ public final class ClusterOptions implements Cloneable {
 
     public long commandTimeoutMillis = 3_000;
     public long stopMillis = 3_000;
-    public long trashMillis = Settings.DAY_MILLIS;
+    public long trashMillis = Draws.DAY_MILLIS;
     public long memoryBytes = 64L << 20;
     /** How much heap the items may take, with their holes and old versions; 0 for no limit. */
     public long itemHeapBytes;
@@ -101,18 +100,21 @@ public final class ClusterOptions implements Cloneable {
     /** The longest time that a node needs to load a received snapshot, as if the partition had much data. */
     public long loadMaxMillis;
 
-    /** Clients need not log in, may not stop a node, and may stay idle forever. */
-    public ClientAccess clientAccess = new ClientAccess(Optional.empty(), Map.of(), false, 0, false, false);
-
+    /** The settings of the file that have no field here. */
+    public Settings settings = Settings.NONE;
+    /** The users of the {@code auth_file}; empty if there is none. */
+    public Map<String, String> passwords = Map.of();
     /**
      * Whether each start writes the file with the identity of the node, as a real start does. No node reads the file.
      */
     public boolean writesIdentity;
 
-    /** Whether each {@link TextClient} first logs in as one of the users of {@link #clientAccess}. */
+    /** Whether each {@link TextClient} first logs in as one of the users of {@link #passwords}. */
     public boolean logsIn;
 
     public ReadPolicy reads = ReadPolicy.INDEX;
+    /** Whether operators may change {@link #reads} during the run. They never lower the margin for clocks. */
+    public boolean changesReads;
 
     /** Items with these prefixes may be evicted. */
     public List<String> cachePrefixes = List.of();
@@ -134,7 +136,7 @@ public final class ClusterOptions implements Cloneable {
 
     /** Gives the nodes the timeouts and limits that a real node with this heap has if its file sets none of them. */
     public void useDefaults(long heapBytes) {
-        ClusterConfig defaults = Settings.defaults();
+        ClusterConfig defaults = Draws.defaults();
         realLimits = new HeapLimits(defaults.limits(), partitions, nodes - 1, false).fit(heapBytes);
         realLimitsOfCache = new HeapLimits(defaults.limits(), partitions, nodes - 1, true).fit(heapBytes);
         itemMaxBytes = realLimits.itemMaxBytes();
@@ -144,9 +146,14 @@ public final class ClusterOptions implements Cloneable {
         stopMillis = defaults.timeouts().stopMillis();
     }
 
+    /** Returns whether the cluster may use this mode at some time. */
+    public boolean mayRead(ReadPolicy.Mode mode) {
+        return changesReads || reads.mode() == mode;
+    }
+
     /** Returns the command with which a client logs in; empty if clients need not log in. */
     public Optional<String> login() {
-        return clientAccess.passwords().entrySet().stream()
+        return passwords.entrySet().stream()
                 .filter(user -> logsIn)
                 .map(user -> TextClient.set("login", 0, user.getKey() + " " + user.getValue()))
                 .findFirst();
@@ -232,62 +239,51 @@ public final class ClusterOptions implements Cloneable {
         List<NodeConfig> all = members().stream()
                 .map(node -> nodeConfig(node, !reluctant.contains(node.id())))
                 .toList();
-        return new ClusterConfig(
-                "orchard",
-                partitions,
-                ring == null ? Math.min(nodes, replicas) : ring.replicas(),
-                peerSecret,
-                previousPeerSecret,
-                true,
-                clientAccess,
-                new RingConfig(
-                        ring == null ? 1 : ring.version(),
-                        virtualNodes,
-                        loadFactor,
-                        ring == null ? layout : ring.layout()),
-                new Timeouts(
-                        heartbeatMillis,
-                        electionTimeoutMillis,
-                        2 * electionTimeoutMillis,
-                        commandTimeoutMillis,
-                        stopMillis,
-                        trashMillis),
-                reads,
-                limits(),
-                new CacheConfig(cachePrefixes, keptPrefixes, flushesOnlyCaches),
-                all,
-                List.of());
+        Settings file = settings.with(Schema.NAME, "orchard")
+                .with(Schema.PARTITIONS, (long) partitions)
+                .with(Schema.REPLICAS, (long) (ring == null ? Math.min(nodes, replicas) : ring.replicas()))
+                .with(Schema.ANY_PEERS, true)
+                .with(Schema.RING_VERSION, ring == null ? 1 : ring.version())
+                .with(Schema.VIRTUAL_NODES, (long) virtualNodes)
+                .with(Schema.LOAD_FACTOR, loadFactor)
+                .with(Schema.PLACEMENT, (ring == null ? layout : ring.layout()).word())
+                .with(Schema.HEARTBEAT, heartbeatMillis)
+                .with(Schema.ELECTION_MIN, electionTimeoutMillis)
+                .with(Schema.ELECTION_MAX, 2 * electionTimeoutMillis)
+                .with(Schema.COMMAND, commandTimeoutMillis)
+                .with(Schema.STOP, stopMillis)
+                .with(Schema.TRASH, trashMillis)
+                .with(Schema.READS, reads.mode().word())
+                .with(Schema.CLOCK_DRIFT, (long) reads.clockDriftMaxPercent())
+                .with(Schema.CACHE_PREFIXES, cachePrefixes)
+                .with(Schema.CACHE_KEEP, keptPrefixes)
+                .with(Schema.FLUSH_ONLY_CACHES, flushesOnlyCaches);
+        file = peerSecret.isEmpty() ? file : file.with(Schema.PEER_SECRET, peerSecret.get());
+        file = previousPeerSecret.isEmpty() ? file : file.with(Schema.PREVIOUS_SECRET, previousPeerSecret.get());
+        file = passwords.isEmpty() ? file : file.with(Schema.AUTH_FILE, "/users");
+        return new ClusterConfig(file, passwords, limits(), all, List.of());
     }
 
+    /** {@link Limits} derives all other limits, as for a real node. */
     Limits limits() {
         if (realLimits != null) {
             return cachePrefixes.isEmpty() ? realLimits : realLimitsOfCache;
         }
         long entriesMaxBytes = Math.max(entriesMinBytes, batchMaxBytes);
-        long walSegmentBytes = 2 * frameMaxBytes;
-        return new Limits(
-                memoryBytes,
-                itemMaxBytes,
-                maxConnections,
-                connectionOutputMaxBytes,
-                64 << 20,
-                8 * batchMaxBytes,
-                batchMaxBytes,
-                maxAppendBytes,
-                4 * entriesMaxBytes,
-                maxInflightMessages,
-                8 * entriesMaxBytes,
-                16 * entriesMaxBytes,
-                snapshotLogBytes,
-                logMemoryBytes,
-                walSegmentBytes,
-                partitions * (snapshotLogBytes + logMemoryBytes) + 2 * walSegmentBytes,
-                snapshotChunkBytes,
-                frameMaxBytes,
-                8 * frameMaxBytes,
-                0,
-                0,
-                itemHeapBytes,
-                0);
+        return Limits.usual(memoryBytes, itemMaxBytes, maxConnections)
+                .with(Schema.CLIENT_BUFFERS, 32 * batchMaxBytes)
+                .with(Schema.UNCOMMITTED, 16 * entriesMaxBytes)
+                .with(Schema.SNAPSHOT_LOG, snapshotLogBytes)
+                .with(Schema.WAL_MAX, partitions * (snapshotLogBytes + logMemoryBytes) + 4 * frameMaxBytes)
+                .with(Size.CONNECTION_OUTPUT, connectionOutputMaxBytes)
+                .with(Size.BATCH, batchMaxBytes)
+                .with(Size.APPEND, maxAppendBytes)
+                .with(Size.INFLIGHT_BYTES, 4 * entriesMaxBytes)
+                .with(Size.INFLIGHT_MESSAGES, maxInflightMessages)
+                .with(Size.LOG_MEMORY, logMemoryBytes)
+                .with(Size.SNAPSHOT_CHUNK, snapshotChunkBytes)
+                .with(Size.FRAME, frameMaxBytes)
+                .with(Size.PEER_BACKLOG, 8 * frameMaxBytes)
+                .with(Size.ITEM_HEAP, itemHeapBytes);
     }
 }

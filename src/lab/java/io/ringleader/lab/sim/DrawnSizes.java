@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.mark.Marks;
 import java.util.Map;
@@ -35,8 +35,8 @@ final class DrawnSizes implements Marks.Simulator {
     public int size(String name, int least, int usual) {
         return sizes.computeIfAbsent(name, first -> {
             // Each size has its own random numbers, so a new size in the product does not change the other sizes.
-            Random random = Settings.randomOf(seed + ((long) name.hashCode() << Integer.SIZE));
-            int small = Math.max(least, Settings.nearBoundary(random, Math.min(usual, least * pick(random, 2, 8, 64))));
+            Random random = Draws.randomOf(seed + ((long) name.hashCode() << Integer.SIZE));
+            int small = Math.max(least, Draws.nearBoundary(random, Math.min(usual, least * pick(random, 2, 8, 64))));
             if (random.nextDouble() >= share) {
                 return usual;
             }

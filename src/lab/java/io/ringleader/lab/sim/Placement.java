@@ -1,15 +1,18 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
-/** Checks whether every replica is on a node where the ring in force wants it. */
+/** Checks whether every replica is on a node where the ring in force wants it, and whether the settings have settled. */
 record Placement(SimCluster cluster) {
     String difference() {
         RingRecord inForce = cluster.ring();
@@ -22,7 +25,8 @@ record Placement(SimCluster cluster) {
                 return "node " + node + " goes by ring "
                         + cluster.node(node).ring().map(RingRecord::version) + " and not by " + inForce.version();
             }
-            Map<Integer, Raft> rafts = cluster.rafts(node);
+            Map<Integer, Raft> rafts = new TreeMap<>(cluster.rafts(node));
+            rafts.keySet().removeIf(partition -> !cluster.node(node).hasReplica(partition)); // deleted without a step
             if (!rafts.keySet().equals(Set.copyOf(ring.partitionsOf(node)))) {
                 return "node " + node + " has the partitions " + rafts.keySet() + " and should have "
                         + ring.partitionsOf(node);
@@ -38,7 +42,17 @@ record Placement(SimCluster cluster) {
                 }
             }
         }
-        return "";
+        return differenceOfSettings();
+    }
+
+    private String differenceOfSettings() {
+        List<ClusterSettings> all = cluster.nodes().stream()
+                .map(node -> cluster.node(node).settings())
+                .toList();
+        boolean isSettled = all.stream()
+                .allMatch(each -> each.version() == all.get(0).version()
+                        && each.transition().isEmpty());
+        return isSettled ? "" : "the nodes have the settings " + all;
     }
 
     /**

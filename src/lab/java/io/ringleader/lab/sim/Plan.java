@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.config.ReadPolicy;
 import io.ringleader.config.ReadPolicy.Mode;
@@ -84,8 +84,8 @@ final class Plan {
     private boolean mayFill;
 
     Plan(long seed) {
-        Random random = Settings.randomOf(seed);
-        Random ofAccidents = Settings.randomOf(~seed);
+        Random random = Draws.randomOf(seed);
+        Random ofAccidents = Draws.randomOf(~seed);
         boolean grows = ofAccidents.nextInt(GROWS_ONE_IN) == 0;
         tempo = Math.max(pick(random, 1, 1, 6), grows ? 6 : 1);
         faultMillis = 1_000L * pick(random, 1, 2, 4) * tempo;
@@ -99,7 +99,7 @@ final class Plan {
         if (grows) {
             beginWithOneReplica(ofAccidents);
         }
-        cluster.trashMillis = pick(ofAccidents, 0L, 3_000L, Settings.DAY_MILLIS, Settings.DAY_MILLIS);
+        cluster.trashMillis = pick(ofAccidents, 0L, 3_000L, Draws.DAY_MILLIS, Draws.DAY_MILLIS);
         drawLimits(random);
         boolean isFast = drawSpeed(random);
         steady = lasting != Lasting.NEVER || random.nextInt(4) == 0
@@ -138,11 +138,15 @@ final class Plan {
         cluster.reads = random.nextInt(3) == 0
                 ? new ReadPolicy(Mode.INDEX, ANY_DRIFT_PERCENT)
                 : new ReadPolicy(pick(random, Mode.LEASE, Mode.LOCAL, Mode.LOCAL), pick(random, 10, 50, 100));
+        if (faults.changeSettings()) {
+            cluster.changesReads = true;
+            cluster.reads = new ReadPolicy(cluster.reads.mode(), Math.min(100, cluster.reads.clockDriftMaxPercent()));
+        }
         cluster.commandTimeoutMillis = pick(random, 700, 1_000, 1_500, 4_000);
         cluster.writesIdentity = random.nextBoolean();
-        Settings.drawForNodes(random, cluster);
+        Draws.drawForNodes(random, cluster);
         cluster.reluctant =
-                random.nextInt(4) > 0 ? List.of() : Settings.some(random, List.of(1, 2, 3, 4), 1 + random.nextInt(2));
+                random.nextInt(4) > 0 ? List.of() : Draws.some(random, List.of(1, 2, 3, 4), 1 + random.nextInt(2));
     }
 
     /** The cluster begins with one node or one replica, grows, and its machines are put back to the time before. */
@@ -216,7 +220,7 @@ final class Plan {
 
     private Mix drawWorkloads(Random random) {
         List<Workload> all = List.of(Workload.values());
-        workloads.addAll(Settings.some(random, all, pick(random, 1, 1, 1, 2, 2, 3, 5, all.size())));
+        workloads.addAll(Draws.some(random, all, pick(random, 1, 1, 1, 2, 2, 3, 5, all.size())));
         if (random.nextInt(3) == 0) {
             workloads.add(pick(random, Workload.HISTORY, Workload.OWN_KEYS));
         }
@@ -230,7 +234,7 @@ final class Plan {
                 || (plansFlushes && kind == Workload.WHOLE_TRANSACTIONS)
                 || (mayFill && !kind.bearsFullMemory()));
         if (!hasHistory) { // the model of the history knows only the default rules
-            Settings.drawForClients(random, cluster);
+            Draws.drawForClients(random, cluster);
         }
         int itemBytes = (int) cluster.itemMaxBytes;
         return new Mix(
@@ -255,7 +259,7 @@ final class Plan {
 
     @Override
     public String toString() {
-        return Settings.describe(cluster) + ", " + cluster.spares + " spare machines, "
+        return Draws.describe(cluster) + ", " + cluster.spares + " spare machines, "
                 + (heapBytes > 0
                         ? "heaps of " + heapBytes / MIB + " MiB"
                         : "memory of " + cluster.memoryBytes + " bytes")

@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.check.FlippedBit;
@@ -91,7 +91,7 @@ public final class Simulation {
         if (!plan.faults.has(Fault.Trait.FAST_CLOCK)) {
             checks.add(new Stamps(this::nowMillis, plan.faults.has(Fault.Trait.LATE)));
         }
-        if (plan.mix.flushes() > 0 && plan.cluster.trashMillis == Settings.DAY_MILLIS) {
+        if (plan.mix.flushes() > 0 && plan.cluster.trashMillis == Draws.DAY_MILLIS) {
             checks.add(flushUndo);
         }
         cluster = new SimCluster(seed, plan.cluster, recorder, checks.toArray(NodeObserver[]::new));
@@ -181,8 +181,9 @@ public final class Simulation {
 
     private void begin() {
         setClocksApart();
-        plan.cache.spoilFile(cluster);
+        plan.cache.spoilFile(cluster, false);
         cluster.start().awaitLeaders().awaitVoters();
+        plan.cache.spoilFile(cluster, true);
         cluster.runMillis(CONNECTED_MILLIS + plan.cluster.lookUpsMillis());
         zones = new ZoneWatch(cluster);
         zones.watch();
@@ -291,8 +292,8 @@ public final class Simulation {
     /** Some nodes may not be connected again yet. Then votes may be lost, so the transfer gets a few tries. */
     private void requireTransfer() {
         int partition = random.nextInt(cluster.config().partitions());
-        int heir = Settings.some(random, cluster.ring().ring().replicas(partition), 1)
-                .get(0);
+        int heir =
+                Draws.some(random, cluster.ring().ring().replicas(partition), 1).get(0);
         if (plan.cluster.reluctant.contains(heir)) {
             return;
         }
@@ -309,7 +310,7 @@ public final class Simulation {
         scene.disturb("power loss of all nodes");
         cluster.nodes().forEach(cluster::crash);
         setClocksApart();
-        for (int node : Settings.some(random, cluster.nodes(), cluster.nodes().size())) {
+        for (int node : Draws.some(random, cluster.nodes(), cluster.nodes().size())) {
             start(node);
             cluster.runMillis(plan.clocksApart ? pick(random, 0, 100, 1_500, 4_000) : 0);
             scene.disturb("start of a node");

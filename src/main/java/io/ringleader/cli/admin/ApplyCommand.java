@@ -1,35 +1,42 @@
 package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.RingClient;
+import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.config.SettingsOrder;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code ringleader apply}: puts the ring of a configuration file into force. The ring determines which nodes have the
- * replicas of each partition.
- */
+/** {@code ringleader apply}: puts the ring and the settings of the cluster from a configuration file into force. */
 @Command(
         name = "apply",
         description = {
             "Puts the ring of FILE into force: its nodes with their addresses and zones, and the number of replicas.",
+            "Also puts the settings of the whole cluster into force, such as cluster.reads and cache.prefixes.",
             "The cluster serves clients while replicas move. Start new nodes first. To cancel a change, apply the previous ring",
             "with a higher version."
         },
         mixinStandardHelpOptions = true)
 public final class ApplyCommand extends Subcommand {
-    @Parameters(paramLabel = "FILE", description = "The new configuration file, with a higher version under [ring].")
+    private static final long LOOK_MILLIS = 100;
+    private static final int LOOKS_MAX = 100;
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The new configuration file. Another ring needs a higher version under [ring].")
     private Path file;
 
     @Option(
             names = "--wait",
-            description = "Show the progress until all replicas are in place. Ctrl-C ends the display, not the change.")
+            description =
+                    "Show the progress until all replicas are in place and new leases are in use. Ctrl-C ends the display, not the change.")
     private boolean wait;
 
     @Option(
@@ -53,10 +60,38 @@ public final class ApplyCommand extends Subcommand {
                         "Ring %d is in force. The nodes keep it in their data directories. Put this file on all nodes of the new ring;"
                                 + " nodes that leave keep their old file until they may be stopped.%n",
                         change.after().version());
+        applySettings(client, config, change);
         if (wait) {
             await(client, change);
+            while (new SettingsChange(client.reports(change.after())).isInTransition()) {
+                Thread.sleep(LOOK_MILLIS);
+            }
         }
         return ExitCode.OK;
+    }
+
+    /** Returns when the nodes that are up follow the settings, so that the operator can rely on them. */
+    private void applySettings(RingClient client, ClusterConfig config, RingChange change) throws InterruptedException {
+        SettingsChange settings = new SettingsChange(change.reports());
+        settings.describe(config.settings()).forEach(out()::println);
+        out().flush();
+        Optional<SettingsOrder> order = settings.orderFor(config.settings());
+        if (order.isEmpty()) {
+            return;
+        }
+        client.apply(order.get());
+        for (int looks = 1;
+                !new SettingsChange(client.reports(change.after())).hasArrived(config.settings());
+                looks++) {
+            if (looks == LOOKS_MAX) {
+                throw new CommandFailedException(
+                        "the settings are committed, but have not reached all nodes that are up."
+                                + " Use \"ringleader status\" to find the nodes that are cut off.");
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        out().println("The settings are in force. A node that is down gets them when it returns.");
+        out().flush();
     }
 
     /** Shows the progress until every replica is on a node that the ring names. */

@@ -8,6 +8,7 @@ import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.Listening;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.Setting;
 import io.ringleader.ring.Ring;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,11 @@ public final class CheckCommand extends Subcommand {
             err().println("warning: " + warning);
         }
         print(config);
+        for (Setting<?> setting : config.settings().written()) {
+            if (setting.scope() == Setting.Scope.CLUSTER) {
+                out().println("For the whole cluster: " + setting + " = " + Setting.toToml(config.get(setting)));
+            }
+        }
         return ExitCode.OK;
     }
 

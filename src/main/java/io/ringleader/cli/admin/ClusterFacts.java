@@ -10,6 +10,7 @@ import java.util.List;
  * @param ring the version of the ring in force; 0 if unknown
  * @param moving the partitions whose replicas are not yet on the nodes that the ring names
  * @param fileDiffers whether the configuration file describes another ring, and its version is not lower
+ * @param settings a sentence for each setting that needs the operator's attention
  */
 public record ClusterFacts(
         boolean well,
@@ -17,7 +18,8 @@ public record ClusterFacts(
         List<Partition> partitions,
         long ring,
         List<Integer> moving,
-        boolean fileDiffers) {
+        boolean fileDiffers,
+        List<String> settings) {
     /**
      * @param id id of the node; 0 if unknown
      * @param state {@code up}, or what is wrong with the node

@@ -199,7 +199,14 @@ public final class ClusterReport {
      * @param only the only partition to show; empty for all partitions
      */
     public ClusterFacts facts(Optional<Integer> only) {
-        return new ClusterFacts(isWell(), nodeFacts(), shown(only), ring, moving, !adviceForFile.isEmpty());
+        return new ClusterFacts(
+                isWell(),
+                nodeFacts(),
+                shown(only),
+                ring,
+                moving,
+                !adviceForFile.isEmpty(),
+                new SettingsChange(nodes).advice());
     }
 
     private List<ClusterFacts.Node> nodeFacts() {
@@ -280,6 +287,7 @@ public final class ClusterReport {
         if (!adviceForFile.isEmpty()) {
             out.println(adviceForFile);
         }
+        new SettingsChange(nodes).advice().forEach(out::println);
         if (!adviceForLostData.isEmpty()) {
             out.println(adviceForLostData);
         }

@@ -14,12 +14,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "plan",
         description = {
-            "Shows what would move if the ring of FILE were in force, and what each node would hold.",
+            "Shows what would move if the ring of FILE were in force, what each node would hold, and which settings would change.",
             "Changes nothing. Exit code: 0 if apply would accept the file, otherwise 1."
         },
         mixinStandardHelpOptions = true)
 public final class PlanCommand extends Subcommand {
-    @Parameters(paramLabel = "FILE", description = "The new configuration file, with a higher version under [ring].")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The new configuration file. Another ring needs a higher version under [ring].")
     private Path file;
 
     @Override
@@ -28,6 +30,8 @@ public final class PlanCommand extends Subcommand {
         config.warnings().forEach(warning -> err().println("warning: " + warning));
         RingChange change = RingChange.of(config.ringRecord(), new RingClient(config));
         change.print(out());
+        new SettingsChange(change.reports()).describe(config.settings()).forEach(out()::println);
+        out().flush();
         change.problems().forEach(err()::println);
         return change.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

@@ -1,12 +1,16 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RingClient;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
+import io.ringleader.config.Settings;
 import java.nio.file.Path;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
@@ -18,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ring",
         description = {
-            "Prints the ring that is in force, as a configuration file. All settings that do not belong to the ring are"
+            "Prints the ring and the settings of the cluster that are in force, as a configuration file. All other settings are"
                     + " missing, such as secrets, limits, and each node's data and http. Copy them from your own file.",
             "Asks any node of FILE that is up."
         },
@@ -30,7 +34,12 @@ public final class RingCommand extends Subcommand {
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         ClusterConfig config = ConfigFile.load(file);
-        out().print(new RingClient(config).inForce().toToml(config.name(), Optional.empty()));
+        RingClient client = new RingClient(config);
+        RingRecord ring = client.inForce();
+        Settings settings = NodeReport.settingsOf(client.reports())
+                .map(ClusterSettings::values)
+                .orElse(Settings.NONE);
+        out().print(ring.toToml(settings.with(Schema.NAME, config.name())));
         out().flush();
         return ExitCode.OK;
     }

@@ -1,5 +1,7 @@
 package io.ringleader.cli.client;
 
+import io.ringleader.config.ClusterSettings;
+import io.ringleader.config.FileSettings;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
@@ -20,6 +22,8 @@ import java.util.Optional;
  * @param raft the node's reply to {@code stats raft}
  * @param general the node's reply to {@code stats}
  * @param ring the ring that the node uses; empty if the node did not answer or has not joined a cluster yet
+ * @param shared the settings of the cluster, as far as the node knows them; also empty during an upgrade from an earlier release
+ * @param file what the node's file says about them; empty if this is unknown
  */
 public record NodeReport(
         int id,
@@ -28,26 +32,55 @@ public record NodeReport(
         Map<String, String> settings,
         Map<String, String> raft,
         Map<String, String> general,
-        Optional<RingRecord> ring) {
+        Optional<RingRecord> ring,
+        Optional<ClusterSettings> shared,
+        Optional<FileSettings> file) {
     private static final long MIB = 1 << 20;
+
+    /** Creates the report of a node without settings of the cluster. */
+    public NodeReport(
+            int id,
+            String address,
+            Optional<String> problem,
+            Map<String, String> settings,
+            Map<String, String> raft,
+            Map<String, String> general,
+            Optional<RingRecord> ring) {
+        this(id, address, problem, settings, raft, general, ring, Optional.empty(), Optional.empty());
+    }
 
     /** @param login see {@link NodeConnection} */
     static NodeReport ask(NodeTarget target, Optional<String> login, int timeoutMillis) {
         try (NodeConnection node = new NodeConnection(target, login, timeoutMillis)) {
             Map<String, String> settings = node.stats("stats settings");
             int id = Integer.parseInt(settings.getOrDefault("node_id", "0"));
+            Map<String, String> raft = node.stats("stats raft");
+            Map<String, String> general = node.stats("stats");
+            Map<String, String> ring = node.stats("stats ring");
             return new NodeReport(
                     id,
                     target.name(),
                     Optional.empty(),
                     settings,
-                    node.stats("stats raft"),
-                    node.stats("stats"),
-                    Optional.ofNullable(node.stats("stats ring").get("record"))
-                            .map(record -> RingRecord.decode(Base64.getDecoder().decode(record))));
+                    raft,
+                    general,
+                    bytes(ring, "record").map(RingRecord::decode),
+                    bytes(ring, "settings").map(ClusterSettings::decode),
+                    bytes(ring, "file").map(FileSettings::decode));
         } catch (IOException | IllegalArgumentException e) {
             return silent(target.id(), target.name(), Reason.of(e));
         }
+    }
+
+    private static Optional<byte[]> bytes(Map<String, String> stats, String name) {
+        return Optional.ofNullable(stats.get(name)).map(Base64.getDecoder()::decode);
+    }
+
+    /** Returns the newest settings that any of the nodes knows. */
+    public static Optional<ClusterSettings> settingsOf(List<NodeReport> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.shared().stream())
+                .max(Comparator.comparingLong(ClusterSettings::version));
     }
 
     public static NodeReport silent(int id, String address, String problem) {

@@ -52,9 +52,7 @@ public record NodeTarget(int id, String name, InetSocketAddress address, Outside
      * need not log in.
      */
     public static Optional<String> login(ClusterConfig config) {
-        return config.clientAccess().passwords().entrySet().stream()
-                .findFirst()
-                .map(user -> user.getKey() + " " + user.getValue());
+        return config.passwords().entrySet().stream().findFirst().map(user -> user.getKey() + " " + user.getValue());
     }
 
     /**

@@ -4,6 +4,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.SettingsOrder;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reads and changes the ring of a cluster (see {@link RingRecord}), through any node that is up. */
+/** Reads and changes the ring and the settings of a cluster, through any node that is up. */
 public final class RingClient {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int REPORT_MILLIS = 2_000;
@@ -46,7 +47,14 @@ public final class RingClient {
 
     /** Puts the ring into force. The replicas move after this method has returned. */
     public void apply(RingRecord ring) {
-        byte[] order = RingOrder.of(ring, config.name(), config.peerSecret());
+        send(RingOrder.of(ring, config.name(), config.peerSecret()), "the ring", " Nothing has changed.");
+    }
+
+    public void apply(SettingsOrder order) {
+        send(order.encode(config.name(), config.peerSecret()), "the change of the settings", "");
+    }
+
+    private void send(byte[] order, String subject, String afterRefusal) {
         List<NodeTarget> targets = NodeTarget.of(config.ringRecord(), outside);
         List<String> refusals = new ArrayList<>();
         List<String> problems = new ArrayList<>();
@@ -66,11 +74,11 @@ public final class RingClient {
             }
         }
         if (refusals.size() == targets.size()) {
-            throw new CommandFailedException("the ring is not in force: "
-                    + refusals.stream().distinct().collect(Collectors.joining("; ")) + ". Nothing has changed.");
+            throw new CommandFailedException(subject + " is not in force: "
+                    + refusals.stream().distinct().collect(Collectors.joining("; ")) + "." + afterRefusal);
         }
-        throw new CommandFailedException("no node could put the ring into force: " + String.join("; ", problems)
-                + ". Repeat the command. This is safe even if the ring is in force by now.");
+        throw new CommandFailedException("no node could put " + subject + " into force: " + String.join("; ", problems)
+                + ". Repeat the command. This is safe even if " + subject + " is in force by now.");
     }
 
     /** Returns all nodes of these rings and of the configuration file. */

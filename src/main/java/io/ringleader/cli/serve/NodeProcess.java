@@ -240,7 +240,9 @@ public final class NodeProcess implements AutoCloseable {
 
     /** With read leases, a get needs neither a message nor a disk, so it should wait only for very short syncs. */
     private DiskLoop diskLoop(SelectorLoop host, ClusterConfig config) {
-        long slowNanos = config.reads().mode() == ReadPolicy.Mode.LOCAL ? SLOW_SYNC_NANOS / 2 : SLOW_SYNC_NANOS;
+        long slowNanos = ReadPolicy.of(config.settings()).mode() == ReadPolicy.Mode.LOCAL
+                ? SLOW_SYNC_NANOS / 2
+                : SLOW_SYNC_NANOS;
         diskLoop = new DiskLoop("log", host, slowNanos, onFailure);
         return diskLoop;
     }

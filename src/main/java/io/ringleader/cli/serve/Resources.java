@@ -5,8 +5,11 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.Schema;
+import io.ringleader.config.Setting;
+import io.ringleader.config.Settings;
 import java.io.IOException;
-import java.util.function.ToLongFunction;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +39,10 @@ final class Resources {
     static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors) throws IOException {
         Limits limits = toDescriptors(written.limits(), descriptors);
         HeapLimits heap = HeapLimits.of(written.withLimits(limits), self.id());
-        return written.withLimits(toHeap(heap, Runtime.getRuntime().maxMemory(), Machine.real()));
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        Limits inForce = toHeap(heap, heapBytes, Machine.real());
+        lowered(written.settings(), inForce, heapBytes).forEach(log::warn);
+        return written.withLimits(inForce);
     }
 
     /** Says which heap a node needs for its data. */
@@ -65,7 +71,7 @@ final class Resources {
                     descriptors.max(),
                     descriptors.needed(limits.maxConnections()));
         }
-        return limits.withMaxConnections(clientsMax);
+        return limits.with(Schema.MAX_CONNECTIONS, clientsMax);
     }
 
     /** Lowers the limits for memory to what the heap allows. */
@@ -100,9 +106,6 @@ final class Resources {
                     heapBytes >> 20,
                     machine.adviceFor(heap.heapMiBFor(0)));
         }
-        warnIfLowered("client_buffers_max_bytes", Limits::clientBuffersMaxBytes, limits, inForce);
-        warnIfLowered("uncommitted_max_bytes", Limits::uncommittedMaxBytes, limits, inForce);
-        warnIfLowered("snapshot_log_bytes", Limits::snapshotLogBytes, limits, inForce);
         if (inForce.memoryBytes() < limits.memoryBytes()) {
             log.warn(
                     "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
@@ -120,16 +123,16 @@ final class Resources {
         return inForce;
     }
 
-    /** Says nothing about a default, because most heaps lower it. */
-    private static void warnIfLowered(String name, ToLongFunction<Limits> setting, Limits written, Limits inForce) {
-        long bytes = setting.applyAsLong(written);
-        if (setting.applyAsLong(inForce) < bytes
-                && bytes != setting.applyAsLong(Limits.usual(0, written.itemMaxBytes(), 0))) {
-            log.warn(
-                    "limits.{} is {} on this node instead of {}, because the heap has no room for more.",
-                    name,
-                    setting.applyAsLong(inForce),
-                    bytes);
-        }
+    /** Returns a warning for each other limit of the file that the node has lowered. Most heaps lower the defaults. */
+    static List<String> lowered(Settings file, Limits inForce, long heapBytes) {
+        List<Setting<?>> explained = List.of(Schema.MEMORY, Schema.ITEM_MAX, Schema.MAX_CONNECTIONS);
+        return file.written().stream()
+                .filter(setting -> !explained.contains(setting)
+                        && file.get(setting) instanceof Long written
+                        && setting.table().equals("limits")
+                        && (Long) inForce.settings().get(setting) < written)
+                .map(setting -> setting + " is " + inForce.settings().get(setting) + " on this node instead of "
+                        + file.get(setting) + ", because a heap of " + (heapBytes >> 20) + " MiB has no room for more.")
+                .toList();
     }
 }

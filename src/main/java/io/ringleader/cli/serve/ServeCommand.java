@@ -4,13 +4,13 @@ import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.Version;
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.Schema;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
 import io.ringleader.node.cluster.Cluster;
@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -130,11 +131,11 @@ public final class ServeCommand extends Subcommand {
 
     private int serve(ClusterConfig config, NodeConfig self, List<String> warnings) throws InterruptedException {
         LogOutput.install();
-        handleSignals(config.clientAccess());
+        handleSignals(config.settings().find(Schema.AUTH_FILE).map(Path::of));
         log().info("Node {} of cluster {} starts: {}", self.id(), config.name(), Version.text());
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
         warnings.forEach(warning -> log().warn("{}", warning));
-        if (config.cache().prefixes().isEmpty()) {
+        if (config.get(Schema.CACHE_PREFIXES).isEmpty()) {
             log().info(
                             "This node evicts nothing: if its memory is full, it refuses writes. {}",
                             file == null
@@ -224,29 +225,25 @@ public final class ServeCommand extends Subcommand {
      * Ends the process on the same signals as memcached. These signals would end the process even without a handler,
      * but then the log could not say which signal it was. On SIGHUP, reads the users again.
      */
-    private void handleSignals(ClientAccess access) {
+    private void handleSignals(Optional<Path> authFile) {
         Map.of("INT", 2, "USR1", 10, "TERM", 15)
                 .forEach((name, number) -> Signals.on(name, () -> {
                     endedBy.compareAndSet(null, "SIG" + name);
                     System.exit(EXIT_BY_SIGNAL + number);
                 }));
-        Signals.on("HUP", () -> node.thenAccept(running -> readUsers(running, access)));
+        Signals.on("HUP", () -> node.thenAccept(running -> readUsers(running, authFile)));
     }
 
     /** Reads the {@code auth_file} again. If the file has a mistake, the node keeps the users that it had before. */
-    private static void readUsers(NodeProcess running, ClientAccess access) {
-        if (access.authFile().isEmpty()) {
+    private static void readUsers(NodeProcess running, Optional<Path> authFile) {
+        if (authFile.isEmpty()) {
             log().info("Received SIGHUP. It makes a node read its auth_file again, and this node has none.");
             return;
         }
         try {
-            Map<String, String> passwords =
-                    ConfigFile.loadUsers(access.authFile().get(), warning -> log().warn("{}", warning));
+            Map<String, String> passwords = ConfigFile.loadUsers(authFile.get(), warning -> log().warn("{}", warning));
             running.setUsers(passwords);
-            log().info(
-                            "Received SIGHUP. The {} users of {} may log in now.",
-                            passwords.size(),
-                            access.authFile().get());
+            log().info("Received SIGHUP. The {} users of {} may log in now.", passwords.size(), authFile.get());
         } catch (ConfigException e) {
             log().error("Received SIGHUP, but the users stay as they were. {}", e.getMessage());
         }

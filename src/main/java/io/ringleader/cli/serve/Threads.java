@@ -1,6 +1,7 @@
 package io.ringleader.cli.serve;
 
 import io.ringleader.config.Limits;
+import io.ringleader.config.Schema;
 
 /**
  * How many threads a node runs. Unless the configuration says otherwise, this depends on the number of processors,
@@ -18,9 +19,11 @@ record Threads(int loops, int socketLoops) {
     /** Sockets are more than half of the work for a command, so they get half of the processors. */
     static Threads of(Limits limits, int processors) {
         boolean isLarge = processors >= PROCESSORS_FOR_ALL_LOOPS;
-        int loops = limits.loopThreads() > 0 ? limits.loopThreads() : isLarge ? 3 : 1;
+        int loopThreads = limits.settings().get(Schema.LOOP_THREADS).intValue();
+        int socketThreads = limits.settings().get(Schema.SOCKET_THREADS).intValue();
+        int loops = loopThreads > 0 ? loopThreads : isLarge ? 3 : 1;
         int chosen = isLarge && loops > 1 ? Math.min(processors / 2, CHOSEN_SOCKET_LOOPS_MAX) : 1;
-        int sockets = limits.socketThreads() > 0 ? limits.socketThreads() : chosen;
+        int sockets = socketThreads > 0 ? socketThreads : chosen;
         return new Threads(loops, sockets == 1 ? 0 : sockets);
     }
 }

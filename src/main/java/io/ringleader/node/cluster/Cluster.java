@@ -1,5 +1,7 @@
 package io.ringleader.node.cluster;
 
+import io.ringleader.config.ClusterRecord;
+import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.RingRecord;
 import io.ringleader.raft.Configuration;
 import io.ringleader.store.ByteWriter;
@@ -12,22 +14,31 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The identity of a cluster and its ring. All nodes of the cluster keep this on disk. Immutable.
+ * The identity of a cluster, its ring and its settings. All nodes of the cluster keep this on disk. Immutable.
  *
  * @param id random, never 0. Two clusters that were founded separately have different ids, even if they have the same
  *     name
  * @param founders the nodes that founded the cluster. The value for a node is the server id that all its first replicas
  *     have
- * @param ring the ring in force, as far as the node knows
+ * @param record the ring and the settings in force, as far as the node knows
  */
-public record Cluster(long id, SortedMap<Integer, Long> founders, RingRecord ring) {
+public record Cluster(long id, SortedMap<Integer, Long> founders, ClusterRecord record) {
     private static final int FOUNDER_BYTES = Integer.BYTES + Long.BYTES;
 
     public Cluster {
         founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
     }
 
-    Cluster with(RingRecord next) {
+    /** Creates a cluster without settings. */
+    public Cluster(long id, SortedMap<Integer, Long> founders, RingRecord ring) {
+        this(id, founders, new ClusterRecord(ring, ClusterSettings.NONE));
+    }
+
+    public RingRecord ring() {
+        return record.ring();
+    }
+
+    Cluster with(ClusterRecord next) {
         return new Cluster(id, founders, next);
     }
 
@@ -44,7 +55,7 @@ public record Cluster(long id, SortedMap<Integer, Long> founders, RingRecord rin
             out.putInt(node);
             out.putLong(server);
         });
-        byte[] shape = ring.encode();
+        byte[] shape = record.encode();
         out.putBytes(shape, 0, shape.length);
         return out.toByteArray();
     }
@@ -65,7 +76,7 @@ public record Cluster(long id, SortedMap<Integer, Long> founders, RingRecord rin
             }
             byte[] shape = new byte[in.remaining()];
             in.get(shape);
-            return new Cluster(id, new TreeMap<>(founders), RingRecord.decode(shape));
+            return new Cluster(id, new TreeMap<>(founders), ClusterRecord.decode(shape));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("The description of a cluster ends too early.", e);
         }

@@ -1,6 +1,8 @@
 package io.ringleader.node.cluster;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterRecord;
+import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -26,14 +28,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets this node found or join its cluster, as {@link ClusterBootstrap} decides. Later, this class adopts each new
- * ring: of all rings that it receives, the ring with the highest version comes into force. This class also writes the
- * cluster, its ring and its version to disk. Only the raft loop uses this class, except where a method says otherwise.
+ * {@link ClusterRecord}: of all records that it receives, the record with the highest revision comes into force. This
+ * class also writes the cluster, its record and its version to disk. Only the raft loop uses this class, except where a
+ * method says otherwise.
  */
 public final class ClusterEntry {
     private static final Logger log = LoggerFactory.getLogger(ClusterEntry.class);
@@ -62,8 +66,8 @@ public final class ClusterEntry {
     private final ClusterVersion version = new ClusterVersion();
     /** The cluster of this node; null until it is on disk. Any thread may look at its ring. */
     private volatile Cluster cluster;
-    /** The ring record with the highest version that this node has received. It may not be on disk yet. */
-    private RingRecord newest;
+    /** The record with the highest revision that this node has received. It may not be on disk yet. */
+    private volatile ClusterRecord newest;
 
     /**
      * The first replicas of this node; null until {@link #keep} has appended them to the log. If the disk is full,
@@ -91,6 +95,8 @@ public final class ClusterEntry {
     private LoopRef<WriteAheadLog> wal;
     private Others others;
     private Consumer<RingRecord> whenRingChanged;
+    private Supplier<ClusterSettings> foundingSettings = () -> ClusterSettings.NONE;
+    private Runnable whenRecordChanged = () -> {};
     private Consumer<Map<Integer, PersistentState>> whenEntered;
 
     private final Set<Integer> strangers = new HashSet<>();
@@ -138,7 +144,7 @@ public final class ClusterEntry {
         bootstrap = new ClusterBootstrap(
                 config.ringRecord(), found.foundingServer(), !new DamagedFiles(disk).haveCluster());
         cluster = found.founded() ? Cluster.decode(found.ring()) : null;
-        newest = ring();
+        newest = kept().orElseGet(() -> new ClusterRecord(config.ringRecord(), ClusterSettings.NONE));
         if (cluster != null) {
             compareWithFile();
         }
@@ -165,6 +171,25 @@ public final class ClusterEntry {
     }
 
     /**
+     * @param ofNewCluster returns the settings with which this node would found a cluster now
+     * @param recordChanged runs when a new record has arrived, and again when it is on disk
+     */
+    public void connectSettings(Supplier<ClusterSettings> ofNewCluster, Runnable recordChanged) {
+        foundingSettings = ofNewCluster;
+        whenRecordChanged = recordChanged;
+    }
+
+    /** Returns the record on disk; empty before the node belongs to a cluster. Any thread may call this. */
+    public Optional<ClusterRecord> kept() {
+        return Optional.ofNullable(cluster).map(Cluster::record);
+    }
+
+    /** Returns the settings that this node follows. They count before they are on disk. Any thread may call this. */
+    public ClusterSettings settings() {
+        return newest.settings().orOfFile(config.settings());
+    }
+
+    /**
      * Returns the ring in force, as far as this node knows; empty before the node belongs to a cluster. Any thread may
      * call this.
      */
@@ -182,28 +207,29 @@ public final class ClusterEntry {
 
     /** Returns the newest ring that this node has received; empty until another node has sent its ring. */
     public Optional<RingRecord> confirmedRing() {
-        return isRingHeard ? Optional.of(newest) : Optional.empty();
+        return isRingHeard ? Optional.of(newest.ring()) : Optional.empty();
     }
 
     private void compareWithFile() {
+        RingRecord ring = ring();
         RingRecord file = config.ringRecord();
-        if (file.nodes().size() == 1 && file.nodeIds().equals(newest.nodeIds())) {
+        if (file.nodes().size() == 1 && file.nodeIds().equals(ring.nodeIds())) {
             return; // no other node needs the addresses of a single node, so they may change
         }
-        if (file.version() > newest.version()) {
+        if (file.version() > ring.version()) {
             log.info(
                     "Ring {} is in force. The configuration file describes ring {}. To change to it, use"
                             + " \"ringleader apply\"",
-                    newest.version(),
+                    ring.version(),
                     file.version());
-        } else if (!newest.adviceFor(file).isEmpty()) {
-            log.warn("{}", newest.adviceFor(file));
-        } else if (!file.equals(newest)) {
+        } else if (!ring.adviceFor(file).isEmpty()) {
+            log.warn("{}", ring.adviceFor(file));
+        } else if (!file.equals(ring)) {
             log.warn(
                     "Ring {} is in force, but the configuration file describes an older ring, with"
                             + " version {}. This node uses the ring in force. Copy it into the file: \"ringleader"
                             + " ring\" prints it",
-                    newest.version(),
+                    ring.version(),
                     file.version());
         }
     }
@@ -283,7 +309,10 @@ public final class ClusterEntry {
             return;
         }
         others.announce(bootstrap.greeting());
-        bootstrap.found(random).ifPresent(this::enter);
+        bootstrap
+                .found(random)
+                .map(founded -> founded.with(founded.record().with(foundingSettings.get())))
+                .ifPresent(this::enter);
         elapsedNanos += GREETING_NANOS;
         if (elapsedNanos >= nextReportNanos) {
             nextReportNanos += REPORT_NANOS;
@@ -325,19 +354,27 @@ public final class ClusterEntry {
                 "This node belongs to the cluster {} now, with {} new replicas",
                 Long.toHexString(kept.id()),
                 replicas.size());
-        newest = kept.ring();
+        newest = kept.record();
+        whenRecordChanged.run();
         whenRingChanged.accept(kept.ring());
         whenEntered.accept(replicas);
         others.announce(kept); // a node that knows a newer ring answers with it
         writeChanges();
     }
 
-    /** Called when a new ring was committed, or when another node has sent its ring. */
-    public void onRing(RingRecord ring) {
+    /** Called when a new record was committed, or when another node has sent its record. */
+    public void onRecord(ClusterRecord record) {
         if (cluster == null) {
-            return; // when this node joins its cluster, it receives the newest ring
+            return; // when this node joins its cluster, it receives the newest record
         }
-        newest = ring.version() > newest.version() ? ring : newest;
+        if (record.revision() > newest.revision()) {
+            adopt(record);
+        }
+    }
+
+    private void adopt(ClusterRecord record) {
+        newest = record;
+        whenRecordChanged.run();
         writeChanges();
     }
 
@@ -422,7 +459,7 @@ public final class ClusterEntry {
         if (cluster == null || isWriting) {
             return;
         }
-        if (!isChanged && newest.equals(cluster.ring())) {
+        if (!isChanged && newest.equals(cluster.record())) {
             List<Runnable> due = List.copyOf(awaitingFile);
             awaitingFile.clear();
             due.forEach(Runnable::run);
@@ -441,13 +478,17 @@ public final class ClusterEntry {
     private void onWritten(Cluster written, ClusterFile file) {
         keptServer = file.foundingServer();
         isWriting = false;
-        if (!written.ring().equals(cluster.ring())) {
-            cluster = written;
+        ClusterRecord before = cluster.record();
+        cluster = written;
+        if (!written.ring().equals(before.ring())) {
             log.info("Ring {} is in force", written.ring().version());
             whenRingChanged.accept(written.ring());
+        }
+        if (!written.record().equals(before)) {
             if (isRingTrusted()) {
                 others.announce(written);
             }
+            whenRecordChanged.run();
         }
         writeChanges();
     }
@@ -455,7 +496,7 @@ public final class ClusterEntry {
     /** Returns whether other nodes may learn the ring in force. A doubted ring stays in force until it is replaced. */
     private boolean isRingTrusted() {
         return !isRingDoubted
-                && (cluster.ring().equals(newest) || cluster.ring().version() < newest.version());
+                && (cluster.record().equals(newest) || cluster.record().revision() < newest.revision());
     }
 
     private void sendCluster(int node) {
@@ -494,28 +535,27 @@ public final class ClusterEntry {
                     config.node(self).orElseThrow().peer(),
                     Long.toHexString(cluster.id()));
         } else if (cluster != null) {
-            onRingOf(node, theirs.ring());
+            onRecordOf(node, theirs.record());
         }
     }
 
-    private void onRingOf(int node, RingRecord theirs) {
+    private void onRecordOf(int node, ClusterRecord theirs) {
         isRingHeard = true;
         if (isRingDoubted) {
             isRingDoubted = false;
-            newest = theirs;
-            if (theirs.equals(cluster.ring())) {
+            if (theirs.equals(cluster.record())) {
                 others.announce(cluster); // another node may doubt its ring, too
             }
-            writeChanges();
-        } else if (theirs.version() < cluster.ring().version()) {
+            adopt(theirs);
+        } else if (theirs.revision() < cluster.record().revision()) {
             sendCluster(node);
         } else {
-            onRing(theirs);
+            onRecord(theirs);
         }
     }
 
-    /** Called when this node has connected to another node. Sends that node the description of this node's cluster. */
-    public void onPeerUp(int node) {
+    /** Sends the node the description of this node's cluster. Called for each new connection, and if the node lags. */
+    public void describeTo(int node) {
         if (cluster != null) {
             sendCluster(node);
         }

@@ -19,7 +19,8 @@ import org.slf4j.event.Level;
 
 /**
  * Finds the prefixes that the configuration files of all nodes have in common. Only items with these prefixes are
- * evicted, so one wrong file cannot delete durable items.
+ * evicted, so one wrong file cannot delete durable items. This is needed only until the cluster has settings, see
+ * {@link SettingsAgreement}.
  *
  * <p>Eviction must continue while a node is down. So this class keeps the prefixes of the newest known process of each
  * node. They are written to the disk, and nodes pass them on to each other. Only the raft loop uses this class.

@@ -4,6 +4,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
+import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.AddressBook;
 import io.ringleader.net.LogMark;
@@ -12,15 +13,16 @@ import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.replica.Evictions;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.replica.RaftTimes;
+import io.ringleader.node.routing.Router;
 import io.ringleader.ring.Layout;
 import io.ringleader.storage.CheckedText;
 import io.ringleader.storage.DiskWork;
 import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CachePrefixes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Knows to which nodes this node must connect, and the address of the newest process of each node. This class writes
  * the addresses to the file {@code nodes}, and sends them to the other nodes. The file also says how much memory each
- * node has, how far its log has reached ({@link RevertGuard}), and what it may evict ({@link CacheAgreement}).
+ * node has, how far its log has reached ({@link RevertGuard}), and what its configuration has said ({@link SettingsAgreement}).
  *
  * <p>A node must connect to the members of the ring, and to every node that has a server in one of its groups. It must
  * also connect to the members in its configuration file, unless the file is older than the ring. Suppose the ring has
@@ -76,7 +79,7 @@ public final class PeerDirectory {
     private Outbox outbox;
     private VersionAgreement versions;
     SizeRelay sizes;
-    private final CacheAgreement caches;
+    private final SettingsAgreement settings;
     private Evictions evictions;
     /** Null until {@link #start}. */
     private RaftHost replicas;
@@ -116,10 +119,7 @@ public final class PeerDirectory {
                 .results()
                 .forEach(line -> memory.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
         readAddresses(file);
-        caches = new CacheAgreement(
-                self,
-                new CachePrefixes(config.cache().prefixes(), config.cache().kept()),
-                file);
+        settings = new SettingsAgreement(config, self, entry, file);
         // Each process of a node needs a higher incarnation than all earlier processes of the node. Usually the data
         // directory provides one. But if the disk was replaced once, this number may be too low. Then the node has
         // learned a higher incarnation from the other nodes, and has written it only into the file "nodes". So take an
@@ -184,6 +184,10 @@ public final class PeerDirectory {
         return config.node(self).orElseThrow();
     }
 
+    public SettingsAgreement settings() {
+        return settings;
+    }
+
     /** The incarnation of this process. */
     public long incarnation() {
         return book.incarnation(self);
@@ -211,7 +215,7 @@ public final class PeerDirectory {
                         self,
                         config.name(),
                         node().peer().toDial(),
-                        config.agreement(),
+                        () -> config.agreement(entry.settings().version() > 0),
                         config.peerSecrets(),
                         entry::clusterId,
                         () -> entry.recovery().inForce(),
@@ -225,13 +229,19 @@ public final class PeerDirectory {
     /**
      * Begins to call {@link #look} once a second. This method is called only once, before the connections are started.
      */
-    public void start(Outbox toOthers, RaftHost ofThisNode, Evictions ofLeaders) {
+    public void start(
+            Outbox toOthers,
+            RaftHost ofThisNode,
+            Evictions ofLeaders,
+            LoopRef<Router> router,
+            Consumer<SettingsInForce> settingsChanged) {
         evictions = ofLeaders;
         outbox = toOthers;
         replicas = ofThisNode;
         versions = new VersionAgreement(self, entry, peers, outbox, replicas);
         sizes = new SizeRelay(peers, outbox, replicas);
         memory.forEach(replicas.shares::remember);
+        settings.start(new SettingsAgreement.Links(peers, outbox, router, replicas::isInPlace, settingsChanged));
         tick();
     }
 
@@ -250,19 +260,7 @@ public final class PeerDirectory {
         lackCopysets = needed.stream()
                 .filter(node -> peers.version(node) < VersionAgreement.RULES_SINCE)
                 .toList();
-        lookAtCaches();
-    }
-
-    private void lookAtCaches() {
-        if (entry.isEntered()) {
-            List<Integer> members =
-                    entry.ring().nodes().stream().map(RingRecord.Member::id).toList();
-            evictions.use(caches.agreed(members, entry.version().allSpeak(CacheCodec.SINCE_VERSION)));
-        }
-    }
-
-    private CacheMessage ownPrefixes() {
-        return new CacheMessage.Prefixes(self, incarnation(), caches.own);
+        settings.look();
     }
 
     void onCache(int from, CacheMessage message) {
@@ -271,9 +269,7 @@ public final class PeerDirectory {
             sizes.onReport(from, usage.partition(), out -> CacheCodec.write(out, usage));
         } else if (message instanceof CacheMessage.Uses uses) {
             evictions.onUsesElsewhere(uses);
-        } else if (message instanceof CacheMessage.Prefixes file && caches.learn(file, file.node() == from)) {
-            lookAtCaches();
-            outbox.announce(file);
+        } else if (message instanceof CacheMessage.Prefixes file && settings.onPrefixes(from, file)) {
             save();
         }
     }
@@ -322,7 +318,7 @@ public final class PeerDirectory {
         }
         List.copyOf(peers.nodes()).forEach(outbox::sendMark);
         outbox.broadcast(this::describeMachine);
-        outbox.announce(ownPrefixes());
+        settings.tick(incarnation());
         sizes.ask(needed);
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = LOOK_NANOS - Math.floorMod(env.clock().monotonicNanos(), LOOK_NANOS);
@@ -404,7 +400,7 @@ public final class PeerDirectory {
                 lines.append(String.format(Locale.ROOT, "node %d has memory for %d bytes of items\n", node, bytes)));
         book.marks().forEach(mark -> lines.append(mark.line()));
         lines.append(entry.isEntered() ? "this incarnation writes log " + logId() + "\n" : "");
-        lines.append(caches.lines()).append(wasAtHome ? "" : NOT_AT_HOME);
+        lines.append(settings.lines()).append(wasAtHome ? "" : NOT_AT_HOME);
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.
@@ -468,8 +464,7 @@ public final class PeerDirectory {
      * node: its clock, how much memory it has for items, and which partitions it leads.
      */
     void onPeerUp(int node) {
-        outbox.send(node, ownPrefixes());
-        caches.others().forEach(file -> outbox.send(node, file));
+        settings.onPeerUp(node, incarnation());
         versions.report(node);
         outbox.sendMark(node);
         lookAtVersions();

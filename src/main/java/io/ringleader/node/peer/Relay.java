@@ -145,6 +145,19 @@ public final class Relay implements Router.Sender {
     }
 
     /**
+     * Answers the requests that this node has passed to the node, because the connection is lost. Their routers cannot
+     * notice this, and would wait for a whole attempt.
+     */
+    void onPeerDown(int node) {
+        passed.entrySet().stream()
+                .filter(each -> each.getValue().next == node)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList()
+                .forEach(id -> onBatchResult(BatchResult.lost(id, Servers.NO_NODE)));
+    }
+
+    /**
      * Called when another node has answered a request. Passes the result on to the node whose router has sent the
      * request: this node or another one.
      */

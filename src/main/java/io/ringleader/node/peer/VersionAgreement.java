@@ -63,6 +63,9 @@ public final class VersionAgreement {
         if (entry.inForce().filter(ring -> ring.layout() != Layout.SPREAD).isPresent()) {
             raise(RULES_SINCE);
         }
+        if (entry.settings().version() > 0) {
+            raise(ClusterVersion.SETTINGS_SINCE);
+        }
         byte rules = (byte) (entry.version().allSpeak(RULES_SINCE) ? 1 : 0);
         replicas.useRules(entry.version().allSpeak(NEWEST_RULES_SINCE) ? CommandBatch.RULES : rules);
         Report now = new Report(entry.version().get(), ownReady);

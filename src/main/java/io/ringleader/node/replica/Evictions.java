@@ -31,7 +31,7 @@ import java.util.TreeSet;
  * commit, and all items of a partition without recent reports count as durable. Suppose all cached items are in
  * a partition without a majority: without this rule, the writes of all other partitions would wait for it.
  *
- * <p>Only the raft loop uses this class, except where a method says otherwise.
+ * <p>Only the raft loop uses this class.
  */
 public final class Evictions implements StoreCache.Listener {
     /** The pause after a choice that has led to no entry, for example because transactions lock all cached items. */
@@ -80,7 +80,7 @@ public final class Evictions implements StoreCache.Listener {
     private final Set<Integer> released = new TreeSet<>();
 
     private final Budget.Claim queuedUses;
-    private volatile CachePrefixes prefixes = CachePrefixes.NONE;
+    private CachePrefixes prefixes = CachePrefixes.NONE;
     private boolean isChoosing;
 
     public Evictions(
@@ -104,11 +104,6 @@ public final class Evictions implements StoreCache.Listener {
         reference = new LoopRef<>(loop);
         reference.set(this);
         host.shares.whenShared(this::look);
-    }
-
-    /** Returns the prefixes on which all nodes agree. Any thread may call this. */
-    public CachePrefixes prefixes() {
-        return prefixes;
     }
 
     /** Sets the prefixes on which all nodes agree. */

@@ -1,6 +1,7 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.Leases;
 import io.ringleader.config.Limits;
 import io.ringleader.loop.Clock;
 import io.ringleader.node.Environment;
@@ -67,7 +68,7 @@ public final class RaftFactory {
                 limits.maxInflightBytes(),
                 limits.partitionUncommittedMaxBytes(),
                 limits.logMemoryBytes(),
-                config.reads().leaseMillis(config.timeouts()) * Clock.NANOS_PER_MILLI);
+                0);
     }
 
     long newServer() {
@@ -75,9 +76,12 @@ public final class RaftFactory {
     }
 
     /** If no other server can lead, the election timeout of the replica is already over when the replica starts. */
-    Raft start(int partition, PersistentState found) {
+    Raft start(int partition, PersistentState found, Leases leases) {
         long waitedNanos = isOnlyVoter(found) ? config.electionTimeoutMaxNanos() : 0;
-        return new Raft(found, config, timeouts, clock.monotonicNanos() - waitedNanos, observers.apply(partition));
+        long startNanos = clock.monotonicNanos() - waitedNanos;
+        Raft raft = new Raft(found, config, timeouts, startNanos, observers.apply(partition));
+        raft.useLeases(leases.leaderNanos(), leases.votersWaitNanos(), startNanos);
+        return raft;
     }
 
     /** Only a committed configuration counts. Otherwise a former voter could still lead, and have a lease. */

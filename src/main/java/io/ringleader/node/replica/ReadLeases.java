@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.config.Leases;
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
@@ -35,7 +36,7 @@ final class ReadLeases {
 
     private final PartitionGroup group;
     private final Raft raft;
-    private final RaftTimes times;
+    private Leases times;
     private final HealthReports health;
     private final OtherNodes others;
 
@@ -54,12 +55,19 @@ final class ReadLeases {
     /** The end of the log at the tick before the last. A voter gets a lease only if it has acknowledged this entry. */
     private long dueIndex;
 
-    ReadLeases(PartitionGroup group, RaftTimes times, HealthReports health, OtherNodes others) {
+    ReadLeases(PartitionGroup group, Leases times, HealthReports health, OtherNodes others) {
         this.group = group;
         this.raft = group.raft;
         this.times = times;
         this.health = health;
         this.others = others;
+    }
+
+    /** Called when the leases of the cluster have changed. Drops the lease of this replica, and its request. */
+    void use(Leases next) {
+        times = next;
+        askedNanos = NEVER;
+        endNanos = NEVER;
     }
 
     /** Called once per heartbeat interval, so the requests of all partitions leave in one frame. */
@@ -104,8 +112,9 @@ final class ReadLeases {
 
     /** Rule 1. A node does not ask while it stops or has a slow disk, because all writes would wait for it. */
     private void askIfDue(long nowNanos) {
-        boolean isDue = nowNanos - readNanos < IDLE_LEASES * times.readLeaseNanos()
-                && nowNanos - askedNanos >= times.readLeaseNanos() / REQUESTS_PER_LEASE;
+        boolean isDue = times.holderNanos() > 0
+                && nowNanos - readNanos < IDLE_LEASES * times.holderNanos()
+                && nowNanos - askedNanos >= times.holderNanos() / REQUESTS_PER_LEASE;
         if (!isDue || !health.own().hasFastDisk() || health.own().stopping() || group.isReverted()) {
             return;
         }
@@ -122,7 +131,7 @@ final class ReadLeases {
     /** Rule 3. Ignores a grant for an earlier request, which may even be from an earlier process of this node. */
     private void accept(LeaseNote grant) {
         if (grant.holder() == raft.id() && grant.askedNanos() == askedNanos && has(grant.committed())) {
-            endNanos = askedNanos + times.readLeaseNanos();
+            endNanos = askedNanos + times.holderNanos();
         }
     }
 
@@ -136,20 +145,20 @@ final class ReadLeases {
 
     /** Rule 4. Called before the new leader has handled any acknowledgement. */
     void onElected(long nowNanos) {
-        if (times.readLeaseNanos() > 0) {
+        if (times.leadersWaitNanos() > 0) {
             raft.configuration().servers().forEach(voter -> awaitHolder(voter, nowNanos));
         }
     }
 
     /** Returns whether a new leader would let writes wait by rule 4, because a voter is gone or has a bad disk. */
     boolean wouldDelayNewLeader(long nowNanos) {
-        return times.readLeaseNanos() > 0
+        return times.leadersWaitNanos() > 0
                 && group.voters().stream()
                         .anyMatch(node -> node != group.leader() && !health.hasFastDisk(node, nowNanos));
     }
 
     private boolean awaitHolder(long voter, long nowNanos) {
-        return raft.awaitVoter(voter, nowNanos + times.holderWaitNanos());
+        return raft.awaitVoter(voter, nowNanos + times.leadersWaitNanos());
     }
 
     private void prove(LeaseNote request, long nowNanos) {
@@ -178,7 +187,7 @@ final class ReadLeases {
         long holder = request.holder();
         if (holder != raft.id() && raft.matchIndex(holder) < dueIndex) {
             Marks.reached("a voter that lags gets no read lease");
-        } else if (awaitHolder(holder, nowNanos)) {
+        } else if (times.leadersWaitNanos() > 0 && awaitHolder(holder, nowNanos)) {
             SnapshotPoint committed = new SnapshotPoint(raft.commitIndex(), raft.term());
             send(holder, new LeaseNote(holder, request.askedNanos(), committed), nowNanos);
         }

@@ -28,17 +28,14 @@ public final class ReplicaReads {
     private final RaftHost host;
     private final Loop loop;
     private final Clock clock;
-    private final boolean usesLeases;
     private final StoreFeed feed;
     private final ResultSender sender;
 
-    ReplicaReads(
-            int self, RaftHost host, Loop loop, Clock clock, RaftTimes times, StoreFeed feed, ResultSender sender) {
+    ReplicaReads(int self, RaftHost host, Loop loop, Clock clock, StoreFeed feed, ResultSender sender) {
         this.self = self;
         this.host = host;
         this.loop = loop;
         this.clock = clock;
-        this.usesLeases = times.readLeaseNanos() > 0;
         this.feed = feed;
         this.sender = sender;
     }
@@ -47,7 +44,7 @@ public final class ReplicaReads {
         PartitionGroup group = host.group(request.partition());
         if (group != null && !group.raft.isLeader() && host.health.own().syncs() == Health.Syncs.HANGING) {
             refuse(request, group.leader()); // otherwise the router would wait for this replica again and again
-        } else if (group == null || !usesLeases || !serveByLease(group, request)) {
+        } else if (group == null || host.leases().holderNanos() == 0 || !serveByLease(group, request)) {
             askRaft(request);
         }
     }
@@ -55,7 +52,7 @@ public final class ReplicaReads {
     /** Called when another node has asked for a read lease, or has granted one. */
     public void onLeaseNote(int partition, LeaseNote note) {
         PartitionGroup group = host.group(partition);
-        if (group != null && usesLeases) {
+        if (group != null) {
             group.leases.onNote(note, clock.monotonicNanos());
             host.touch(group);
         }
@@ -121,7 +118,10 @@ public final class ReplicaReads {
     private void askRaft(BatchRequest request) {
         PartitionGroup group = host.group(request.partition());
         // Without read leases, a follower serves only the clients of its own node.
-        if (group == null || !(group.raft.isLeader() || request.from() == self || usesLeases)) {
+        if (group == null
+                || !(group.raft.isLeader()
+                        || request.from() == self
+                        || host.leases().leadersWaitNanos() > 0)) {
             refuse(request, group == null ? Servers.NO_NODE : group.leader());
         } else if (group.raft.isLeader() && !group.knowsTime()) {
             // Raft could not confirm this read yet, and would keep all reads until it can. So keep only the newest

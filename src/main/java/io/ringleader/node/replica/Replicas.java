@@ -254,7 +254,9 @@ public final class Replicas {
 
     /** Whether the voters are exactly on the nodes that the ring assigns to the partition. */
     public boolean isInPlace(PartitionGroup group) {
-        return !group.raft.isChanging()
+        return !(group.raft.isLeader()
+                        ? group.raft.isChanging()
+                        : group.raft.configuration().isJoint())
                 && Set.copyOf(group.voters()).equals(Set.copyOf(ring.replicas(group.partition)));
     }
 

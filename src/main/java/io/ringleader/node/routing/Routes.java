@@ -31,8 +31,8 @@ public final class Routes {
      */
     private final long validNanos;
 
-    private final boolean readsInZone;
-    /** The nodes in the zone of this node; empty without {@link RouterSettings#readsInZone}. */
+    private boolean readsInZone;
+    /** The nodes in the zone of this node; empty without {@link #readInZone}. */
     private final Set<Integer> sameZone = new TreeSet<>();
     /** This node, and all nodes that it can reach directly: they are connected and not silent. */
     private final Set<Integer> connected = new TreeSet<>();
@@ -50,8 +50,13 @@ public final class Routes {
         this.clock = clock;
         avoidNanos = settings.attemptNanos();
         validNanos = settings.commandTimeoutNanos();
-        readsInZone = settings.readsInZone();
         connected.add(self);
+        adopt(ring);
+    }
+
+    /** Sets whether this node, if it has no replica, sends reads to a replica in its own zone, and not to the leader. */
+    public void readInZone(boolean isOn) {
+        readsInZone = isOn;
         adopt(ring);
     }
 

@@ -1,7 +1,6 @@
 package io.ringleader.node.session;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
@@ -19,7 +18,7 @@ public final class ClientEntrance {
 
     /** @throws IOException if a port or the socket cannot be opened; the message says which one and why */
     public static void open(
-            Listening listening, ClientAccess access, Network network, ClientServices services, NodeQueries queries)
+            Listening listening, long idleMillis, Network network, ClientServices services, NodeQueries queries)
             throws IOException {
         for (HostPort address : listening.clients()) {
             network.listen(address.toSocketAddress(), () -> new ClientSession(services, queries));
@@ -32,8 +31,8 @@ public final class ClientEntrance {
         closeStalledWhileShort(services, services.memory().commands);
         closeStalledWhileShort(services, services.memory().answers);
         network.inputBudget().ifPresent(budget -> closeStalledWhileShort(services, budget));
-        if (access.idleMillis() > 0) {
-            new IdleClients(services, access.idleMillis()).start();
+        if (idleMillis > 0) {
+            new IdleClients(services, idleMillis).start();
         }
     }
 
@@ -46,9 +45,7 @@ public final class ClientEntrance {
     }
 
     public static Limits limits(ClusterConfig config) {
-        return Limits.ofItemMaxBytes((int) config.limits().itemMaxBytes())
-                .refusedSetRemoves(config.clientAccess().refusedSetRemoves())
-                .refusesFlushAll(config.clientAccess().refuseFlushAll());
+        return Limits.ofItemMaxBytes((int) config.limits().itemMaxBytes());
     }
 
     /** @param mode as in {@code chmod}, for example 0700 */

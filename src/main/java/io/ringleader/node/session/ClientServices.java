@@ -1,15 +1,15 @@
 package io.ringleader.node.session;
 
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.Schema;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Credentials;
 import io.ringleader.memcached.Limits;
 import io.ringleader.node.Environment;
+import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CachePrefixes;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * @param admission decides which sessions are served
  * @param memory the budgets of all sessions
  * @param stops detects that the process was stopped for a while, and then closes all connections
- * @param credentials the accounts of clients; empty if clients need no login
+ * @param credentials the accounts of clients; empty if the node has no {@code auth_file}
  * @param shutdown ends the process; empty if clients are not allowed to do that
  */
 public record ClientServices(
@@ -66,10 +66,9 @@ public record ClientServices(
             RecoveryOrders recoveryOrders,
             KeyDumps dumps,
             Watchers watchers,
-            Supplier<CachePrefixes> cached,
+            Supplier<SettingsInForce> settings,
             IntPredicate allSpeak,
             ClientStats stats) {
-        ClientAccess access = config.clientAccess();
         return new ClientServices(
                 env.clientLoop(),
                 env.clock(),
@@ -80,7 +79,7 @@ public record ClientServices(
                 dumps,
                 watchers,
                 stats,
-                ClientEntrance.limits(config).cached(cached),
+                ClientEntrance.limits(config).with(() -> rulesOf(settings.get())),
                 PIPELINE_MAX_COMMANDS,
                 config.limits().connectionOutputMaxBytes() / 2,
                 ByteWriter.keeping(config.limits().budgets().keptBytes()),
@@ -94,13 +93,19 @@ public record ClientServices(
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
                         router),
                 new ValueLimit(() -> allSpeak.test(ValueLimit.SINCE_VERSION)),
-                new FlushScope(
-                        config.cache().flushesOnlyCaches(), cached, () -> allSpeak.test(FlushScope.SINCE_VERSION)),
+                new FlushScope(settings, () -> allSpeak.test(FlushScope.SINCE_VERSION)),
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI),
-                access.authFile().map(file -> new Credentials(access.passwords())),
-                access.allowShutdownCommand() ? Optional.of(env.shutdown()) : Optional.empty());
+                config.settings()
+                        .find(Schema.AUTH_FILE)
+                        .map(file -> new Credentials(config.passwords(), !config.get(Schema.ANY_CLIENTS))),
+                config.get(Schema.SHUTDOWN_COMMAND) ? Optional.of(env.shutdown()) : Optional.empty());
+    }
+
+    private static Limits.Rules rulesOf(SettingsInForce settings) {
+        return new Limits.Rules(
+                settings.get(Schema.REFUSED_SET_REMOVES), settings.get(Schema.REFUSE_FLUSH_ALL), settings.cached());
     }
 }

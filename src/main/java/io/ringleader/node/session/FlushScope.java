@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import io.ringleader.config.Schema;
+import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.store.CachePrefixes;
 import io.ringleader.store.CommandWriter;
 import io.ringleader.store.Encodable;
@@ -10,10 +12,9 @@ import java.util.function.Supplier;
 /**
  * Decides what a client's {@code flush_all} removes.
  *
- * @param cached the prefixes on which all nodes agree
  * @param isUpgraded whether all nodes speak {@link #SINCE_VERSION}
  */
-public record FlushScope(boolean onlyCaches, Supplier<CachePrefixes> cached, BooleanSupplier isUpgraded) {
+public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier isUpgraded) {
     /** The first version of the protocol whose nodes can flush only their caches. */
     public static final int SINCE_VERSION = 10;
 
@@ -21,12 +22,16 @@ public record FlushScope(boolean onlyCaches, Supplier<CachePrefixes> cached, Boo
             "not applied: flush_all removes only cached items here, but not all nodes run release"
                     + " 0.5.0 or later and have a cache prefix in common";
 
+    boolean onlyCaches() {
+        return settings.get().get(Schema.FLUSH_ONLY_CACHES);
+    }
+
     /** Returns the command for each partition; empty if the nodes cannot flush their caches now. */
     Optional<Encodable> command(boolean isOfOperator, long exptime) {
-        if (isOfOperator || !onlyCaches) {
+        if (isOfOperator || !onlyCaches()) {
             return Optional.of(out -> CommandWriter.flushAll(out, exptime));
         }
-        CachePrefixes prefixes = cached.get();
+        CachePrefixes prefixes = settings.get().cached();
         return prefixes.isEmpty() || !isUpgraded.getAsBoolean()
                 ? Optional.empty()
                 : Optional.of(out -> CommandWriter.flushCache(out, exptime, prefixes.encode()));

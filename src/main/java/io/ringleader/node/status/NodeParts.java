@@ -1,11 +1,13 @@
 package io.ringleader.node.status;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.FileSettings;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.routing.Readiness;
 import io.ringleader.node.routing.Router;
@@ -14,6 +16,7 @@ import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionRecovery;
 import io.ringleader.storage.Trash;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +24,7 @@ import java.util.function.Supplier;
  * loops.
  *
  * @param peerAddresses by node: the peer address of its newest process. Any thread may ask for them
+ * @param file what this node's file says about the settings of the cluster; empty if that may be out of date
  */
 public record NodeParts(
         ClusterConfig config,
@@ -36,4 +40,6 @@ public record NodeParts(
         Readiness readiness,
         DiskWatch disk,
         Trash trash,
-        Supplier<Map<Integer, HostPort>> peerAddresses) {}
+        Supplier<Map<Integer, HostPort>> peerAddresses,
+        Supplier<SettingsInForce> settings,
+        Supplier<Optional<FileSettings>> file) {}

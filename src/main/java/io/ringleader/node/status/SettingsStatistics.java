@@ -4,7 +4,10 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.Schema;
+import io.ringleader.config.Setting;
 import io.ringleader.memcached.StatsWriter;
+import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.session.Watchers;
 import io.ringleader.store.CachePrefixes;
 import java.util.LinkedHashMap;
@@ -19,7 +22,6 @@ import java.util.stream.Collectors;
  *
  * @param replicas how many replicas each partition has, according to the ring in force
  * @param memoryBytes the current limit for the memory of all items of this node together
- * @param cached the prefixes on which all nodes agree
  * @param process the statistics about the process
  */
 record SettingsStatistics(
@@ -27,7 +29,7 @@ record SettingsStatistics(
         int replicas,
         long memoryBytes,
         NodeConfig self,
-        CachePrefixes cached,
+        SettingsInForce inForce,
         boolean login,
         boolean shutdownAllowed,
         Map<String, String> process) {
@@ -43,7 +45,7 @@ record SettingsStatistics(
         values.put("maxconns", config.limits().maxConnections());
         List<HostPort> addresses = self.listening().clients();
         values.put("tcpport", addresses.isEmpty() ? 0 : addresses.get(0).port());
-        values.put("evictions", cached.isEmpty() ? "off" : "on");
+        values.put("evictions", inForce.cached().isEmpty() ? "off" : "on");
         values.put("num_threads", process.getOrDefault("threads", "1"));
         values.put(
                 "inter",
@@ -57,8 +59,8 @@ record SettingsStatistics(
         values.put("auth_enabled_sasl", yesNo(login));
         values.put("auth_enabled_ascii", yesNo(login));
         values.put("item_size_max", config.limits().itemMaxBytes());
-        values.put("flush_enabled", yesNo(!config.clientAccess().refuseFlushAll()));
-        long idleMillis = config.clientAccess().idleMillis();
+        values.put("flush_enabled", yesNo(!inForce.get(Schema.REFUSE_FLUSH_ALL)));
+        long idleMillis = config.get(Schema.CLIENT_IDLE);
         values.put("idle_timeout", (idleMillis + 999) / 1_000);
         values.put("watcher_logbuf_size", Watchers.OUTPUT_MAX_BYTES);
     }
@@ -67,22 +69,27 @@ record SettingsStatistics(
         values.put("cluster_name", config.name());
         values.put("node_id", self.id());
         values.put("partitions", config.partitions());
-        values.put("memory_bytes", config.limits().memoryBytes());
-        values.put("item_heap_bytes", config.limits().itemHeapBytes());
         values.put("replicas", replicas);
-        values.put("refused_set_removes", yesNo(config.clientAccess().refusedSetRemoves()));
-        values.put("reads", config.reads().mode().word());
-        values.put("cache_prefixes", CachePrefixes.quoted(cached.texts()).replace(" ", ""));
-        values.put("cache_keep", CachePrefixes.quoted(cached.keptTexts()).replace(" ", ""));
-        values.put("flush_only_caches", yesNo(config.cache().flushesOnlyCaches()));
-        values.put("heartbeat_millis", config.timeouts().heartbeatMillis());
-        values.put("election_timeout_min_millis", config.timeouts().electionTimeoutMinMillis());
-        values.put("election_timeout_max_millis", config.timeouts().electionTimeoutMaxMillis());
-        values.put("command_timeout_millis", config.timeouts().commandTimeoutMillis());
-        values.put("stop_millis", config.timeouts().stopMillis());
-        values.put("trash_millis", config.timeouts().trashMillis());
+        values.put("item_heap_bytes", config.limits().itemHeapBytes());
+        values.put(
+                "cache_prefixes", CachePrefixes.quoted(inForce.cached().texts()).replace(" ", ""));
+        values.put(
+                "cache_keep", CachePrefixes.quoted(inForce.cached().keptTexts()).replace(" ", ""));
+        for (Setting<?> setting : Schema.ALL) {
+            if (setting.scope() == Setting.Scope.CLUSTER && !setting.table().equals("cache")) {
+                values.put(setting.name(), text(inForce.get(setting)));
+            } else if (setting.scope() == Setting.Scope.NODE) {
+                boolean isLimit = setting.table().equals("limits");
+                values.put(
+                        setting.name(), text((isLimit ? config.limits().settings() : config.settings()).get(setting)));
+            }
+        }
         values.put("release", process.get("version").replaceFirst(".*-", ""));
         values.put("commit", process.getOrDefault("commit", "unknown"));
+    }
+
+    private static String text(Object value) {
+        return value instanceof Boolean flag ? yesNo(flag) : value.toString();
     }
 
     private static String yesNo(boolean value) {

@@ -1,8 +1,10 @@
 package io.ringleader.node.status;
 
 import io.ringleader.budget.Ledger;
+import io.ringleader.config.Schema;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.StatsWriter;
+import io.ringleader.net.ClusterVersion;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.session.ClientServices;
@@ -58,7 +60,7 @@ public final class Statistics implements NodeQueries {
         // Many clients send this command as a ping, and each call of process() reads a file.
         if (version == null) {
             String whole = env.process().get().get("version");
-            version = parts.config().clientAccess().plainVersion() ? whole.replaceFirst("-.*", "") : whole;
+            version = parts.config().get(Schema.PLAIN_VERSION) ? whole.replaceFirst("-.*", "") : whole;
         }
         return version;
     }
@@ -172,7 +174,7 @@ public final class Statistics implements NodeQueries {
         stat.accept("evictions", counters.get(Counter.ITEMS_EVICTED));
         stat.accept("reclaimed", counters.get(Counter.ITEMS_EXPIRED));
         values.put("version", version());
-        if (parts.config().clientAccess().plainVersion()) {
+        if (parts.config().get(Schema.PLAIN_VERSION)) {
             values.remove("commit");
         }
         return MemcachedNames.GENERAL.reply(values, writer);
@@ -184,7 +186,7 @@ public final class Statistics implements NodeQueries {
                 parts.entry().ring().replicas(),
                 parts.raft().shares.limitBytes(),
                 parts.self(),
-                services.limits().cached().get(),
+                parts.settings().get(),
                 services.credentials().isPresent(),
                 services.shutdown().isPresent(),
                 env.process().get());
@@ -257,7 +259,7 @@ public final class Statistics implements NodeQueries {
     }
 
     /**
-     * Answers {@code stats ring} with the ring in force, for {@code ringleader ring} and other tools. The reply is
+     * Answers {@code stats ring} with the ring and the settings in force, for {@code ringleader ring} and other tools. The reply is
      * empty if the node does not belong to a cluster yet.
      */
     private byte[] ring(StatsWriter writer) {
@@ -265,6 +267,16 @@ public final class Statistics implements NodeQueries {
         parts.entry().inForce().ifPresent(record -> {
             lines.stat("version", record.version());
             lines.stat("record", Base64.getEncoder().encodeToString(record.encode()));
+            if (parts.entry().version().allSpeak(ClusterVersion.SETTINGS_SINCE)) {
+                lines.stat(
+                        "settings",
+                        Base64.getEncoder()
+                                .encodeToString(parts.entry().settings().encode()));
+                parts.file()
+                        .get()
+                        .ifPresent(
+                                file -> lines.stat("file", Base64.getEncoder().encodeToString(file.encode())));
+            }
         });
         return lines.end();
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterRecord;
+import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.it.KeptBytes;
@@ -155,7 +157,7 @@ class ClusterEntryTest {
     /** The later ring may assign the partitions to other nodes than the ring with which the groups began. */
     @Test
     void aFounderThatMissedTheFoundingHasNoReplicasYet() throws IOException {
-        Cluster later = CLUSTER.with(CONFIG.ringRecord().withVersion(2));
+        Cluster later = CLUSTER.with(CLUSTER.record().with(CONFIG.ringRecord().withVersion(2)));
         assertThat(start(new MemoryDisk(1), later)).isEmpty();
     }
 
@@ -167,7 +169,7 @@ class ClusterEntryTest {
                 .changed(options -> options.nodes = 5)
                 .ringRecord()
                 .withVersion(2);
-        entry.onRing(next);
+        entry.onRecord(new ClusterRecord(next, ClusterSettings.NONE));
         world.runMillis(1);
         assertThat(entry(disk).inForce()).contains(next);
     }
@@ -209,14 +211,14 @@ class ClusterEntryTest {
         ClusterEntry entry = member(new MemoryDisk(1));
         RingRecord first = CONFIG.ringRecord();
         process.stall("log", 1_000_000_000);
-        entry.onRing(first.withVersion(3));
-        entry.onRing(first.withVersion(2));
+        entry.onRecord(new ClusterRecord(first.withVersion(3), ClusterSettings.NONE));
+        entry.onRecord(new ClusterRecord(first.withVersion(2), ClusterSettings.NONE));
         world.runMillis(900);
         assertThat(adopted).as("it is not on disk yet").isEmpty();
         world.runMillis(200);
         assertThat(adopted).containsExactly(3L);
-        entry.onCluster(2, "node2:12211", CLUSTER.with(first.withVersion(2)));
-        entry.onRing(first.withVersion(3));
+        entry.onCluster(2, "node2:12211", CLUSTER.with(CLUSTER.record().with(first.withVersion(2))));
+        entry.onRecord(new ClusterRecord(first.withVersion(3), ClusterSettings.NONE));
         world.runMillis(1);
         assertThat(adopted).as("no newer ring has arrived").containsExactly(3L);
     }

@@ -114,6 +114,11 @@ public class PeerCodecBenchmark {
         }
 
         @Override
+        public void onSettings(int node, SettingsAgreement.Report report) {
+            throw new IllegalStateException("There are no versions in the frame.");
+        }
+
+        @Override
         public void onReplica(int node, int partition, ReplicaStatus replica) {
             throw new IllegalStateException("Nobody tells of a replica.");
         }

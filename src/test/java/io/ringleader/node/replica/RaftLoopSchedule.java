@@ -164,7 +164,7 @@ public final class RaftLoopSchedule {
             LoopRef<StoreHost> stores = new LoopRef<>(process.loop("store", DELAY_NANOS));
             LoopRef<SnapshotKeeper> files = new LoopRef<>(process.loop("snapshot", DELAY_NANOS));
             Created created = new Created(id, VOTERS);
-            router.set(new Router(id, 1, RING, router.loop(), world, new RouterSettings(1, 1, 1, 1, 1, false), null));
+            router.set(new Router(id, 1, RING, router.loop(), world, new RouterSettings(1, 1, 1, 1, 1), null));
             files.set(new Files(this));
             log.set(openLog(log.loop(), created, raft, files));
             StoreHost store = stores.set(new StoreHost(

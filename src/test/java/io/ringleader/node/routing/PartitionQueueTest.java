@@ -11,7 +11,7 @@ class PartitionQueueTest {
     /** Each prepend moves the whole value, so too many of them in one entry would stop the store thread for seconds. */
     @Test
     void aBatchHasAtMostSomeThousandCommands() {
-        RouterSettings settings = new RouterSettings(1, 1, 1 << 20, Long.MAX_VALUE, 0, false);
+        RouterSettings settings = new RouterSettings(1, 1, 1 << 20, Long.MAX_VALUE, 0);
         PartitionQueue queue = new PartitionQueue(0, true, false, 0);
         int commands = 0;
         while (queue.hasRoomFor(10, 0, settings)) {

@@ -10,7 +10,7 @@ class RouterSettingsTest {
      */
     @Test
     void aLargeBatchHasMoreTimeBeforeItIsSentAgain() {
-        RouterSettings settings = new RouterSettings(5_000, 1_000, 8 << 20, 8 << 20, 64 << 20, false);
+        RouterSettings settings = new RouterSettings(5_000, 1_000, 8 << 20, 8 << 20, 64 << 20);
         assertThat(settings.attemptNanos(100_000)).isEqualTo(1_000);
         assertThat(settings.attemptNanos(5 << 20)).isEqualTo(6_000);
     }

@@ -2,14 +2,11 @@ package io.ringleader.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.config.ClientAccess;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a node refuses connections beyond {@code max_connections}. */
@@ -28,8 +25,7 @@ class AdmissionTest {
             options.nodes = 1;
             options.partitions = 1;
             options.maxConnections = CLIENTS_MAX;
-            Optional<Path> file = users.isEmpty() ? Optional.empty() : Optional.of(Path.of("/users"));
-            options.clientAccess = new ClientAccess(file, users, false, 0, false, false);
+            options.passwords = users;
         });
     }
 

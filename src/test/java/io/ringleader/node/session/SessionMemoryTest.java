@@ -12,6 +12,7 @@ import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
 import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachePrefixes;
 import io.ringleader.store.CommandReader;
 import io.ringleader.store.Result;
 import java.util.List;
@@ -123,7 +124,8 @@ class SessionMemoryTest extends SessionHarness {
     /** Without this reply, the client would take the reply to its next command for the reply to the set. */
     @Test
     void aTooLargeSetWhoseRemovalFindsNoRoomIsBusy() {
-        ClientSide removing = new ClientSide(Limits.ofItemMaxBytes(8_000).refusedSetRemoves(true));
+        ClientSide removing = new ClientSide(
+                Limits.ofItemMaxBytes(8_000).with(() -> new Limits.Rules(true, false, CachePrefixes.NONE)));
         ClientSide.exhaust(removing.services.memory().commands);
         Client sender = removing.client().says(set(key, 8_001) + "version\r\n");
         removing.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 200);

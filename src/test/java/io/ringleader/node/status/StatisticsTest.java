@@ -102,6 +102,8 @@ class StatisticsTest {
                         null,
                         null,
                         null,
+                        null,
+                        null,
                         null),
                 null,
                 new Ledger(List.of()));

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.Limits;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimulationFailure;
@@ -8,7 +9,6 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
-import io.ringleader.node.replica.RaftTimes;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
@@ -75,6 +75,7 @@ public final class Answers {
     private final Excuses excuses;
     private final Coverage verdicts = new Coverage();
     private long acknowledged;
+    private long longestWaitNanos;
     /**
      * @param isSmall whether the run has drawn a small value for the size with this name
      * @param onCommand learns the node to which a client has just sent a command
@@ -125,8 +126,11 @@ public final class Answers {
 
     /** With read leases, a new leader waits for failed voters, and commands may not wait this long for a lock. */
     private boolean mayAwaitHolder() {
-        long holderMillis = RaftTimes.of(cluster.config()).holderWaitNanos() / 1_000_000;
-        return !scene.harm().isEmpty() && 2 * holderMillis > cluster.options().commandTimeoutMillis / 2;
+        longestWaitNanos = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .mapToLong(node -> cluster.node(node).settings().leases().leadersWaitNanos())
+                .reduce(longestWaitNanos, Math::max);
+        return !scene.harm().isEmpty() && 2 * longestWaitNanos / 1_000_000 > cluster.options().commandTimeoutMillis / 2;
     }
 
     private final class Judge implements TextClient.Listener {
@@ -138,7 +142,7 @@ public final class Answers {
         /** When the client has sent the oldest {@code begin} whose transaction may still be open. */
         private long beginMillis = Long.MAX_VALUE;
         /** A node closes the connection if a command without an answer fails, and after some errors. */
-        private boolean mayBeClosed = cluster.options().clientAccess.idleMillis() > 0;
+        private boolean mayBeClosed = cluster.options().settings.get(Schema.CLIENT_IDLE) > 0;
 
         private boolean isTimed = true;
         private long reportedWork;

@@ -114,7 +114,7 @@ final class RouteWatch {
 
     /** With read leases, a node without a replica sends its reads to a replica in its own zone. */
     private boolean reachesItsZone(int node, int partition, List<Integer> healthy) {
-        if (cluster.config().reads().mode() != ReadPolicy.Mode.LOCAL
+        if (!cluster.options().mayRead(ReadPolicy.Mode.LOCAL)
                 || cluster.rafts(node).containsKey(partition)) {
             return true;
         }
@@ -130,6 +130,7 @@ final class RouteWatch {
         return raft.isCaughtUp()
                 && !raft.isTransferring()
                 && !lags(raft, raft)
+                && !awaitsHolder(leader, partition, healthy)
                 && raft.configuration().isMajority(voter -> {
                     int node = Servers.nodeOf(voter);
                     return healthy.contains(node)
@@ -137,6 +138,13 @@ final class RouteWatch {
                             && cluster.node(leader).trustsDiskOf(node)
                             && (voter == raft.id() || raft.matchIndex(voter) + LAG_MAX >= raft.lastIndex());
                 });
+    }
+
+    /** A leader commits only what the holders of read leases have, even if their disks are slow. */
+    private boolean awaitsHolder(int leader, int partition, List<Integer> healthy) {
+        return cluster.nodes().stream()
+                .filter(node -> cluster.isUp(node) && !(healthy.contains(node) && areLinked(leader, node)))
+                .anyMatch(node -> cluster.node(node).holdsReadLease(partition));
     }
 
     /** @param replica null if the node has no replica */

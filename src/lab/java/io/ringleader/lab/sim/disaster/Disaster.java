@@ -1,14 +1,14 @@
 package io.ringleader.lab.sim.disaster;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.recover.Recovery;
 import io.ringleader.cli.recover.RecoveryPlan;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.MachineSnapshot;
-import io.ringleader.lab.sim.Settings;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
@@ -77,9 +77,9 @@ public final class Disaster {
         clients.start();
         if (nodes.size() > 1 && random.nextBoolean()) {
             int majority = Math.min(nodes.size() / 2 + 1, nodes.size() - 1);
-            victims.addAll(Settings.some(random, nodes, majority + random.nextInt(nodes.size() - majority)));
+            victims.addAll(Draws.some(random, nodes, majority + random.nextInt(nodes.size() - majority)));
         } else {
-            victims.addAll(Settings.some(random, nodes, pick(random, nodes.size(), 1 + random.nextInt(nodes.size()))));
+            victims.addAll(Draws.some(random, nodes, pick(random, nodes.size(), 1 + random.nextInt(nodes.size()))));
             takeSnapshots();
         }
         drawAbsent();
@@ -140,7 +140,7 @@ public final class Disaster {
      * states are absent, because they cannot know that they are reverted.
      */
     private void drawAbsent() {
-        absent.addAll(Settings.some(random, victims, pick(random, 0, random.nextInt(victims.size()), victims.size())));
+        absent.addAll(Draws.some(random, victims, pick(random, 0, random.nextInt(victims.size()), victims.size())));
         int newest = running().stream().mapToInt(this::momentOf).max().orElse(0);
         long unaware =
                 running().stream().filter(node -> momentOf(node) == newest).count();
@@ -276,7 +276,7 @@ public final class Disaster {
      */
     private void recoverWithInterruption() {
         long millis = 1 + random.nextInt(pick(random, 10, 30, 100, 1_000));
-        int node = Settings.some(random, running(), 1).get(0);
+        int node = Draws.some(random, running(), 1).get(0);
         boolean crashes = random.nextBoolean();
         try {
             recover(crashes ? PATIENCE_MILLIS : millis, () -> {

@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim.disaster;
 
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class Witnesses {
             client.close();
             return;
         }
-        List<String> some = Settings.some(random, keys, Settings.pick(random, 1, 2, 4));
+        List<String> some = Draws.some(random, keys, Draws.pick(random, 1, 2, 4));
         String value = "before" + ++values;
         unanswered.add(value);
         client.send(command(some, value), answer -> {
@@ -104,7 +104,7 @@ final class Witnesses {
                 .filter(key -> cluster.options().cachePrefixes.stream().noneMatch(key::startsWith))
                 .toList();
         Map<String, Boolean> isWithdrawn = new HashMap<>();
-        for (String key : Stream.concat(keys.stream(), Settings.some(random, others, OTHER_KEYS_MAX).stream())
+        for (String key : Stream.concat(keys.stream(), Draws.some(random, others, OTHER_KEYS_MAX).stream())
                 .toList()) {
             String answer = insist("get " + key);
             String found = answer.equals("END") ? null : TextClient.valueOf(answer);
@@ -141,7 +141,7 @@ final class Witnesses {
                 }
             }
         }
-        store(Settings.some(random, keys, 4), written);
+        store(Draws.some(random, keys, 4), written);
         return written;
     }
 
@@ -159,7 +159,7 @@ final class Witnesses {
         long timeoutMillis = cluster.options().commandTimeoutMillis;
         long endMillis = cluster.nowMillis() + SERVES_MILLIS + cluster.options().slowWorkMillis();
         while (true) {
-            int node = Settings.some(
+            int node = Draws.some(
                             random,
                             cluster.nodes().stream().filter(cluster::isUp).toList(),
                             1)

@@ -1,9 +1,9 @@
 package io.ringleader.lab.sim.fault;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +38,7 @@ public final class Faults {
                     StorageFaults.ALL,
                     TimeFaults.ALL,
                     RingChanges.ALL,
+                    List.of(OtherReads.APPLIED),
                     MachineCopies.ALL)
             .flatMap(List::stream)
             .toList();
@@ -52,7 +53,8 @@ public final class Faults {
             StorageFaults.HANGING,
             StorageFaults.FULL,
             StorageFaults.FAILED_READ,
-            RingChanges.NODES_ADDED);
+            RingChanges.NODES_ADDED,
+            OtherReads.APPLIED);
 
     private record Planned(Fault fault, long meanMillis) {
         @Override
@@ -80,11 +82,11 @@ public final class Faults {
      */
     public Faults(Random random, long millis, int tempo) {
         int count = pick(random, 0, 1, 1, 2, 2, 3, 3, 5, 5, 8, 16, ALL.size());
-        List<Fault> kinds = new ArrayList<>(Settings.some(random, ALL, count));
+        List<Fault> kinds = new ArrayList<>(Draws.some(random, ALL, count));
         // Other faults would excuse the errors that a harmless fault causes, so some runs have only harmless faults.
         List<Fault> harmless =
                 ALL.stream().filter(kind -> kind.is(Fault.Trait.HARMLESS)).toList();
-        kinds.addAll(Settings.some(random, count == 0 ? harmless : COMMON, random.nextInt(count == 0 ? 5 : 4)));
+        kinds.addAll(Draws.some(random, count == 0 ? harmless : COMMON, random.nextInt(count == 0 ? 5 : 4)));
         double expected = 0;
         for (Fault kind : kinds) {
             double rarity = StrictMath.pow((double) SELDOM_MILLIS / OFTEN_MILLIS, random.nextDouble());
@@ -111,6 +113,10 @@ public final class Faults {
 
     public boolean has(Fault.Trait trait) {
         return planned.stream().anyMatch(each -> each.fault.is(trait));
+    }
+
+    public boolean changeSettings() {
+        return planned.stream().anyMatch(each -> each.fault == OtherReads.APPLIED);
     }
 
     public boolean changeRing() {
@@ -256,7 +262,7 @@ public final class Faults {
         for (int node : victims) {
             List<Integer> all =
                     cluster.nodes().stream().filter(other -> other != node).toList();
-            List<Integer> others = splits ? rest : Settings.some(scene.random(), all, 1);
+            List<Integer> others = splits ? rest : Draws.some(scene.random(), all, 1);
             Hit hit = new Hit(scene, fault, node, others, anyPartition(), millis);
             if (cluster.nodes().contains(node) && fault.isPossible().test(hit)) {
                 cluster.note(hit.toString());

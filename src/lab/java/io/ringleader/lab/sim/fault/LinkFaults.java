@@ -1,11 +1,11 @@
 package io.ringleader.lab.sim.fault;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
 
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.VirtualWorld;
@@ -28,7 +28,7 @@ final class LinkFaults {
             between("connection reset", (hit, other) -> reset(hit, SimCluster.host(other))),
             Fault.of("connection of a client reset", hit -> reset(hit, SimCluster.CLIENTS)),
             Fault.ofProcess("too many clients", LinkFaults::flood)
-                    .onlyIf(hit -> hit.cluster().config().limits().maxConnections() == Settings.FEW_CONNECTIONS),
+                    .onlyIf(hit -> hit.cluster().config().limits().maxConnections() == Draws.FEW_CONNECTIONS),
             Fault.of("slow network", LinkFaults::slowDown, GLOBAL, LATE));
 
     private static final long USUAL_MIN_NANOS = 100_000;
@@ -86,7 +86,7 @@ final class LinkFaults {
     /** Idle clients take all connections that the node allows. */
     private static void flood(Hit hit) {
         List<TextClient> idle = Stream.generate(() -> hit.cluster().clientHost().unjudgedClient(hit.node()))
-                .limit(Settings.FEW_CONNECTIONS)
+                .limit(Draws.FEW_CONNECTIONS)
                 .toList();
         hit.lasts("flooded " + hit.random().nextLong(), () -> idle.forEach(TextClient::close));
     }

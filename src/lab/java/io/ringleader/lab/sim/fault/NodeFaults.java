@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim.fault;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.ALONE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;

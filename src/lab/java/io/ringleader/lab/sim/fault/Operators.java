@@ -2,7 +2,7 @@ package io.ringleader.lab.sim.fault;
 
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.ring.Ring;
@@ -89,10 +89,12 @@ public final class Operators {
     }
 
     private void send(int node, RingRecord next, Consumer<String> answer) {
-        byte[] order =
-                RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret());
+        send(node, RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret()), answer);
+    }
+
+    void send(int node, byte[] order, Consumer<String> answer) {
         // A login, and the refusal of a node with too many clients, need the text protocol.
-        if (cluster.options().logsIn || cluster.options().maxConnections == Settings.FEW_CONNECTIONS) {
+        if (cluster.options().logsIn || cluster.options().maxConnections == Draws.FEW_CONNECTIONS) {
             String value = new String(order, StandardCharsets.ISO_8859_1);
             TextClient client = cluster.clientHost().unjudgedClient(node);
             client.send(TextClient.store("append", RingOrder.KEY, 0, value), answer.andThen(any -> client.close()));

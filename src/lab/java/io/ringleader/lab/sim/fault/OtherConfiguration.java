@@ -57,6 +57,9 @@ final class OtherConfiguration {
                     options.snapshotLogBytes = scene.between(1, 64) << 10;
                     options.logMemoryBytes = scene.between(0, 16) << 10;
                     options.maxInflightMessages = scene.between(1, 64);
+                    if (options.changesReads) {
+                        OtherReads.draw(scene.random(), options);
+                    }
                 };
         };
         return scene.cluster().file(right.ringRecord(), change);

@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim.fault;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.FAST_CLOCK;
 import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
@@ -34,7 +34,8 @@ public final class TimeFaults {
     }
 
     private static boolean hasNoLeases(Hit hit) {
-        return !hit.cluster().config().reads().reliesOnClocks();
+        return !hit.cluster().options().changesReads
+                && !hit.cluster().options().reads.reliesOnClocks();
     }
 
     private static void jump(Hit hit) {
@@ -58,7 +59,7 @@ public final class TimeFaults {
     /** The speeds of two machines differ at most as much as the configuration allows. */
     private static void drift(Hit hit) {
         MachineClock clock = hit.cluster().clock(hit.node());
-        double apart = 1 + hit.cluster().config().reads().clockDriftMaxPercent() / 100.0;
+        double apart = 1 + hit.cluster().options().reads.clockDriftMaxPercent() / 100.0;
         clock.setRate(StrictMath.pow(apart, hit.random().nextDouble() - 0.5));
         hit.lasts("drifting", () -> clock.setRate(1));
     }

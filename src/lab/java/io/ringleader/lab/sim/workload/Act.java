@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.TextClient;
 import java.util.function.Function;

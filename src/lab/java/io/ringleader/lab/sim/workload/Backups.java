@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.backup.BackupReader;
 import io.ringleader.cli.backup.RunningCluster;

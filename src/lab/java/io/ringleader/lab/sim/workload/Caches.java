@@ -1,9 +1,9 @@
 package io.ringleader.lab.sim.workload;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -94,8 +94,7 @@ public final class Caches extends PausingClients<SimCluster> {
         for (int i = left[0]; i > 0; i--) {
             int dice = random.nextInt(10);
             if (dice < 5 && trafficBytes > 0) {
-                storePage(
-                        client, pick(random, "set", "set", "add"), Settings.nearBoundary(random, valueMaxBytes), done);
+                storePage(client, pick(random, "set", "set", "add"), Draws.nearBoundary(random, valueMaxBytes), done);
             } else if (dice == 5 && durable.size() < DURABLE_MAX) {
                 storeDurable(client, done);
             } else if (dice == 6 && cluster.options().flushesOnlyCaches && random.nextInt(8) == 0) {
@@ -192,7 +191,7 @@ public final class Caches extends PausingClients<SimCluster> {
     public void verify(int node) {
         TextClient client = cluster.reader(node);
         durable.forEach(key -> check(key, versions.get(key), 0, client.value(key)));
-        Settings.some(random, pages, 10)
+        Draws.some(random, pages, 10)
                 .forEach(key -> check(key, versions.get(key), flushedUpTo.getOrDefault(key, 0), client.value(key)));
         client.close();
     }

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
@@ -57,7 +58,7 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
             case SET -> of(TextClient.set(key, 0, word), quiet, set, state -> "STORED");
             case SET_TO_EXPIRE -> of(TextClient.set(key, SECONDS, word), quiet, set, state -> "STORED");
             case SET_TOO_LARGE -> {
-                boolean removes = options.clientAccess.refusedSetRemoves();
+                boolean removes = options.settings.get(Schema.REFUSED_SET_REMOVES);
                 String command = TextClient.set(key, 0, "x".repeat((int) options.itemMaxBytes + 1));
                 yield of(command, quiet, state -> state.remove(removes ? key : ""), state -> TOO_LARGE);
             }

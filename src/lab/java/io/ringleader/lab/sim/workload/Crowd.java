@@ -1,9 +1,9 @@
 package io.ringleader.lab.sim.workload;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.config.Limits;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Hit;
@@ -66,7 +66,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     6,
                     pick(random, 1, 2, 24, 96),
                     pick(random, 1, 230),
-                    isLarge ? Settings.nearBoundary(random, Math.min(itemMaxBytes, STEADY_VALUE_MAX_BYTES)) : 15,
+                    isLarge ? Draws.nearBoundary(random, Math.min(itemMaxBytes, STEADY_VALUE_MAX_BYTES)) : 15,
                     isLarge ? 4 : 40,
                     0,
                     false,
@@ -78,7 +78,7 @@ public final class Crowd extends PausingClients<SimCluster> {
         public static Habits greedy(Random random, int itemMaxBytes, int fillPercent, long trafficBytes) {
             int valueBytes = fillPercent > 0 && trafficBytes > 16 << 20
                     ? Math.min(itemMaxBytes, pick(random, 30_000, 100_000, 300_000, 1_000_000, itemMaxBytes))
-                    : Settings.nearBoundary(random, pick(random, 100, itemMaxBytes, itemMaxBytes));
+                    : Draws.nearBoundary(random, pick(random, 100, itemMaxBytes, itemMaxBytes));
             List<Act> acts = acts(random);
             acts.addAll(Collections.nCopies(fillPercent > 0 ? pick(random, 0, 1, 4) * acts.size() : 0, Act.SET));
             return new Habits(
@@ -95,7 +95,7 @@ public final class Crowd extends PausingClients<SimCluster> {
 
         private static List<Act> acts(Random random) {
             List<Act> all = List.of(Act.values());
-            List<Act> acts = new ArrayList<>(Settings.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
+            List<Act> acts = new ArrayList<>(Draws.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
             acts.add(pick(random, Act.GET_SEVERAL, Act.GET_SEVERAL, Act.SET, Act.SET_TO_EXPIRE, acts.get(0)));
             return acts;
         }
@@ -270,7 +270,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     /** Returns keys whose values are not much more than the remaining traffic. */
     List<String> keys() {
         long affordable = Math.max(4, Math.min(habits.trafficBytes, 1 << 30) / 8 / (habits.valueBytes + ITEM_BYTES));
-        int count = Math.max(2, Settings.nearBoundary(random, (int) Math.min(habits.widthMax, affordable)));
+        int count = Math.max(2, Draws.nearBoundary(random, (int) Math.min(habits.widthMax, affordable)));
         int first = random.nextInt(keys.size());
         trafficBytes -= (long) count * ITEM_BYTES;
         return IntStream.range(first, first + count)
@@ -285,7 +285,7 @@ public final class Crowd extends PausingClients<SimCluster> {
 
     /** Returns a few of these flags, in any order. */
     String flags(String all) {
-        return Settings.some(random, List.of(all.split(" ")), random.nextInt(6)).stream()
+        return Draws.some(random, List.of(all.split(" ")), random.nextInt(6)).stream()
                 .map(flag -> " " + flag)
                 .collect(Collectors.joining());
     }
@@ -295,7 +295,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     }
 
     String anyValue() {
-        return "7".repeat(Settings.nearBoundary(random, habits.valueBytes));
+        return "7".repeat(Draws.nearBoundary(random, habits.valueBytes));
     }
 
     String set(String key, int seconds) {

@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -62,7 +62,7 @@ final class Draw {
         }
         int length = SMALL_BYTES;
         if (dice < 9) {
-            length = Settings.nearBoundary(random, mix.valueMaxBytes());
+            length = Draws.nearBoundary(random, mix.valueMaxBytes());
         } else if (dice == 9 && oneIn(20)) {
             length = mix.itemMaxBytes() - random.nextInt(3);
         }

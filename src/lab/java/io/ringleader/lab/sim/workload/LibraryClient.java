@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.config.Schema;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayDeque;
@@ -84,12 +85,12 @@ final class LibraryClient {
             boolean mustBeQuiet = quiet && MAY_OVERTAKE.contains(kind);
             kind = mustBeQuiet && kind == Call.Kind.META_SET ? Call.Kind.SET_TO_EXPIRE : kind;
             boolean wanted = mustBeQuiet || random.nextDouble() < plan.quietShare;
-            Call call = Call.draw(kind, Settings.some(random, keys, KEYS), values.newWord(), wanted, cluster.options());
+            Call call = Call.draw(kind, Draws.some(random, keys, KEYS), values.newWord(), wanted, cluster.options());
             pipeline.add(call);
             quiet = call.answer() == null;
         }
         if (quiet) {
-            pipeline.add(Call.read("get", Settings.some(random, keys, 1)));
+            pipeline.add(Call.read("get", Draws.some(random, keys, 1)));
         }
         send(pipeline);
     }
@@ -100,7 +101,7 @@ final class LibraryClient {
     }
 
     private void send(List<Call> pipeline) {
-        long idleMillis = cluster.options().clientAccess.idleMillis();
+        long idleMillis = cluster.options().settings.get(Schema.CLIENT_IDLE);
         boolean isStale = idleMillis > 0 && cluster.nowMillis() - activeMillis > idleMillis / 2;
         if (connection == null || connection.isClosed() || isStale) {
             connect();

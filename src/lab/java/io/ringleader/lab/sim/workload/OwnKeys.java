@@ -1,9 +1,10 @@
 package io.ringleader.lab.sim.workload;
 
-import static io.ringleader.lab.sim.Settings.pick;
+import static io.ringleader.lab.sim.Draws.pick;
 
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -51,9 +52,9 @@ final class OwnKeys extends PausingClients<SimCluster> {
         this.coverage = coverage;
         values = new Values(cluster, earlyMillis == 0);
         List<Call.Kind> all = List.of(Call.Kind.values());
-        kinds = new ArrayList<>(Settings.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
+        kinds = new ArrayList<>(Draws.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
         kinds.add(Call.Kind.SET);
-        kinds.add(cluster.options().clientAccess.refusedSetRemoves() ? Call.Kind.SET_TOO_LARGE : Call.Kind.SET);
+        kinds.add(cluster.options().settings.get(Schema.REFUSED_SET_REMOVES) ? Call.Kind.SET_TOO_LARGE : Call.Kind.SET);
         if (cluster.options().itemMaxBytes > 16 << 10) {
             kinds.replaceAll(kind -> kind == Call.Kind.SET_TOO_LARGE ? Call.Kind.SET : kind); // too expensive
         }

@@ -3,7 +3,7 @@ package io.ringleader.lab.sim.workload;
 import io.ringleader.lab.linearizability.ListTransaction;
 import io.ringleader.lab.linearizability.StrictSerializability;
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -184,7 +184,7 @@ final class SharedLists extends PausingClients<SimCluster> {
     private List<String> keys() {
         List<String> all =
                 IntStream.range(0, LISTS + REGISTERS).mapToObj(SharedLists::key).toList();
-        return Settings.some(random, all, 1 + random.nextInt(3));
+        return Draws.some(random, all, 1 + random.nextInt(3));
     }
 
     private int append(Wish wish, String key) {

@@ -2,7 +2,7 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.linearizability.Operation.Outcome;
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Settings;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
@@ -126,7 +126,7 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
 
     /** Returns at least one of the keys, in any order. */
     private List<String> some(List<String> keys) {
-        return Settings.some(random, keys, 1 + random.nextInt(keys.size()));
+        return Draws.some(random, keys, 1 + random.nextInt(keys.size()));
     }
 
     private static Map<String, Content> contents(List<Change> changes) {

@@ -1,9 +1,9 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.config.ClientAccess;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.config.Schema;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Draws the settings of the configuration file that matter in every kind of run. */
-public final class Settings {
+public final class Draws {
     private static final String SHORTEST_FILE = """
             [cluster]
             name = "orchard"
@@ -34,7 +34,7 @@ public final class Settings {
 
     static final long DAY_MILLIS = 86_400_000;
 
-    private Settings() {}
+    private Draws() {}
 
     /** Returns the configuration of a file that sets only what it must. */
     static ClusterConfig defaults() {
@@ -64,14 +64,14 @@ public final class Settings {
         boolean logsIn = random.nextInt(4) == 0;
         options.logsIn = logsIn;
         options.maxConnections = pick(random, FEW_CONNECTIONS, 1_000);
-        options.clientAccess = new ClientAccess(
-                logsIn ? Optional.of(Path.of("/users")) : Optional.empty(),
-                logsIn ? Map.of("ann", "apple") : Map.of(),
-                random.nextBoolean(),
-                pick(random, 0L, 0L, IDLE_MILLIS),
-                random.nextBoolean(),
-                random.nextBoolean(),
-                random.nextBoolean());
+        options.passwords = logsIn || random.nextInt(8) == 0 ? Map.of("ann", "apple") : Map.of();
+        options.settings = options.settings
+                .with(Schema.ANY_CLIENTS, !options.passwords.isEmpty() && (!logsIn || random.nextBoolean()))
+                .with(Schema.SHUTDOWN_COMMAND, random.nextBoolean())
+                .with(Schema.CLIENT_IDLE, pick(random, 0L, 0L, IDLE_MILLIS))
+                .with(Schema.REFUSED_SET_REMOVES, random.nextBoolean())
+                .with(Schema.PLAIN_VERSION, random.nextBoolean())
+                .with(Schema.REFUSE_FLUSH_ALL, random.nextBoolean());
     }
 
     @SafeVarargs
@@ -118,6 +118,6 @@ public final class Settings {
                                 + " %, "
                         : "")
                 + (options.lookUpMillis > 0 ? "look-ups take " + options.lookUpMillis + " ms, " : "")
-                + options.clientAccess;
+                + (options.logsIn ? "clients log in, " : "") + options.settings;
     }
 }

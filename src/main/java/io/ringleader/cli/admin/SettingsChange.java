@@ -1,0 +1,88 @@
+package io.ringleader.cli.admin;
+
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.config.ClusterSettings;
+import io.ringleader.config.FileSettings;
+import io.ringleader.config.Schema;
+import io.ringleader.config.Settings;
+import io.ringleader.config.SettingsOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the settings of the cluster with files: for {@code plan}, {@code apply} and {@code status}. */
+record SettingsChange(List<NodeReport> nodes) {
+    /** Returns the order that puts the settings of the file into force; empty if there is nothing to do, or no way yet. */
+    Optional<SettingsOrder> orderFor(Settings file) {
+        return NodeReport.settingsOf(nodes)
+                .filter(now -> !differencesTo(file).isEmpty())
+                .map(now -> new SettingsOrder(now.version(), FileSettings.wantedBy(file)));
+    }
+
+    /** While the cluster has no settings, each node follows its own file. So this method then compares all nodes. */
+    private List<Settings.Difference> differencesTo(Settings file) {
+        long newest = NodeReport.settingsOf(nodes).map(ClusterSettings::version).orElse(0L);
+        return nodes.stream()
+                .flatMap(node -> node.shared().stream())
+                .filter(settings -> settings.version() == newest)
+                .flatMap(settings -> settings.differencesTo(FileSettings.wantedBy(file)).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a line for each setting that the file changes. */
+    List<String> describe(Settings file) {
+        if (NodeReport.settingsOf(nodes).isPresent()) {
+            return differencesTo(file).stream()
+                    .map(each -> each.setting() + " changes from " + each.from() + " to " + each.to() + ".")
+                    .toList();
+        }
+        String reads = file.get(Schema.READS);
+        boolean differs = nodes.stream()
+                .anyMatch(node -> !node.settings().getOrDefault("reads", reads).equals(reads));
+        return List.of("Only the ring can change, because not all nodes are known to run release 0.5.0 or later."
+                + (differs
+                        ? " The file has another cluster.reads, so the nodes would refuse a node that starts with it."
+                        : ""));
+    }
+
+    /** Returns whether all nodes that are up follow the file. */
+    boolean hasArrived(Settings file) {
+        return nodes.stream()
+                .flatMap(node -> node.shared().stream())
+                .allMatch(settings ->
+                        settings.differencesTo(FileSettings.wantedBy(file)).isEmpty());
+    }
+
+    boolean isInTransition() {
+        return nodes.stream()
+                .flatMap(node -> node.shared().stream())
+                .anyMatch(each -> each.transition().isPresent());
+    }
+
+    /** Returns what {@code status} tells the operator. */
+    List<String> advice() {
+        List<String> lines = new ArrayList<>();
+        NodeReport.settingsOf(nodes).ifPresent(now -> {
+            for (NodeReport node : nodes) {
+                node.file().stream()
+                        .flatMap(file -> now.differencesTo(file.values()).stream())
+                        .forEach(each -> lines.add(adviceForFile(node.id(), each, now.version() > 0)));
+            }
+            now.transition()
+                    .ifPresent(
+                            any -> lines.add(
+                                    "Reads use no leases until all nodes are up with the new settings, and all replicas are in place."));
+            now.driftAdvice().ifPresent(lines::add);
+        });
+        return lines;
+    }
+
+    private static String adviceForFile(int node, Settings.Difference difference, boolean isIgnored) {
+        return "The file of node " + node + " has " + difference.setting() + " = " + difference.to()
+                + (isIgnored
+                        ? ", but " + difference.from() + " is in force."
+                        : ", but another file has " + difference.from() + ".")
+                + " Correct the file, or use \"ringleader apply\".";
+    }
+}

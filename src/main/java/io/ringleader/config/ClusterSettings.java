@@ -1,0 +1,161 @@
+package io.ringleader.config;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of the whole cluster, and the rules by which they change. The {@link ClusterRecord} replicates them. They
+ * change when an operator {@linkplain #applied applies} a file, or when {@linkplain #following all files} have changed.
+ *
+ * <p>Leases change in two steps. In the <em>transition</em>, a node uses no leases, and honors the old and the new leases.
+ * When all voters have the transition on disk, it {@linkplain #completed ends}: a node then uses and honors only the new
+ * leases. So voters are at most one step apart. Before the end, nodes use only old leases, and both steps honor them. After
+ * the end, nodes use only new leases, because each node has dropped its old lease, and both steps honor the new leases.
+ *
+ * @param version rises with each step; 0 if the cluster has no settings yet, so that each node follows its own file
+ * @param appliedIn the last version that an operator has applied; 0 if there is none
+ * @param transition the leases that nodes honor during a transition; empty outside of a transition
+ */
+public record ClusterSettings(long version, long appliedIn, Settings values, Optional<Leases> transition) {
+    public static final ClusterSettings NONE = new ClusterSettings(0, 0, Settings.NONE, Optional.empty());
+
+    /** The default of the margin for clocks up to release 0.4.0. */
+    private static final long FORMER_DRIFT_PERCENT = 10;
+    /** A smaller margin does not cover two time daemons, see {@link Schema#CLOCK_DRIFT}. */
+    private static final long SLEWING_PERCENT = 19;
+
+    /** Returns what a node follows while the cluster has no settings. Earlier releases read the file in the same way. */
+    public static ClusterSettings ofFile(Settings file) {
+        return new ClusterSettings(
+                0, 0, withDrift(FileSettings.wantedBy(file), FORMER_DRIFT_PERCENT), Optional.empty());
+    }
+
+    /** Returns these settings, or what a node with this file follows if the cluster has no settings yet. */
+    public ClusterSettings orOfFile(Settings file) {
+        return version > 0 ? this : ofFile(file);
+    }
+
+    /** Returns the settings of a new cluster; {@link #NONE} if the files of its nodes differ. */
+    public static ClusterSettings founded(Collection<FileSettings> files) {
+        return common(files, Schema.ALL)
+                .map(wanted -> new ClusterSettings(1, 0, NONE.completing(wanted), Optional.empty()))
+                .orElse(NONE);
+    }
+
+    private static Optional<Settings> common(Collection<FileSettings> files, List<Setting<?>> settings) {
+        List<Settings> distinct = files.stream()
+                .map(file -> file.values().only(settings))
+                .distinct()
+                .toList();
+        return distinct.size() == 1 ? Optional.of(distinct.get(0)) : Optional.empty();
+    }
+
+    private static Settings withDrift(Settings wanted, long percent) {
+        boolean lacksDrift = ReadPolicy.of(wanted).reliesOnClocks() && !wanted.has(Schema.CLOCK_DRIFT);
+        return lacksDrift ? wanted.with(Schema.CLOCK_DRIFT, percent) : wanted;
+    }
+
+    /**
+     * Returns the values that a file with these {@linkplain FileSettings#wantedBy wishes} would put into force. If the
+     * cluster has leases with the former default of the margin for clocks, a file without a margin keeps it.
+     */
+    public Settings completing(Settings wanted) {
+        boolean isFormer = values.get(Schema.CLOCK_DRIFT) == FORMER_DRIFT_PERCENT;
+        return withDrift(wanted, isFormer ? FORMER_DRIFT_PERCENT : Schema.CLOCK_DRIFT.fallback());
+    }
+
+    /** Returns in which settings a file with these wishes differs. */
+    public List<Settings.Difference> differencesTo(Settings wanted) {
+        return values.differencesTo(completing(wanted));
+    }
+
+    /** Returns the settings after an operator has applied a file with these wishes. */
+    public ClusterSettings applied(Settings wanted) {
+        Settings next = completing(wanted);
+        return version > 0 && next.equals(values) ? this : changedTo(next, version + 1);
+    }
+
+    /**
+     * Returns the settings that follow from the files of all nodes. A group of settings changes if all files have the same
+     * new values. Values are new only if the node has first started with them after the last {@code apply}. Suppose an
+     * operator applies a file, and forgets to copy it to the nodes: a rolling restart must not undo the change.
+     */
+    public ClusterSettings following(Collection<FileSettings> files) {
+        if (version == 0) {
+            return common(files, Schema.ALL)
+                    .map(wanted -> changedTo(completing(wanted), 0))
+                    .orElse(this);
+        }
+        Settings next = values;
+        for (List<Setting<?>> group : Schema.clusterGroups()) {
+            Optional<Settings> wanted = common(files, group);
+            if (wanted.isPresent() && files.stream().allMatch(file -> file.since(group) >= appliedIn)) {
+                next = next.with(group, completing(wanted.get()));
+            }
+        }
+        return next.equals(values) ? this : changedTo(next, appliedIn);
+    }
+
+    private ClusterSettings changedTo(Settings next, long nextAppliedIn) {
+        Leases wanted = leasesOf(next);
+        Optional<Leases> honored =
+                wanted.equals(leasesOf(values)) ? transition : Optional.of(leases().honoring(wanted));
+        return new ClusterSettings(version + 1, nextAppliedIn, next, honored);
+    }
+
+    /** Returns the settings after the transition. Call this only when all voters have these settings on disk. */
+    public ClusterSettings completed() {
+        return transition.isEmpty() ? this : new ClusterSettings(version + 1, appliedIn, values, Optional.empty());
+    }
+
+    /** Returns the leases that a node with these settings uses and honors. */
+    public Leases leases() {
+        return transition.orElseGet(() -> leasesOf(values));
+    }
+
+    private static Leases leasesOf(Settings values) {
+        return Leases.of(ReadPolicy.of(values), values.get(Schema.ELECTION_MIN));
+    }
+
+    /** Returns advice for the operator if the margin for clocks is too small. */
+    public Optional<String> driftAdvice() {
+        long percent = values.get(Schema.CLOCK_DRIFT);
+        return percent >= SLEWING_PERCENT
+                ? Optional.empty()
+                : Optional.of(Schema.CLOCK_DRIFT.key() + " is " + percent + ". Clients may read old values while a time"
+                        + " daemon corrects a clock. Write " + Schema.CLOCK_DRIFT.fallback()
+                        + " into the file, and use \"ringleader apply\".");
+    }
+
+    public byte[] encode() {
+        return Binary.encode(this::write);
+    }
+
+    /** @throws IllegalArgumentException if the bytes are not what {@link #encode} makes */
+    public static ClusterSettings decode(byte[] bytes) {
+        return Binary.decode("The settings of a cluster", bytes, ClusterSettings::read);
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeLong(version);
+        out.writeLong(appliedIn);
+        values.write(out);
+        out.writeBoolean(transition.isPresent());
+        if (transition.isPresent()) {
+            out.writeLong(transition.get().votersWaitNanos());
+            out.writeLong(transition.get().leadersWaitNanos());
+        }
+    }
+
+    static ClusterSettings read(DataInputStream in) throws IOException {
+        return new ClusterSettings(
+                in.readLong(),
+                in.readLong(),
+                Settings.read(in),
+                in.readBoolean() ? Optional.of(new Leases(0, 0, in.readLong(), in.readLong())) : Optional.empty());
+    }
+}

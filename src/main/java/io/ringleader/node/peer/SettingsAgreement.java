@@ -1,0 +1,289 @@
+package io.ringleader.node.peer;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterRecord;
+import io.ringleader.config.ClusterSettings;
+import io.ringleader.config.FileSettings;
+import io.ringleader.config.Schema;
+import io.ringleader.config.Settings;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.mark.Marks;
+import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.Peers;
+import io.ringleader.node.apply.CacheMessage;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.SettingsInForce;
+import io.ringleader.node.routing.RecordProposal;
+import io.ringleader.node.routing.Router;
+import io.ringleader.store.CachePrefixes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts the {@link ClusterSettings} into force on this node, and takes the steps that need no operator. For this, the nodes
+ * send each other a {@link Report} once a second. With the reports of all members, the member with the lowest id proposes
+ * the next step: it follows the files of all nodes, or ends a transition.
+ *
+ * <p>A cluster has no settings while it has nodes of earlier releases, and until the files of its nodes have been equal
+ * once. Meanwhile each node follows its own file, the handshake compares {@code reads}, and {@link CacheAgreement} compares
+ * the prefixes. Only the raft loop uses this class, except where a method says otherwise.
+ */
+public final class SettingsAgreement {
+    private static final Logger log = LoggerFactory.getLogger(SettingsAgreement.class);
+
+    /**
+     * @param revision of the {@link ClusterRecord} on the sender's disk; 0 if the sender belongs to no cluster
+     * @param version of the settings in this record
+     * @param isInPlace whether all replicas of the sender have the voters that its ring names
+     */
+    public record Report(long revision, long version, boolean isInPlace, FileSettings file) {}
+
+    /** The parts of the node that exist only after this class. */
+    record Links(
+            Peers peers,
+            Outbox outbox,
+            LoopRef<Router> router,
+            BooleanSupplier isInPlace,
+            Consumer<SettingsInForce> listener) {}
+
+    private final ClusterConfig config;
+    private final int self;
+    private final ClusterEntry entry;
+    private final FileSettings file;
+    private final CacheAgreement caches;
+    /** By node, only for nodes that are connected. */
+    private final Map<Integer, Report> reports = new HashMap<>();
+
+    private Links links;
+    private volatile SettingsInForce inForce;
+    /** The client loop ends a proposal. */
+    private volatile boolean isProposing;
+
+    /** The version of the cluster's settings when this process started; 0 until the cluster has settings. */
+    private volatile long versionAtStart;
+
+    private boolean hasHeardReport;
+    private ClusterSettings logged = ClusterSettings.NONE;
+
+    /** @param kept a text that contains the {@link #lines} of an earlier process */
+    SettingsAgreement(ClusterConfig config, int self, ClusterEntry entry, String kept) {
+        this.config = config;
+        this.self = self;
+        this.entry = entry;
+        ClusterSettings settings = entry.settings();
+        versionAtStart = settings.version();
+        file = FileSettings.of(config.settings(), kept, versionAtStart);
+        caches = new CacheAgreement(self, prefixesOf(config.settings()), kept);
+        inForce = new SettingsInForce(settings.values(), CachePrefixes.NONE, settings.leases());
+    }
+
+    private static CachePrefixes prefixesOf(Settings values) {
+        return new CachePrefixes(values.get(Schema.CACHE_PREFIXES), values.get(Schema.CACHE_KEEP));
+    }
+
+    void start(Links parts) {
+        links = parts;
+        entry.connectSettings(this::ofNewCluster, () -> {
+            look();
+            sendReports();
+        });
+        links.listener.accept(inForce);
+    }
+
+    /** Any thread may call this. */
+    public SettingsInForce inForce() {
+        return inForce;
+    }
+
+    /**
+     * Returns what the file of this node has said at the start; empty if an operator has applied settings since then, and
+     * has probably replaced the file. Any thread may call this.
+     */
+    public Optional<FileSettings> file() {
+        boolean isOutdated = entry.settings().appliedIn() > versionAtStart;
+        return isOutdated ? Optional.empty() : Optional.of(file);
+    }
+
+    /** Returns the text that the node keeps for its next process. */
+    String lines() {
+        return file.lines() + (hasSettings() ? "" : caches.lines());
+    }
+
+    private boolean hasSettings() {
+        return entry.settings().version() > 0;
+    }
+
+    // ---- messages
+
+    /** Called once a second. */
+    void tick(long incarnation) {
+        sendReports();
+        if (!hasSettings()) {
+            links.outbox.announce(new CacheMessage.Prefixes(self, incarnation, caches.own));
+        }
+    }
+
+    void onPeerUp(int node, long incarnation) {
+        sendReport(node, ownReport());
+        if (!hasSettings()) {
+            links.outbox.send(node, new CacheMessage.Prefixes(self, incarnation, caches.own));
+            caches.others().forEach(prefixes -> links.outbox.send(node, prefixes));
+        }
+    }
+
+    void onPeerDown(int node) {
+        reports.remove(node);
+    }
+
+    private Report ownReport() {
+        Optional<ClusterRecord> kept = entry.kept();
+        long version = kept.map(record -> record.settings().version()).orElse(0L);
+        return new Report(kept.map(ClusterRecord::revision).orElse(0L), version, links.isInPlace.getAsBoolean(), file);
+    }
+
+    private void sendReports() {
+        Report own = ownReport();
+        List.copyOf(links.peers.nodes()).forEach(node -> sendReport(node, own));
+    }
+
+    private void sendReport(int node, Report own) {
+        if (links.peers.version(node) >= ClusterVersion.SETTINGS_SINCE) {
+            links.outbox.sendSmall(node, out -> PeerCodec.write(out, own));
+        }
+    }
+
+    void onReport(int node, Report report) {
+        if (entry.kept().filter(own -> own.revision() > report.revision()).isPresent()) {
+            entry.describeTo(node);
+        }
+        if (!hasHeardReport) { // the settings on disk may have been old, but the other node has sent its settings by
+            // now
+            hasHeardReport = true;
+            versionAtStart = entry.settings().version();
+        }
+        if (!report.equals(reports.put(node, report))) {
+            look();
+        }
+    }
+
+    /** Returns whether the prefixes are news. */
+    boolean onPrefixes(int from, CacheMessage.Prefixes prefixes) {
+        boolean isNews = !hasSettings() && caches.learn(prefixes, prefixes.node() == from);
+        if (isNews) {
+            look();
+            links.outbox.announce(prefixes);
+        }
+        return isNews;
+    }
+
+    /** Returns whether the node may lack the newest settings. Then it must not get a vote, because it may not honor leases. */
+    boolean lags(int node) {
+        Report report = reports.get(node);
+        return (report == null ? 0 : report.version()) < entry.settings().version();
+    }
+
+    // ---- decisions
+
+    /** Returns the reports of all members; empty if a report is missing. */
+    private Optional<List<Report>> ofAllMembers() {
+        List<Report> all = new ArrayList<>();
+        for (int node : entry.ring().nodeIds()) {
+            all.add(node == self ? ownReport() : reports.get(node));
+        }
+        return all.contains(null) ? Optional.empty() : Optional.of(all);
+    }
+
+    private static List<FileSettings> filesOf(List<Report> all) {
+        return all.stream().map(Report::file).toList();
+    }
+
+    private ClusterSettings ofNewCluster() {
+        return ofAllMembers().map(all -> ClusterSettings.founded(filesOf(all))).orElse(ClusterSettings.NONE);
+    }
+
+    /** Called once a second, and when something has happened that may change the settings. */
+    void look() {
+        if (!entry.isEntered()) {
+            return;
+        }
+        ClusterSettings now = entry.settings();
+        versionAtStart = versionAtStart == 0 ? now.version() : versionAtStart;
+        Optional<List<Report>> all = ofAllMembers();
+        ClusterSettings followed = all.map(each -> now.following(filesOf(each))).orElse(now);
+        // The values of all files count before they are committed, so a restarted cluster evicts nothing by its old
+        // prefixes.
+        CachePrefixes cached = hasSettings()
+                ? prefixesOf(followed.values())
+                : caches.agreed(entry.ring().nodeIds(), entry.version().allSpeak(CacheCodec.SINCE_VERSION));
+        SettingsInForce next = new SettingsInForce(followed.values(), cached, now.leases());
+        if (!next.equals(inForce)) {
+            inForce = next;
+            links.listener.accept(next);
+        }
+        if (hasSettings() && followed.equals(now) && !now.equals(logged)) {
+            log(now);
+        }
+        ClusterRecord kept = entry.kept().orElseThrow();
+        boolean mayPropose = !isProposing
+                && self == kept.ring().nodeIds().get(0)
+                && kept.settings().version() == now.version()
+                && entry.version().allSpeak(ClusterVersion.SETTINGS_SINCE);
+        if (mayPropose && !followed.equals(now)) {
+            Marks.reached("the settings follow the files of all nodes");
+            propose(kept.with(followed));
+        } else if (mayPropose
+                && now.transition().isPresent()
+                && all.filter(each -> haveKept(each, kept)).isPresent()) {
+            Marks.reached("a transition of leases ends");
+            propose(kept.with(now.completed()));
+        }
+    }
+
+    /** While replicas move, a voter may be on a node that is no member. So the members must be in place, too. */
+    private static boolean haveKept(List<Report> all, ClusterRecord record) {
+        return all.stream().allMatch(report -> report.revision() == record.revision() && report.isInPlace());
+    }
+
+    /** If the proposal fails, the next {@link #look} repeats it. */
+    private void propose(ClusterRecord next) {
+        isProposing = true;
+        RecordProposal proposal = new RecordProposal() {
+            @Override
+            public void onDecided(boolean isStored) {
+                isProposing = false;
+            }
+
+            @Override
+            public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+                isProposing = false;
+            }
+        };
+        links.router.run(router -> proposal.submit(next, router));
+    }
+
+    private void log(ClusterSettings now) {
+        log.info(
+                "Settings {} of the cluster are in force: {}{}",
+                now.version(),
+                now.values(),
+                now.transition().isPresent() ? ". Reads use no leases until all nodes have these settings" : "");
+        if (!now.values().equals(logged.values())) {
+            now.driftAdvice().ifPresent(log::warn);
+            file().stream()
+                    .flatMap(own -> now.differencesTo(own.values()).stream())
+                    .forEach(difference -> log.warn(
+                            "The cluster has {} = {}. This node ignores the value {} in its file.",
+                            difference.setting(),
+                            difference.from(),
+                            difference.to()));
+        }
+        logged = now;
+    }
+}

@@ -1,0 +1,153 @@
+package io.ringleader.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.it.KeptBytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Test;
+
+class ClusterSettingsTest {
+    private static final Settings INDEX = Settings.NONE;
+    private static final Settings LOCAL = INDEX.with(Schema.READS, "local");
+    private static final Settings CACHE = INDEX.with(Schema.CACHE_PREFIXES, List.of("page:"));
+
+    private static FileSettings first(Settings file) {
+        return FileSettings.of(file, "", 0);
+    }
+
+    private static ClusterSettings founded(Settings file) {
+        return ClusterSettings.founded(List.of(first(file), first(file)));
+    }
+
+    private static FileSettings restarted(Settings before, Settings now, ClusterSettings onDisk) {
+        return FileSettings.of(now, first(before).lines(), onDisk.version());
+    }
+
+    @Test
+    void aNewClusterGetsAMarginForSlewingClocks() {
+        assertThat(founded(LOCAL).values().get(Schema.CLOCK_DRIFT)).isEqualTo(25);
+        assertThat(founded(LOCAL).driftAdvice()).isEmpty();
+    }
+
+    @Test
+    void anUpgradedClusterKeepsItsLeasesAndGetsAdvice() {
+        ClusterSettings upgraded = ClusterSettings.ofFile(LOCAL).following(List.of(first(LOCAL)));
+        assertThat(upgraded.version()).isEqualTo(1);
+        assertThat(upgraded.leases()).isEqualTo(new Leases(0, 200_000_000, 0, 220_000_000));
+        assertThat(upgraded.driftAdvice()).isPresent();
+    }
+
+    @Test
+    void differentFilesFoundAClusterWithoutSettings() {
+        assertThat(ClusterSettings.founded(List.of(first(INDEX), first(CACHE)))).isEqualTo(ClusterSettings.NONE);
+    }
+
+    @Test
+    void oneOtherFileChangesNothing() {
+        ClusterSettings now = founded(CACHE);
+        assertThat(now.following(List.of(first(CACHE), restarted(CACHE, INDEX, now))))
+                .isEqualTo(now);
+    }
+
+    @Test
+    void aValueInAllFilesComesIntoForceEvenIfTheFilesDifferElsewhere() {
+        ClusterSettings now = founded(INDEX);
+        List<FileSettings> files =
+                List.of(restarted(INDEX, CACHE, now), restarted(INDEX, CACHE.with(Schema.READS, "local"), now));
+        assertThat(now.following(files).values()).isEqualTo(FileSettings.wantedBy(CACHE));
+    }
+
+    @Test
+    void prefixesDoNotComeIntoForceWithoutWhatTheyKeep() {
+        ClusterSettings now = founded(INDEX);
+        Settings keeping = CACHE.with(Schema.CACHE_KEEP, List.of("page:session:"));
+        assertThat(now.following(List.of(restarted(INDEX, CACHE, now), restarted(INDEX, keeping, now))))
+                .isEqualTo(now);
+    }
+
+    @Test
+    void restartsWithTheOldFilesDoNotUndoAnApply() {
+        ClusterSettings applied = founded(INDEX).applied(FileSettings.wantedBy(CACHE));
+        assertThat(applied.following(List.of(restarted(INDEX, INDEX, applied)))).isEqualTo(applied);
+    }
+
+    @Test
+    void restartsWithNewFilesReplaceAnApply() {
+        ClusterSettings applied = founded(INDEX).applied(FileSettings.wantedBy(CACHE));
+        Settings other = INDEX.with(Schema.CACHE_PREFIXES, List.of("view:"));
+        assertThat(applied.following(List.of(restarted(INDEX, other, applied))).values())
+                .isEqualTo(FileSettings.wantedBy(other));
+    }
+
+    /** Each number is a step: 0 ends the transition, and the others apply a mode, a margin and an election timeout. */
+    @Property
+    void allSettingsSinceTheLastCompletedTransitionHonorEachOthersLeases(
+            @ForAll @Size(max = 12) List<@IntRange(max = 16) Integer> steps) {
+        ClusterSettings now = founded(INDEX);
+        List<Leases> possible = new ArrayList<>(List.of(now.leases()));
+        for (int step : steps) {
+            if (step % 4 == 0) {
+                possible.retainAll(List.of(now.leases())); // all voters have these settings
+                now = now.completed();
+            } else {
+                now = now.applied(FileSettings.wantedBy(
+                        INDEX.with(Schema.READS, ReadPolicy.Mode.values()[step % 4 - 1].word())
+                                .with(Schema.CLOCK_DRIFT, step / 4 % 2 == 0 ? 25L : 100L)
+                                .with(Schema.ELECTION_MIN, step / 8 == 0 ? 500L : 100L)));
+            }
+            possible.add(now.leases());
+            for (Leases used : possible) {
+                assertThat(possible).allSatisfy(honored -> {
+                    assertThat(honored.votersWaitNanos())
+                            .isGreaterThanOrEqualTo(used.leaderNanos() == 0 ? 0 : used.votersWaitNanos());
+                    assertThat(honored.leadersWaitNanos())
+                            .isGreaterThanOrEqualTo(used.holderNanos() == 0 ? 0 : used.leadersWaitNanos());
+                });
+            }
+        }
+    }
+
+    @Test
+    void noSecretLeavesTheNode() {
+        Settings file = CACHE.with(Schema.PEER_SECRET, "a secret of all nodes").with(Schema.AUTH_FILE, "/secret/users");
+        for (byte[] bytes : List.of(
+                first(file).encode(),
+                founded(file).encode(),
+                new SettingsOrder(1, file).encode("shop", Optional.empty()))) {
+            assertThat(new String(bytes, StandardCharsets.ISO_8859_1))
+                    .contains("page:")
+                    .doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void anOrderNeedsTheSecret() {
+        byte[] order = new SettingsOrder(1, CACHE).encode("shop", Optional.of("another secret"));
+        assertThatThrownBy(() -> SettingsOrder.read(order, "shop", List.of("the right secret")))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theFormatOfARecordStays() {
+        RingRecord ring = new RingRecord(
+                7,
+                16,
+                1,
+                128,
+                1.1,
+                List.of(new RingRecord.Member(
+                        1, HostPort.of("db1:11211"), HostPort.of("db1:12211"), Optional.empty())));
+        ClusterRecord record = new ClusterRecord(
+                ring, founded(CACHE).applied(FileSettings.wantedBy(CACHE.with(Schema.READS, "local"))));
+        KeptBytes.assertKept("cluster record 3", record.encode());
+        assertThat(ClusterRecord.decode(KeptBytes.of("cluster record 3"))).isEqualTo(record);
+    }
+}

@@ -1,0 +1,158 @@
+package io.ringleader.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.FileSettings;
+import io.ringleader.config.Leases;
+import io.ringleader.config.RingOrder;
+import io.ringleader.config.Schema;
+import io.ringleader.config.SettingsOrder;
+import io.ringleader.lab.sim.TextClient;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ClusterSettingsChangeTest {
+    private OneThreadCluster cluster = OneThreadCluster.withSpares(7, 1, 1);
+
+    private ClusterConfig reading(String mode) {
+        return cluster.config().with(Schema.READS, mode);
+    }
+
+    private String orderOf(ClusterConfig file) {
+        SettingsOrder order =
+                new SettingsOrder(cluster.node(1).settings().version(), FileSettings.wantedBy(file.settings()));
+        return TextClient.store(
+                "append", RingOrder.KEY, 0, new String(order.encode(file.name(), file.peerSecret()), ISO_8859_1));
+    }
+
+    private void apply(ClusterConfig file) {
+        assertThat(cluster.client(1).ask(orderOf(file))).isEqualTo("STORED");
+        cluster.runMillis(3_000);
+    }
+
+    private void restart(int node, ClusterConfig file) {
+        cluster.kill(node);
+        cluster.configure(node, file);
+        cluster.start(node);
+        cluster.awaitLeaders().runMillis(3_000);
+    }
+
+    private boolean getsReadLease(int node) {
+        cluster.client(node).value("key");
+        cluster.runMillis(200);
+        return cluster.node(node).holdsReadLease(0);
+    }
+
+    private List<String> stat(String name) {
+        return cluster.nodes().stream()
+                .map(node -> cluster.stats(node, "stats settings").get(name))
+                .toList();
+    }
+
+    @Test
+    void readsChangeWithoutARestart() {
+        apply(reading("local"));
+        assertThat(getsReadLease(2)).isTrue();
+
+        apply(reading("index"));
+        assertThat(getsReadLease(2)).isFalse();
+        assertThat(cluster.node(2).settings().leases()).isEqualTo(Leases.NONE);
+    }
+
+    @Test
+    void noLeaseIsUsedWhileAMemberLacksTheChange() {
+        cluster.kill(3);
+        cluster.awaitLeaders();
+        apply(reading("local"));
+        assertThat(getsReadLease(2)).isFalse();
+
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        assertThat(getsReadLease(2)).isTrue();
+    }
+
+    @Test
+    void aTransitionEndsWhenTheDeadMemberIsRemoved() {
+        cluster.kill(3);
+        cluster.awaitLeaders();
+        apply(reading("local"));
+
+        cluster.apply(3, 1, 2, 4);
+        cluster.runMillis(20_000);
+
+        assertThat(getsReadLease(4)).isTrue();
+    }
+
+    @Test
+    void aNodeWithOtherReadsInItsFileIsNotShutOut() {
+        restart(3, reading("local"));
+        cluster.set(3, "key", "value");
+        assertThat(stat("reads")).containsOnly("index");
+    }
+
+    @Test
+    void aRollingRestartPutsANewValueIntoForce() {
+        cluster.nodes().forEach(node -> restart(node, reading("local")));
+        assertThat(getsReadLease(2)).isTrue();
+    }
+
+    @Test
+    void aRollingRestartWithTheOldFilesKeepsWhatWasApplied() {
+        apply(cluster.config().with(Schema.REFUSE_FLUSH_ALL, true));
+        cluster.nodes().forEach(node -> restart(node, cluster.config()));
+        assertThat(cluster.client(2).ask("flush_all")).startsWith("CLIENT_ERROR");
+    }
+
+    @Test
+    void aRecordedOrderCannotBeSentAgainLater() {
+        String recorded = orderOf(reading("local"));
+        apply(reading("local"));
+        apply(reading("index"));
+        assertThat(cluster.client(1).ask(recorded)).startsWith("CLIENT_ERROR the order replaces settings 1");
+    }
+
+    @Test
+    void aClusterThatWasFoundedWithDifferentFilesGetsSettingsByApply() {
+        cluster = new OneThreadCluster(7);
+        cluster.configure(2, cluster.config().with(Schema.REFUSED_SET_REMOVES, true));
+        cluster.start().awaitLeaders().runMillis(3_000);
+        assertThat(stat("refused_set_removes")).containsExactly("no", "yes", "no");
+
+        apply(cluster.config());
+
+        assertThat(stat("refused_set_removes")).containsOnly("no");
+    }
+
+    // ---- optional logins
+
+    private void makeLoginsOptional() {
+        cluster = OneThreadCluster.running(7, options -> {
+            options.passwords = Map.of("ann", "apple");
+            options.settings = options.settings.with(Schema.ANY_CLIENTS, true);
+        });
+    }
+
+    @Test
+    void commandsWithoutALoginAreServedAndCounted() {
+        makeLoginsOptional();
+        TextClient client = cluster.client(1);
+        assertThat(client.ask(TextClient.set("name", 0, "bob smith"))).isEqualTo("STORED");
+        assertThat(client.ask(TextClient.set("name", 0, "ann smith"))).isEqualTo("STORED");
+        assertThat(client.value("name")).isEqualTo("ann smith");
+        assertThat(cluster.stats(1, "stats")).containsEntry("unauthenticated_cmds", "3");
+    }
+
+    @Test
+    void anOptionalLoginIsNeitherStoredNorCounted() {
+        makeLoginsOptional();
+        TextClient client = cluster.client(1);
+        assertThat(client.ask("stats settings")).contains("auth_enabled_ascii yes");
+        assertThat(client.ask(TextClient.set("login", 0, "ann pear"))).isEqualTo("CLIENT_ERROR authentication failure");
+        assertThat(client.ask(TextClient.set("login", 0, "ann apple"))).isEqualTo("STORED");
+        assertThat(client.value("login")).isNull();
+        assertThat(cluster.stats(1, "stats")).containsEntry("unauthenticated_cmds", "0");
+    }
+}
