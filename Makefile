@@ -212,7 +212,7 @@ play-copy: $(PLAY) ## Renew docs/play.html, the copy of that page which needs no
 
 picture: SCRIPT = lost-leader
 picture: PLAYED = free//nodes+3;start+1+2+3;timeout+1;stabilize;propose+1+a;stabilize;propose+1+b;drop+1+3;deliver+1+2;drop;crash+1;timeout+2;deliver;deliver;deliver;deliver
-picture: show $(PLAY) ## Take the pictures in the README again, with Chromium
+picture: show test-classes $(PLAY) ## Take the pictures in the README again, with Chromium
 	@src/lab/bin/install-chromium.sh
-	@$(LAB).browser.Screenshot target/show/$(SCRIPT).html docs/images/trace.png -nnnnnn
-	@$(LAB).browser.Screenshot '$(PLAY)#$(PLAYED)' docs/images/play.png ''
+	@$(LAB_WITH_TESTS).browser.Screenshot target/show/$(SCRIPT).html docs/images/trace.png -nnnnnn
+	@$(LAB_WITH_TESTS).browser.Screenshot '$(PLAY)#$(PLAYED)' docs/images/play.png ''

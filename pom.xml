@@ -39,6 +39,7 @@
     <archunit.version>1.5.0</archunit.version>
     <spymemcached.version>2.12.3</spymemcached.version>
     <xmemcached.version>2.4.8</xmemcached.version>
+    <gson.version>2.13.2</gson.version>
     <jmh.version>1.37</jmh.version>
     <teavm.version>0.16.0</teavm.version>
     <test.classes.directory>test-classes</test.classes.directory>
@@ -120,6 +121,13 @@
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <!-- "make mutants" and "make grade" run tests -->
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>${gson.version}</version>
+      <!-- the lab talks to a browser -->
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -354,7 +362,7 @@
         <configuration>
           <!-- Of src/lab, the jar has only what "ringleader simulate" needs. -->
           <excludes>
-            <exclude>%regex[io/ringleader/lab/(?!(simulate|sim|spec|linearizability|trace)\b).+]</exclude>
+            <exclude>%regex[io/ringleader/lab/(?!(simulate|sim|spec|linearizability|protocol|trace)\b).+]</exclude>
             <exclude>META-INF/services/org.teavm.*</exclude>
           </excludes>
           <archive>

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.source.tree.CompilationUnitTree;
@@ -18,9 +19,12 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -105,9 +109,10 @@ class ArchitectureTest {
         arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());
         arrows.put("lab.linearizability", List.of());
+        arrows.put("lab.protocol", List.of("lab.linearizability"));
         arrows.put("lab.spec", List.of("raft"));
         arrows.put("lab.trace", List.of("raft", "page"));
-        arrows.put("lab.sim", and(product, "lab.linearizability", "lab.spec", "lab.trace"));
+        arrows.put("lab.sim", and(product, "lab.linearizability", "lab.protocol", "lab.spec", "lab.trace"));
         arrows.put("lab.simulate", and(product, "lab.sim", "lab.trace"));
         List<String> inTheJar = List.copyOf(arrows.keySet());
         arrows.put("lab.script", List.of("raft", "config", "lab.spec"));
@@ -116,7 +121,7 @@ class ArchitectureTest {
         arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
         arrows.put("lab.example", List.of("raft"));
-        arrows.put("lab.common", List.of());
+        arrows.put("lab.common", List.of("lab.protocol"));
         arrows.put("lab.browser", List.of());
         arrows.put("lab.manual", List.of("cli"));
         arrows.put("lab.faults", and(inTheJar, "lab.common", "lab.mutants"));
@@ -151,6 +156,7 @@ class ArchitectureTest {
             "bench", List.of("org.HdrHistogram.."),
             "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),
             "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
+            "lab.browser", List.of("com.google.gson.."),
             "lab.mutants", List.of("org.junit.platform.."));
 
     @TestFactory
@@ -183,6 +189,40 @@ class ArchitectureTest {
                 .dependOnClassesThat(describe(
                         "are parts of a node",
                         type -> type.getName().startsWith(ROOT + "node.") && !isSharedInNode(type))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node.replica", "node.session"})
+    void theClassesOfAPackageFormNoCycle(String name) {
+        SliceAssignment byFile = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().equals(ROOT + name)
+                        ? SliceIdentifier.of(fileOf(type))
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the files of " + name;
+            }
+        };
+        check(slices().assignedFrom(byFile).should().beFreeOfCycles());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node.replica", "node.session"})
+    void noClassAssignsTheFieldsOfAnother(String name) {
+        assertThat(CLASSES.that(resideInAPackage(ROOT + name)).stream()
+                        .flatMap(type -> type.getFieldAccessesToSelf().stream())
+                        .filter(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)
+                        .filter(access -> !fileOf(access.getOriginOwner()).equals(fileOf(access.getTargetOwner())))
+                        .map(JavaFieldAccess::getDescription))
+                .isEmpty();
+    }
+
+    private static String fileOf(JavaClass type) {
+        return type.getName().replaceFirst("\\$.*", "");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.ring.Ring;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -152,27 +153,17 @@ final class ProcessCluster {
 
     /** Writes a configuration with these nodes. */
     static void writeConfig(Path file, Map<String, Object> settings, List<ProcessNode> nodes) throws IOException {
-        Map<String, Object> all = new TreeMap<>(DEFAULTS);
-        all.putAll(settings);
-        Map<String, StringBuilder> tables = new TreeMap<>();
-        all.forEach((key, value) -> {
-            int dot = key.indexOf('.');
-            tables.computeIfAbsent(key.substring(0, dot), name -> new StringBuilder("[" + name + "]\n"))
-                    .append(key.substring(dot + 1))
-                    .append(" = ")
-                    .append(value)
-                    .append('\n');
-        });
-        StringBuilder text = new StringBuilder();
-        tables.values().forEach(text::append);
+        ClusterSetup setup = new ClusterSetup(DEFAULTS);
+        settings.forEach(setup::with);
         for (ProcessNode node : nodes) {
-            text.append("[[node]]\nid = ").append(node.id);
-            text.append("\nclient = \"127.0.0.1:").append(node.clientPort);
-            text.append("\"\npeer = \"127.0.0.1:").append(node.peerPort);
-            text.append("\"\nhttp = \"127.0.0.1:").append(node.httpPort);
-            text.append("\"\ndata = \"").append(node.data).append("\"\n");
+            setup.node(node.id, loopback(node.clientPort), loopback(node.peerPort), node.data)
+                    .and("http", loopback(node.httpPort));
         }
-        Files.writeString(file, text);
+        setup.write(file);
+    }
+
+    private static InetSocketAddress loopback(int port) {
+        return new InetSocketAddress("127.0.0.1", port);
     }
 
     /** The addresses for clients, in the order of the node ids. */

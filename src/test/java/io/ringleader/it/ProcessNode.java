@@ -3,6 +3,7 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,15 +131,7 @@ final class ProcessNode {
     }
 
     void start() throws IOException {
-        List<String> command = Processes.java(
-                jar,
-                heapMiB,
-                "serve",
-                "--config",
-                config.toString(),
-                "--node",
-                Integer.toString(id),
-                "--exit-with-parent");
+        List<String> command = ClusterSetup.serve(Processes.java(jar, heapMiB), config, id);
         command.add(1, "-XX:ActiveProcessorCount=" + (isOnLargeMachine ? 4 : 2));
         if (hasRealCollector) {
             command.remove("-XX:+UseSerialGC");

@@ -8,15 +8,19 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the promises to clients of a simulated cluster while nodes, disks, clocks and links fail. */
 class ClusterFaultsTest {
     private static final String OK = "STORED";
 
     /** If the leader pauses, clients must wait for an election. So a node that pauses often should not lead. */
-    @Test
-    void aNodeThatPausesAgainAndAgainDoesNotLeadForLong() {
-        OneThreadCluster cluster = onePartition(26);
+    /** Each of the two other nodes gives the leadership back after 5 s and after 10 s, and then waits for too long. */
+    @ParameterizedTest
+    @ValueSource(longs = {26, 27, 28})
+    void aNodeThatPausesAgainAndAgainDoesNotLeadForLong(long seed) {
+        OneThreadCluster cluster = onePartition(seed);
         int pausing = cluster.config().ring().preferredLeader(0);
         cluster.runUntil(() -> cluster.leaderOf(0) == pausing, 20_000, "the preferred node leads");
         int interrupted = 0;
@@ -25,7 +29,7 @@ class ClusterFaultsTest {
             cluster.pause(pausing, 1_500);
             cluster.runMillis(20_000);
         }
-        assertThat(interrupted).isLessThanOrEqualTo(4);
+        assertThat(interrupted).isLessThanOrEqualTo(1 + 2 * 2);
     }
 
     @Test

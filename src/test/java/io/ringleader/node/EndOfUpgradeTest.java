@@ -3,6 +3,7 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.net.ClusterVersion;
+import io.ringleader.node.cluster.Cluster;
 import io.ringleader.storage.ClusterFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +22,9 @@ class EndOfUpgradeTest {
             cluster.kill(node);
             ClusterFile file = ClusterFile.read(cluster.disk(node)).orElseThrow();
             assertThat(file.version()).as("of a new cluster").isEqualTo(ClusterVersion.NEWEST);
-            new ClusterFile(file.clusterId(), file.partitions(), file.foundingServer(), true, file.ring())
+            Cluster founded = Cluster.decode(file.ring());
+            byte[] withoutSettings = new Cluster(founded.id(), founded.founders(), founded.ring()).encode();
+            new ClusterFile(file.clusterId(), file.partitions(), file.foundingServer(), true, withoutSettings)
                     .write(cluster.disk(node));
         }
     }
@@ -42,6 +45,17 @@ class EndOfUpgradeTest {
         assertThat(versionsOnDisk()).containsOnly(0);
         cluster.start(3);
         assertThat(versionsOnDisk()).containsOnly(ClusterVersion.NEWEST);
+    }
+
+    @Test
+    void theClusterGetsSettingsWhenTheUpgradeIsComplete() {
+        cluster.start(1);
+        cluster.start(2);
+        cluster.runMillis(5_000);
+        assertThat(cluster.node(1).settings().version()).isZero();
+        cluster.start(3);
+        cluster.runMillis(5_000);
+        assertThat(cluster.node(3).settings().version()).isEqualTo(1);
     }
 
     /** Such a replica does not know its voters, and the voters may be old nodes that are leaving the ring. */

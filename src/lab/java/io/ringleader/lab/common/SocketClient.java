@@ -1,5 +1,6 @@
 package io.ringleader.lab.common;
 
+import io.ringleader.lab.protocol.ReplyLine;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -136,15 +137,24 @@ public final class SocketClient implements Closeable {
     /** Reads VALUE blocks until END. */
     public Map<String, String> values() throws IOException {
         Map<String, String> found = new LinkedHashMap<>();
-        for (String line = line(); !line.equals("END"); line = line()) {
-            String[] words = line.split(" ");
-            if (!words[0].equals("VALUE")) {
-                throw new IOException("Neither VALUE nor END: \"" + line + "\".");
+        for (ReplyLine line = reply(); !line.text().equals("END"); line = reply()) {
+            if (!line.isItem()) {
+                throw new IOException("Neither VALUE nor END: \"" + line.text() + "\".");
             }
-            found.put(words[1], block(Integer.parseInt(words[3])));
-            block(2);
+            found.put(line.key(), blockOf(line));
         }
         return found;
+    }
+
+    public ReplyLine reply() throws IOException {
+        return new ReplyLine(line());
+    }
+
+    /** Reads the block that follows this line, and its line end. */
+    public String blockOf(ReplyLine line) throws IOException {
+        String block = block(line.blockBytes());
+        block(2);
+        return block;
     }
 
     /** @throws IOException if the connection fails, or if the answer is an error */

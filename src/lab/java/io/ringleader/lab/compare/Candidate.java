@@ -2,6 +2,7 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.common.ClusterSetup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -116,6 +117,13 @@ abstract class Candidate {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start());
+    }
+
+    /** Starts a node of Ringleader. Its log is beside the file. */
+    void launchNode(List<String> program, Path file, int id) throws IOException {
+        launch(
+                file.resolveSibling("node" + id + ".log"),
+                ClusterSetup.serve(program, file, id).toArray(String[]::new));
     }
 
     /** The commands of the last start. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,8 +50,15 @@ final class MemoryComparison implements Callable<Integer> {
         System.out.printf(
                 Locale.ROOT, "%,d items: keys of %d bytes, values of %d bytes%n", items, KEY_BYTES, VALUE_BYTES);
         // a busy disk makes the node slow, but no store may fail because of that
-        String patient = "[timeouts]\ncommand_timeout_millis = " + COMMAND_TIMEOUT_MILLIS + "\n";
-        measure(new Ringleader(1, patient + "[limits]\nmemory_bytes = " + limitBytes + "\n"), true);
+        measure(
+                new Ringleader(
+                        1,
+                        Map.of(
+                                "timeouts.command_timeout_millis",
+                                COMMAND_TIMEOUT_MILLIS,
+                                "limits.memory_bytes",
+                                limitBytes)),
+                true);
         Candidate memcached = new Memcached((int) (limitBytes >> 20));
         if (memcached.version() == null) {
             System.out.println("memcached is not installed and was left out.");

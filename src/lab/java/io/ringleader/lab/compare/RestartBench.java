@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -56,7 +57,7 @@ final class RestartBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         long items = bytes / (KEY_BYTES + VALUE_BYTES);
-        Ringleader cluster = new Ringleader(3, "[limits]\nmemory_bytes = " + items * ITEM_MAX_BYTES + "\n");
+        Ringleader cluster = new Ringleader(3, Map.of("limits.memory_bytes", items * ITEM_MAX_BYTES));
         Path directory = Candidate.emptied(work.resolve("data")).toAbsolutePath();
         try {
             cluster.start(directory);

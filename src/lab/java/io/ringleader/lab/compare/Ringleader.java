@@ -1,12 +1,13 @@
 package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.common.ClusterSetup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A cluster with as many nodes as replicas and otherwise default settings. */
 final class Ringleader extends Candidate implements FailOver.Elects {
@@ -23,6 +24,10 @@ final class Ringleader extends Candidate implements FailOver.Elects {
 
     /** Starts nodes of the present build. */
     static final String PROGRAM = "bin/ringleader";
+
+    /** The settings of all clusters in benchmarks. */
+    static final Map<String, Object> USUAL =
+            Map.of("cluster.name", "\"bench\"", "cluster.peer_secret", "\"known only to the benchmark\"");
 
     /** The heap of a node of a cache. It is small, so that the cache is soon full. */
     static final int CACHE_HEAP_MIB = 256;
@@ -49,7 +54,7 @@ final class Ringleader extends Candidate implements FailOver.Elects {
 
     private final int nodes;
     private final Arrangement arrangement;
-    private final String settings;
+    private final Map<String, Object> settings;
     private final String program;
     private final List<InetSocketAddress> all = new ArrayList<>();
     /** Flags for the Java of each node. */
@@ -60,15 +65,15 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     private Path config;
 
     Ringleader(int nodes) {
-        this(nodes, "");
+        this(nodes, Map.of());
     }
 
-    /** @param settings more lines for the configuration, before the nodes */
-    Ringleader(int nodes, String settings) {
+    /** @param settings see {@link ClusterSetup} */
+    Ringleader(int nodes, Map<String, Object> settings) {
         this(nodes, Arrangement.SPREAD, settings, "", PROGRAM);
     }
 
-    private Ringleader(int nodes, Arrangement arrangement, String settings, String build, String program) {
+    private Ringleader(int nodes, Arrangement arrangement, Map<String, Object> settings, String build, String program) {
         super("Ringleader R=" + nodes + arrangement.suffix + build, Protocol.MEMCACHED);
         this.nodes = nodes;
         this.arrangement = arrangement;
@@ -98,19 +103,19 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     }
 
     static Ringleader withOneLeader(int nodes) {
-        return new Ringleader(nodes, Arrangement.ONE_LEADER, "", "", PROGRAM);
+        return new Ringleader(nodes, Arrangement.ONE_LEADER, Map.of(), "", PROGRAM);
     }
 
     static Ringleader withClientsAtLeader(int nodes) {
-        return new Ringleader(nodes, Arrangement.AT_LEADER, "", "", PROGRAM);
+        return new Ringleader(nodes, Arrangement.AT_LEADER, Map.of(), "", PROGRAM);
     }
 
     static Ringleader withAllThreads(int nodes) {
-        return new Ringleader(nodes, Arrangement.ALL_THREADS, "", "", PROGRAM);
+        return new Ringleader(nodes, Arrangement.ALL_THREADS, Map.of(), "", PROGRAM);
     }
 
     static Ringleader asCache(int nodes) {
-        Ringleader made = new Ringleader(nodes, Arrangement.CACHE, "[cache]\nprefixes = [\"\"]\n", "", PROGRAM);
+        Ringleader made = new Ringleader(nodes, Arrangement.CACHE, Map.of("cache.prefixes", "[\"\"]"), "", PROGRAM);
         made.javaOptions = "-Xmx" + CACHE_HEAP_MIB + "m";
         return made;
     }
@@ -164,26 +169,22 @@ final class Ringleader extends Candidate implements FailOver.Elects {
 
     @Override
     void start(Path directory) throws IOException {
-        StringBuilder text =
-                new StringBuilder("[cluster]\nname = \"bench\"\npeer_secret = \"known only to the benchmark\"\n");
-        text.append("replicas = " + nodes + "\n" + settings);
+        ClusterSetup setup = new ClusterSetup(USUAL).with("cluster.replicas", nodes);
+        settings.forEach(setup::with);
         if (hasAllThreads()) {
-            text.append("[limits]\nloop_threads = 3\n").append(isAtLeast040() ? "socket_threads = 8\n" : "");
+            setup.with("limits.loop_threads", 3);
+        }
+        if (hasAllThreads() && isAtLeast040()) {
+            setup.with("limits.socket_threads", 8);
         }
         all.clear();
         for (int id = 1; id <= nodes; id++) {
             int host = isSpread() || isCache() || hasAllThreads() ? id : 1;
-            text.append("""
-                    [[node]]
-                    id = %d
-                    client = "127.0.0.%d:%d"
-                    peer = "127.0.0.%d:%d"
-                    data = "node%d"
-                    """.formatted(id, host, CLIENT_PORT + portShift + id, host, PEER_PORT + portShift + id, id));
             all.add(local(host, CLIENT_PORT + portShift + id));
+            setup.node(id, all.get(id - 1), local(host, PEER_PORT + portShift + id), Path.of("node" + id));
         }
         servers.addAll(all);
-        config = Files.writeString(directory.resolve("cluster.toml"), text);
+        config = setup.write(directory.resolve("cluster.toml"));
         launchNodes(directory);
         List<Integer> leaders = awaitRest();
         if (arrangement == Arrangement.AT_LEADER && leaders.size() != 1) {
@@ -208,14 +209,8 @@ final class Ringleader extends Candidate implements FailOver.Elects {
             // woken would interrupt the thread that makes its work. This policy of Linux lets that thread finish first.
             command.addAll(List.of("chrt", "--batch", "0"));
         }
-        command.addAll(List.of(
-                program,
-                "serve",
-                "--config",
-                directory.resolve("cluster.toml").toString(),
-                "--node",
-                Integer.toString(id)));
-        launch(directory.resolve("node" + id + ".log"), command.toArray(String[]::new));
+        command.add(program);
+        launchNode(command, config, id);
     }
 
     /** Only for a cluster {@link #withOneLeader}. */

@@ -1,10 +1,10 @@
 package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.ring.Layout;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -86,22 +86,10 @@ final class ScaledCluster extends Candidate {
         for (int cluster = 0; cluster < clusters; cluster++) {
             Path file = directory.resolve("cluster" + cluster + ".toml");
             int first = cluster * nodesPerCluster + 1;
-            Files.writeString(file, configuration(first));
+            setup(first).write(file);
             for (int id = first; id < first + nodesPerCluster; id++) {
                 servers.add(local(port(CLIENT_PORT, id)));
-                launch(
-                        directory.resolve("node" + id + ".log"),
-                        "nice",
-                        "-n",
-                        NICENESS,
-                        "env",
-                        "RINGLEADER_JAVA_OPTS=-Xmx400m",
-                        program,
-                        "serve",
-                        "--config",
-                        file.toString(),
-                        "--node",
-                        Integer.toString(id));
+                launchNode(List.of("nice", "-n", NICENESS, "env", "RINGLEADER_JAVA_OPTS=-Xmx400m", program), file, id);
             }
         }
         for (InetSocketAddress server : servers) {
@@ -117,22 +105,16 @@ final class ScaledCluster extends Candidate {
         return base + place * PORTS_PER_PLACE + id;
     }
 
-    private String configuration(int firstId) {
-        StringBuilder text = new StringBuilder("[cluster]\nname = \"bench\"\npartitions = " + PARTITIONS + "\n");
+    private ClusterSetup setup(int firstId) {
+        ClusterSetup setup = new ClusterSetup(Ringleader.USUAL).with("cluster.partitions", PARTITIONS);
         if (layout != Layout.SPREAD) {
-            text.append("[ring]\nplacement = \"").append(layout.word()).append("\"\n");
+            setup.with("ring.placement", '"' + layout.word() + '"');
         }
         for (int id = firstId; id < firstId + nodesPerCluster; id++) {
-            text.append("""
-                    [[node]]
-                    id = %d
-                    zone = "zone%d"
-                    client = "127.0.0.1:%d"
-                    peer = "127.0.0.1:%d"
-                    data = "node%d"
-                    """.formatted(id, id % REPLICAS, port(CLIENT_PORT, id), port(PEER_PORT, id), id));
+            setup.node(id, local(port(CLIENT_PORT, id)), local(port(PEER_PORT, id)), Path.of("node" + id))
+                    .and("zone", "zone" + id % REPLICAS);
         }
-        return text.toString();
+        return setup;
     }
 
     /** Returns the sum of a value of {@code stats} over all nodes; NaN if the build does not have this value. */

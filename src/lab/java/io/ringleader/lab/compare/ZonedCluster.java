@@ -3,14 +3,15 @@ package io.ringleader.lab.compare;
 import io.ringleader.bench.BenchOptions.Protocol;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 
 /** Three nodes at three addresses, so that their leaders are spread. The links between the nodes may be delayed. */
@@ -49,27 +50,18 @@ final class ZonedCluster extends Candidate {
         int client = FIRST_PORT + PORTS_PER_MODE * reads.ordinal();
         int peer = client + 1;
         int listen = delayNanos == 0 ? peer : client + 2;
-        StringBuilder text = new StringBuilder("[cluster]\nname = \"zones\"\nreads = \"" + reads.word() + "\"\n");
-        text.append("peer_secret = \"known only to the benchmark\"\n");
+        ClusterSetup setup = new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
         for (int id = 1; id <= NODES; id++) {
-            String host = "127.0.0." + id;
-            text.append("""
-                    [[node]]
-                    id = %1$d
-                    client = "%2$s:%3$d"
-                    peer = "%2$s:%4$d"
-                    peer_listen = "%2$s:%5$d"
-                    data = "node%1$d"
-                    """.formatted(id, host, client, peer, listen));
-            servers.add(new InetSocketAddress(host, client));
+            setup.node(id, local(id, client), local(id, peer), Path.of("node" + id))
+                    .and("peer_listen", local(id, listen));
+            servers.add(local(id, client));
             if (listen != peer) {
-                links.add(new InetSocketAddress(host, peer), new InetSocketAddress(host, listen));
+                links.add(local(id, peer), local(id, listen));
             }
         }
-        Path file = Files.writeString(directory.resolve("cluster.toml"), text);
+        Path file = setup.write(directory.resolve("cluster.toml"));
         for (int id = 1; id <= NODES; id++) {
-            Path log = directory.resolve("node" + id + ".log");
-            launch(log, Ringleader.PROGRAM, "serve", "--config", file.toString(), "--node", Integer.toString(id));
+            launchNode(List.of(Ringleader.PROGRAM), file, id);
         }
     }
 

@@ -138,7 +138,7 @@ final class Plan {
         cluster.reads = random.nextInt(3) == 0
                 ? new ReadPolicy(Mode.INDEX, ANY_DRIFT_PERCENT)
                 : new ReadPolicy(pick(random, Mode.LEASE, Mode.LOCAL, Mode.LOCAL), pick(random, 10, 50, 100));
-        if (faults.changeSettings()) {
+        if (faults.changeSettings() && (cluster.reads.reliesOnClocks() || !faults.has(Fault.Trait.BREAKS_LEASES))) {
             cluster.changesReads = true;
             cluster.reads = new ReadPolicy(cluster.reads.mode(), Math.min(100, cluster.reads.clockDriftMaxPercent()));
         }

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.lab.protocol.ReplyLine;
 import io.ringleader.lab.trace.TraceRecorder;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
@@ -316,21 +317,15 @@ public final class TextClient implements ConnectionHandler {
             if (lineEnd < 0) {
                 return 0;
             }
-            String line = input.substring(scanned, lineEnd);
-            if (line.startsWith("VALUE ") || line.startsWith("ITEMS ")) {
-                int dataEnd = lineEnd + 2 + Integer.parseInt(line.split(" ")[line.startsWith("V") ? 3 : 1]) + 2;
-                if (input.length() < dataEnd) {
-                    return 0;
-                }
-                scanned = dataEnd;
-            } else if (line.startsWith("VA ")) {
-                int dataEnd = lineEnd + 2 + Integer.parseInt(line.split(" ")[1]) + 2;
-                return input.length() < dataEnd ? 0 : dataEnd;
-            } else if (line.startsWith("STAT ")) {
-                scanned = lineEnd + 2;
-            } else {
-                return lineEnd + 2;
+            ReplyLine line = new ReplyLine(input.substring(scanned, lineEnd));
+            int blockBytes = line.blockBytes();
+            int end = lineEnd + 2 + (blockBytes < 0 ? 0 : blockBytes + 2);
+            if (input.length() < end) {
+                return 0;
+            } else if (line.endsReply()) {
+                return end;
             }
+            scanned = end;
         }
     }
 

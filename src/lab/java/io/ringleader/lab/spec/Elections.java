@@ -73,7 +73,8 @@ final class Elections {
     // ---- the preliminary vote (thesis §9.6)
 
     /**
-     * The election timeout elapses. This server becomes a pre-candidate, which asks whether it could win an election.
+     * The election timeout elapses. This server asks whether it could win the next election. A follower becomes a
+     * pre-candidate for this, and a candidate continues to count the votes of its term.
      */
     static Action timeout() {
         return new Action(
@@ -81,7 +82,10 @@ final class Elections {
                 server -> server.isLeader() || !server.isVoter()
                         ? disabled("a leader has no election timeout, nor has a server that its configuration does not"
                                 + " name")
-                        : next(server.as(Role.PRE_CANDIDATE, HardState.NOBODY).withVote(server.id())));
+                        : next((server.role() == Role.CANDIDATE
+                                        ? server.withoutPreVotes()
+                                        : server.as(Role.PRE_CANDIDATE, HardState.NOBODY))
+                                .withPreVote(server.id())));
     }
 
     /** Grants a preliminary vote. If this server is a pre-candidate itself, it becomes a follower. */
@@ -95,7 +99,7 @@ final class Elections {
                 return disabled("the asker's log is not up-to-date");
             }
             boolean givesWay = server.role() == Role.PRE_CANDIDATE;
-            return next(givesWay ? server.as(Role.FOLLOWER, HardState.NOBODY) : server)
+            return next(givesWay ? server.as(Role.FOLLOWER, HardState.NOBODY) : server.withoutPreVotes())
                     .sending(new PreVoteReply(server.id(), request.from(), request.term(), true));
         });
     }
@@ -110,23 +114,22 @@ final class Elections {
 
     static Action countPreVote(PreVoteReply reply) {
         return new Action("CountPreVote", server -> {
-            boolean counts =
-                    server.role() == Role.PRE_CANDIDATE && reply.granted() && reply.term() == server.currentTerm() + 1;
-            return next(counts ? server.withVote(reply.from()) : server);
+            boolean counts = server.asksForPreVotes() && reply.granted() && reply.term() == server.currentTerm() + 1;
+            return next(counts ? server.withPreVote(reply.from()) : server);
         });
     }
 
     // ---- the election (§5.2)
 
     /**
-     * A pre-candidate with preliminary votes from a majority becomes a candidate: it increments its term and votes for
+     * A server with preliminary votes from a majority becomes a candidate: it increments its term and votes for
      * itself. Then it asks the other servers for their votes, see {@link #ask}.
      */
     static Action campaign() {
         return new Action("Campaign", server -> {
-            if (server.role() != Role.PRE_CANDIDATE || !server.hasVotesOfMajority()) {
+            if (!server.hasPreVotesOfMajority()) {
                 return disabled("it has no majority of preliminary votes, but those of "
-                        + server.part().votes());
+                        + server.part().preVotes());
             }
             return startElection(server);
         });
@@ -163,7 +166,7 @@ final class Elections {
         return new Action("RequestVote", server -> {
             boolean real = message instanceof RequestVote;
             long term = real ? server.currentTerm() : server.currentTerm() + 1;
-            if (server.role() != (real ? Role.CANDIDATE : Role.PRE_CANDIDATE) || message.term() != term) {
+            if (!(real ? server.role() == Role.CANDIDATE : server.asksForPreVotes()) || message.term() != term) {
                 return disabled("it does not run for election in term " + message.term());
             }
             long index = real ? ((RequestVote) message).lastLogIndex() : ((PreVote) message).lastLogIndex();

@@ -36,12 +36,13 @@ public record Server(
      * The state that is reset when the role changes.
      *
      * @param leader the leader of the current term, {@link HardState#NOBODY} if the server does not know it
-     * @param votes the servers that have voted for this server. For a pre-candidate, these are preliminary votes
+     * @param votes the servers that have voted for this server
+     * @param preVotes the servers that would vote for this server in the next term; empty if it does not ask them
      * @param leading the state of a leader, {@link Leading#NOT} for other roles
      */
-    record Part(Role role, long leader, SortedSet<Long> votes, Leading leading) {
+    record Part(Role role, long leader, SortedSet<Long> votes, SortedSet<Long> preVotes, Leading leading) {
         static Part of(Role role, long leader) {
-            return new Part(role, leader, new TreeSet<>(), Leading.NOT);
+            return new Part(role, leader, new TreeSet<>(), new TreeSet<>(), Leading.NOT);
         }
     }
 
@@ -93,6 +94,14 @@ public record Server(
         return configuration().names(id);
     }
 
+    boolean asksForPreVotes() {
+        return !part.preVotes().isEmpty();
+    }
+
+    boolean hasPreVotesOfMajority() {
+        return Membership.isMajority(configuration(), part.preVotes()::contains);
+    }
+
     boolean hasVotesOfMajority() {
         return Membership.isMajority(configuration(), part.votes()::contains);
     }
@@ -112,11 +121,21 @@ public record Server(
     Server withVote(long voter) {
         SortedSet<Long> votes = new TreeSet<>(part.votes());
         votes.add(voter);
-        return with(new Part(role(), leader(), votes, leading()));
+        return with(new Part(role(), leader(), votes, part.preVotes(), leading()));
+    }
+
+    Server withPreVote(long voter) {
+        SortedSet<Long> preVotes = new TreeSet<>(part.preVotes());
+        preVotes.add(voter);
+        return with(new Part(role(), leader(), part.votes(), preVotes, leading()));
+    }
+
+    Server withoutPreVotes() {
+        return with(new Part(role(), leader(), part.votes(), new TreeSet<>(), leading()));
     }
 
     Server with(Leading leading) {
-        return with(new Part(role(), leader(), part.votes(), leading));
+        return with(new Part(role(), leader(), part.votes(), part.preVotes(), leading));
     }
 
     private Server with(Part changed) {
@@ -153,6 +172,7 @@ public record Server(
         return "server " + id + ": " + role() + ", term " + currentTerm() + ", voted for " + votedFor() + ", leader "
                 + leader() + ", commit " + commitIndex + ", log " + log + ", snapshot " + snapshot + ", configuration "
                 + configuration() + (part.votes().isEmpty() ? "" : ", votes of " + part.votes())
+                + (asksForPreVotes() ? ", preliminary votes of " + part.preVotes() : "")
                 + (isLeader() ? ", " + leading() : "") + (removed ? ", removed" : "") + "; on disk: " + disk;
     }
 }

@@ -9,7 +9,7 @@ import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.SnapshotPoint;
@@ -75,10 +75,10 @@ public final class StoreHost {
     public static final long TRANSACTIONS_NANOS = 100_000_000L;
 
     /**
-     * A committed entry. {@code pending} contains the requests that wait for the entry; null if this node has not
+     * A committed entry. {@code proposal} contains the requests that wait for the entry; null if this node has not
      * proposed it.
      */
-    public record Committed(Entry entry, Pending pending) {}
+    public record Committed(Entry entry, Proposal proposal) {}
 
     /** Is notified when the store needs a new time stamp in the log (a tick), and when partitions change their size. */
     public interface Ticks {
@@ -356,7 +356,7 @@ public final class StoreHost {
         for (Committed each : committed) {
             apply(partition, slot, each);
             if (PartitionTimes.hasStamp(each.entry())) {
-                times.applied(partition, slot.store.stateTimeMillis(), arrived, each.pending() != null);
+                times.applied(partition, slot.store.stateTimeMillis(), arrived, each.proposal() != null);
             }
             compare(partition, slot.store, committed);
             peaks.onSize(partition, slot.store.itemHeapBytes());
@@ -429,15 +429,15 @@ public final class StoreHost {
         }
         slot.appliedTerm = entry.term();
         cache.onApplied(entry);
-        Pending pending = committed.pending();
-        if (pending == null) {
+        Proposal proposal = committed.proposal();
+        if (proposal == null) {
             return;
         }
-        if (!pending.writes.isEmpty()) {
+        if (!proposal.writes.isEmpty()) {
             int session = CommandBatch.sessionNode(entry.bytes(), entry.offset());
             byte[] bytes = results.toByteArray();
-            List<Runnable> sends = new ArrayList<>(pending.writes.size());
-            for (BatchRequest request : pending.writes) {
+            List<Runnable> sends = new ArrayList<>(proposal.writes.size());
+            for (BatchRequest request : proposal.writes) {
                 BatchResult result = outcome == PartitionStore.Outcome.STALE
                         ? BatchResult.stale(request.id(), slot.store.incarnationOf(session))
                         : BatchResult.ok(request.id(), slot.store.answered(), bytes)
@@ -451,7 +451,7 @@ public final class StoreHost {
                 cache.answer(slot.store, session, answer);
             }
         }
-        for (ReadWork read : pending.reads) {
+        for (ReadWork read : proposal.reads) {
             reads.serve(read);
         }
     }

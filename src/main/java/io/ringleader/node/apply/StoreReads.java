@@ -4,7 +4,7 @@ import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.MalformedBytesException;
 import io.ringleader.store.PartitionStore;

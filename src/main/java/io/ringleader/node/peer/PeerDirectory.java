@@ -240,8 +240,9 @@ public final class PeerDirectory {
         replicas = ofThisNode;
         versions = new VersionAgreement(self, entry, peers, outbox, replicas);
         sizes = new SizeRelay(peers, outbox, replicas);
-        memory.forEach(replicas.shares::remember);
-        settings.start(new SettingsAgreement.Links(peers, outbox, router, replicas::isInPlace, settingsChanged));
+        memory.forEach(replicas.shares()::remember);
+        settings.start(
+                new SettingsAgreement.Links(peers, outbox, router, replicas.replicas()::areInPlace, settingsChanged));
         tick();
     }
 
@@ -284,7 +285,7 @@ public final class PeerDirectory {
      * they restart: partitions must not grow so much that node 3 has no room for them when it returns.
      */
     private void lookAtMemory() {
-        replicas.shares.ofOthers().forEach((node, bytes) -> {
+        replicas.shares().ofOthers().forEach((node, bytes) -> {
             long known = memory.getOrDefault(node, 0L);
             if (Math.abs(bytes - known) > known / MEMORY_SHARE) {
                 memory.put(node, bytes);
@@ -477,7 +478,7 @@ public final class PeerDirectory {
     /** Writes the time on this machine's clock, and how much memory this node has for items. */
     private void describeMachine(ByteWriter out) {
         PeerCodec.writeClocks(out, env.clock().wallMillis());
-        PeerCodec.write(out, replicas.shares.own());
+        PeerCodec.write(out, replicas.shares().own());
     }
 
     /** Returns the address as it is written in a configuration file. */

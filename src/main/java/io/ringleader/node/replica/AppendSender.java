@@ -55,7 +55,7 @@ final class AppendSender {
 
     private void read(Follower follower, AppendEntries message) {
         Reading reading = new Reading(follower, message);
-        if (reading.claim.grow(StoreFeed.sizeBytes(message.entries()), Budget.ANY)) {
+        if (reading.claim.grow(ApplyQueue.sizeBytes(message.entries()), Budget.ANY)) {
             reading.onGranted();
         }
     }

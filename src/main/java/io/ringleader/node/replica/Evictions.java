@@ -54,12 +54,14 @@ public final class Evictions implements StoreCache.Listener {
     }
 
     /** An entry with evictions that the reports of the store do not include yet. */
-    private record Underway(long term, long index, long itemBytes) {}
+    private record InFlight(long term, long index, long itemBytes) {}
 
     private final int self;
     private final Loop loop;
     private final Clock clock;
-    private final RaftHost host;
+    private final Groups groups;
+    private final MemoryShares shares;
+    private final HealthReports health;
     private final LoopRef<StoreHost> store;
     private final Others others;
     private final int entryMaxBytes;
@@ -70,7 +72,7 @@ public final class Evictions implements StoreCache.Listener {
     // by partition
     private final Map<Integer, Usage> own = new TreeMap<>();
     private final Map<Integer, Usage> ofLeaders = new TreeMap<>();
-    private final Map<Integer, Underway> underway = new TreeMap<>();
+    private final Map<Integer, InFlight> inFlight = new TreeMap<>();
     private final Map<Integer, Long> reportedSecond = new TreeMap<>();
 
     /** For how long this node has been able to evict. So after an outage, the other leaders get time to report. */
@@ -83,27 +85,33 @@ public final class Evictions implements StoreCache.Listener {
     private CachePrefixes prefixes = CachePrefixes.NONE;
     private boolean isChoosing;
 
-    public Evictions(
+    /** @param queuedUses for the uses of other nodes that wait for the store */
+    Evictions(
             int self,
             Loop loop,
             Clock clock,
-            RaftHost host,
+            Groups groups,
+            MemoryShares shares,
+            HealthReports health,
+            Budget.Claim queuedUses,
             LoopRef<StoreHost> store,
             Others others,
             ClusterConfig config) {
         this.self = self;
         this.loop = loop;
         this.clock = clock;
-        this.host = host;
+        this.groups = groups;
+        this.shares = shares;
+        this.health = health;
         this.store = store;
         this.others = others;
-        queuedUses = host.feed.budget.claim();
+        this.queuedUses = queuedUses;
         entryMaxBytes = (int) Math.min(ENTRY_MAX_BYTES, config.limits().batchMaxBytes() / 2);
         validSeconds = Math.max(VALID_MIN_SECONDS, config.timeouts().commandTimeoutMillis() / 2 / 1_000);
         aging = new Ticker(loop, 1_000 * Clock.NANOS_PER_MILLI, this::age);
         reference = new LoopRef<>(loop);
         reference.set(this);
-        host.shares.whenShared(this::look);
+        shares.whenShared(this::look);
     }
 
     /** Sets the prefixes on which all nodes agree. */
@@ -116,7 +124,7 @@ public final class Evictions implements StoreCache.Listener {
             seconds = 0;
             aging.start();
             store.run(stores -> stores.cache.use(agreed, reference));
-            host.groups().forEach(group -> group.mostFreeBytes = 0);
+            shares.onEvictable(Map.of());
             look();
         }
     }
@@ -124,7 +132,7 @@ public final class Evictions implements StoreCache.Listener {
     // ---- news
 
     private boolean age() {
-        seconds += host.led().stream().anyMatch(this::canEvict) ? 1 : 0;
+        seconds += groups.led().stream().anyMatch(this::canEvict) ? 1 : 0;
         look();
         return !prefixes.isEmpty();
     }
@@ -136,7 +144,7 @@ public final class Evictions implements StoreCache.Listener {
         for (StoreCache.Report report : reports) {
             int partition = report.usage().partition();
             own.put(partition, report.usage());
-            underway.computeIfPresent(partition, (same, entry) -> entry.index <= report.appliedIndex() ? null : entry);
+            inFlight.computeIfPresent(partition, (same, entry) -> entry.index <= report.appliedIndex() ? null : entry);
             if (canEvict(partition)) {
                 reportedSecond.put(partition, seconds);
                 others.announce(report.usage());
@@ -148,7 +156,7 @@ public final class Evictions implements StoreCache.Listener {
     public void onUsage(Usage usage) {
         ofLeaders.put(usage.partition(), usage);
         // Suppose the report has come through another node: then the evictions do not reach the replica of this node.
-        PartitionGroup group = host.group(usage.partition());
+        PartitionGroup group = groups.get(usage.partition());
         if (group == null || group.leader() != Servers.NO_NODE) {
             reportedSecond.put(usage.partition(), seconds);
         }
@@ -158,7 +166,7 @@ public final class Evictions implements StoreCache.Listener {
     @Override
     public void onUses(List<Uses> all) {
         for (Uses uses : all) {
-            PartitionGroup group = host.group(uses.partition());
+            PartitionGroup group = groups.get(uses.partition());
             if (group != null) {
                 group.voters().stream().filter(node -> node != self).forEach(node -> others.send(node, uses));
             }
@@ -179,7 +187,7 @@ public final class Evictions implements StoreCache.Listener {
     // ---- decisions
 
     private boolean leads(int partition) {
-        PartitionGroup group = host.group(partition);
+        PartitionGroup group = groups.get(partition);
         return group != null && group.raft.isLeader();
     }
 
@@ -187,11 +195,11 @@ public final class Evictions implements StoreCache.Listener {
     private boolean canEvict(int partition) {
         long nowNanos = clock.monotonicNanos();
         return leads(partition)
-                && host.group(partition)
+                && groups.get(partition)
                         .raft
                         .configuration()
                         .isMajority(voter ->
-                                host.health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
+                                health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
     }
 
     private void look() {
@@ -199,27 +207,29 @@ public final class Evictions implements StoreCache.Listener {
             return;
         }
         ofLeaders.keySet().removeIf(this::leads);
-        underway.entrySet()
+        inFlight.entrySet()
                 .removeIf(each ->
-                        !leads(each.getKey()) || host.group(each.getKey()).raft.term() != each.getValue().term);
+                        !leads(each.getKey()) || groups.get(each.getKey()).raft.term() != each.getValue().term);
         Map<Integer, Shortage> shortages = new TreeMap<>();
-        host.shares.rooms().forEach((node, room) -> {
+        shares.rooms().forEach((node, room) -> {
             List<Shortage.Partition> partitions =
-                    host.shares.partitionsOn(node).stream().map(this::describe).toList();
+                    shares.partitionsOn(node).stream().map(this::describe).toList();
             shortages.put(node, new Shortage(room.bytes(), partitions));
         });
         Map<Integer, Long> mostFree = new TreeMap<>();
         shortages.forEach((node, shortage) -> mostFree.put(node, shortage.mostFreeBytes()));
-        for (PartitionGroup group : host.groups()) {
-            group.mostFreeBytes = mostFree.get(self);
+        Map<Integer, Long> byPartition = new TreeMap<>();
+        for (PartitionGroup group : groups.all()) {
+            long bytes = mostFree.get(self);
             for (int node : group.voters()) {
-                group.mostFreeBytes = Math.min(group.mostFreeBytes, mostFree.getOrDefault(node, Long.MAX_VALUE));
+                bytes = Math.min(bytes, mostFree.getOrDefault(node, Long.MAX_VALUE));
             }
             // If a write is committed, its own partition can evict again, even if the partition was silent until now.
-            group.mostFreeBytes +=
-                    isSilent(group.partition) ? asReported(group.partition).cachedBytes() : 0;
-            releaseWrites(group);
+            bytes += isSilent(group.partition) ? asReported(group.partition).cachedBytes() : 0;
+            byPartition.put(group.partition, bytes);
         }
+        shares.onEvictable(byPartition);
+        groups.all().forEach(this::releaseWrites);
         shortages.values().forEach(this::choose);
     }
 
@@ -235,11 +245,11 @@ public final class Evictions implements StoreCache.Listener {
 
     private Shortage.Partition asReported(int partition) {
         Usage usage = ofLeaders.getOrDefault(partition, own.get(partition));
-        Underway entry = underway.get(partition);
+        InFlight entry = inFlight.get(partition);
         return new Shortage.Partition(
                 partition,
                 leads(partition),
-                host.shares.assumedSize(partition) - (entry == null ? 0 : entry.itemBytes),
+                shares.assumedSize(partition) - (entry == null ? 0 : entry.itemBytes),
                 usage == null ? CachedItems.UNKNOWN : usage.durableBytes(),
                 usage == null ? 0 : usage.wantedBytes());
     }
@@ -248,8 +258,9 @@ public final class Evictions implements StoreCache.Listener {
     private void releaseWrites(PartitionGroup group) {
         Usage usage = own.get(group.partition);
         if (usage != null && usage.wantedBytes() > 0) {
-            long freeBytes = group.maxBytes - host.shares.assumedSize(group.partition);
-            if (freeBytes >= Math.min(usage.wantedBytes(), group.mostFreeBytes) && released.add(group.partition)) {
+            long freeBytes = shares.limitBytes(group.partition) - shares.assumedSize(group.partition);
+            if (freeBytes >= Math.min(usage.wantedBytes(), shares.mostFreeBytes(group.partition))
+                    && released.add(group.partition)) {
                 store.run(stores -> stores.cache.release(group.partition));
             }
         }
@@ -270,7 +281,7 @@ public final class Evictions implements StoreCache.Listener {
                 .map(Shortage.Partition::number)
                 .toList();
         List<Integer> ready =
-                partitions.stream().filter(each -> !underway.containsKey(each)).toList();
+                partitions.stream().filter(each -> !inFlight.containsKey(each)).toList();
         if (isUrgent ? !ready.isEmpty() : ready.equals(partitions)) {
             isChoosing = true;
             CachePrefixes chosenBy = prefixes;
@@ -284,12 +295,12 @@ public final class Evictions implements StoreCache.Listener {
     private void evict(Map<Integer, Victims.Eviction> victims) {
         boolean any = false;
         for (Map.Entry<Integer, Victims.Eviction> each : victims.entrySet()) {
-            PartitionGroup group = host.group(each.getKey());
-            if (group != null && group.evict(each.getValue())) {
+            PartitionGroup group = groups.get(each.getKey());
+            if (group != null && group.proposals.evict(each.getValue())) {
                 Marks.reached("a leader evicts items");
                 long itemBytes = each.getValue().itemBytes();
-                underway.put(group.partition, new Underway(group.raft.term(), group.raft.lastIndex(), itemBytes));
-                host.touch(group);
+                inFlight.put(group.partition, new InFlight(group.raft.term(), group.raft.lastIndex(), itemBytes));
+                groups.touch(group);
                 any = true;
             }
         }

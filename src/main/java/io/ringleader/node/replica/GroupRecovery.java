@@ -43,7 +43,7 @@ public final class GroupRecovery {
      */
     public void recover(Recovered recovered, long itemHeapBytes, long heapMaxBytes) throws IOException {
         long diskBytes = addGroups(recovered);
-        MemoryShares shares = raftHost.shares;
+        MemoryShares shares = raftHost.shares();
         ItemHeap heap = new ItemHeap(heapMaxBytes, () -> Math.max(diskBytes, shares.limitBytes()));
         snapshots.limitHeap(heap);
         storeHost.limitHeap(itemHeapBytes, heap);
@@ -70,7 +70,7 @@ public final class GroupRecovery {
             SnapshotPoint point = each.getValue().snapshot();
             PartitionGroup group = raftHost.add(each.getKey(), each.getValue());
             long fileBytes = point.equals(SnapshotPoint.NONE) ? 0 : snapshots.fileBytes(each.getKey(), point);
-            group.snapshotBytes = fileBytes;
+            group.snapshots.onFound(fileBytes);
             lastIndexes.put(each.getKey(), group.raft.lastIndex());
             bytes += fileBytes + group.raft.logBytesAfterSnapshot();
         }

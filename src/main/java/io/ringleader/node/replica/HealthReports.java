@@ -6,7 +6,6 @@ import io.ringleader.loop.Clock;
 import io.ringleader.node.replica.LeaderRule.Fitness;
 import io.ringleader.node.replica.LeaderRule.Voter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,13 +26,15 @@ final class HealthReports {
     private record Report(Health health, long atNanos) {}
 
     private final int self;
+    private final Groups groups;
     private final OtherNodes others;
     private final long heartbeatNanos;
     private final Map<Integer, Report> reports = new HashMap<>();
     private Health own;
     private long sentNanos;
 
-    HealthReports(int self, boolean reluctant, OtherNodes others, long heartbeatNanos) {
+    HealthReports(int self, boolean reluctant, Groups groups, OtherNodes others, long heartbeatNanos) {
+        this.groups = groups;
         this.self = self;
         own = new Health(false, false, false, reluctant, Health.Syncs.FAST);
         this.others = others;
@@ -49,9 +50,9 @@ final class HealthReports {
     }
 
     /** Sets the health of this node. Called at least once per heartbeat interval. */
-    void look(Collection<PartitionGroup> groups, boolean diskFull, Health.Syncs syncs, long nowNanos) {
+    void look(boolean diskFull, Health.Syncs syncs, long nowNanos) {
         boolean behind = false;
-        for (PartitionGroup group : groups) {
+        for (PartitionGroup group : groups.all()) {
             // Suppose this node reaches only the leader of five voters: a transfer would depose that leader in vain.
             behind |= group.raft.isVoter()
                     && (group.isBehind() || !group.raft.configuration().isMajority(v -> isConnected(nodeOf(v))));
@@ -98,7 +99,7 @@ final class HealthReports {
         return new Voter(self, own.fitness(group.isBehind()));
     }
 
-    /** Returns the voters in the order of the ring. */
+    /** Returns the voters in the order of the ring. A node that the ring does not assign to the partition comes last. */
     List<Voter> voters(PartitionGroup group, long nowNanos) {
         List<Voter> voters = new ArrayList<>();
         for (int node : group.voters()) {
@@ -106,7 +107,9 @@ final class HealthReports {
             Fitness fitness = isConnected(node) ? health.fitness(health.behind()) : Fitness.GONE;
             voters.add(node == self ? own(group) : new Voter(node, fitness));
         }
-        voters.sort(Comparator.comparingInt(voter -> group.placeInRing(voter.node())));
+        List<Integer> assigned = groups.assigned(group.partition);
+        voters.sort(Comparator.comparingInt(
+                voter -> assigned.contains(voter.node()) ? assigned.indexOf(voter.node()) : assigned.size()));
         return voters;
     }
 

@@ -7,7 +7,9 @@ import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
 import io.ringleader.ring.Ring;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
@@ -29,7 +31,7 @@ final class LastDisk {
     private static final long PAUSE_MAX_NANOS = 1_000_000_000L;
 
     /** The state of one partition. */
-    static final class Gathering {
+    private static final class Gathering {
         private static final long NONE = 0;
 
         /** Index of the first collected entry. */
@@ -57,6 +59,7 @@ final class LastDisk {
     /** Syncs the collected entries now. */
     private final Runnable hurry;
 
+    private final Map<Integer, Gathering> byPartition = new HashMap<>();
     private final List<PartitionGroup> gathering = new ArrayList<>();
 
     LastDisk(int self, Loop loop, Clock clock, IntPredicate hasFastDisk, Runnable hurry) {
@@ -70,21 +73,22 @@ final class LastDisk {
     /**
      * Returns whether the log may delay the records in these effects. It may delay entries, but never terms and votes.
      */
-    boolean mayWait(Ring ring, PartitionGroup group, Effects effects) {
+    boolean mayWait(Ring ring, PartitionGroup group, Effects effects, boolean holdsLease) {
         List<Durable> durables = effects.durables();
         if (!ring.isLedTogether() || group.raft.isLeader() || !isLast(group) || !areEntries(durables)) {
             return false;
         }
         long nowNanos = clock.monotonicNanos();
-        if (nowNanos < group.gathering.pausesUntilNanos || group.leases.isHeld(nowNanos)) {
+        Gathering state = byPartition.computeIfAbsent(group.partition, any -> new Gathering());
+        if (nowNanos < state.pausesUntilNanos || holdsLease) {
             return false; // the leader waits for each holder of a read lease
         }
         if (gathering.isEmpty()) {
             loop.schedule(GATHER_NANOS, this::over);
         }
-        if (group.gathering.index == Gathering.NONE) {
-            group.gathering.index = ((Entry) durables.get(0)).index();
-            group.gathering.sinceNanos = nowNanos;
+        if (state.index == Gathering.NONE) {
+            state.index = ((Entry) durables.get(0)).index();
+            state.sinceNanos = nowNanos;
             gathering.add(group);
         }
         return true;
@@ -118,7 +122,7 @@ final class LastDisk {
     private void over() {
         long nowNanos = clock.monotonicNanos();
         for (PartitionGroup group : gathering) {
-            group.gathering.end(group.raft.commitIndex(), nowNanos);
+            byPartition.get(group.partition).end(group.raft.commitIndex(), nowNanos);
         }
         gathering.clear();
         hurry.run();

@@ -22,15 +22,15 @@ final class PayloadReads {
 
     private final RaftLinks links;
     private final Clock clock;
-    private final LogGate gate;
+    private final GroupCommit groupCommit;
     private final Consumer<Runnable> raftLoop;
     /** The buffer into which entries are read from the disk; null before the first read. Used only by the read loop. */
     private ByteBuffer buffer;
 
-    PayloadReads(RaftLinks links, Clock clock, LogGate gate, Consumer<Runnable> raftLoop) {
+    PayloadReads(RaftLinks links, Clock clock, GroupCommit groupCommit, Consumer<Runnable> raftLoop) {
         this.links = links;
         this.clock = clock;
-        this.gate = gate;
+        this.groupCommit = groupCommit;
         this.raftLoop = raftLoop;
     }
 
@@ -62,8 +62,8 @@ final class PayloadReads {
         long first = request.entries.get(0).index();
         Entry last = request.entries.get(request.entries.size() - 1);
         // the log can find an entry only after the entry was synced
-        gate.whenDurable(
-                gate.token(),
+        groupCommit.whenDurable(
+                groupCommit.token(),
                 () -> links.log().run(writer -> {
                     Optional<EntryReader> located = writer.locate(request.partition, first, last);
                     raftLoop.accept(() -> handOver(request, located, mayLookAgain));

@@ -150,13 +150,6 @@ final class ReadLeases {
         }
     }
 
-    /** Returns whether a new leader would let writes wait by rule 4, because a voter is gone or has a bad disk. */
-    boolean wouldDelayNewLeader(long nowNanos) {
-        return times.leadersWaitNanos() > 0
-                && group.voters().stream()
-                        .anyMatch(node -> node != group.leader() && !health.hasFastDisk(node, nowNanos));
-    }
-
     private boolean awaitHolder(long voter, long nowNanos) {
         return raft.awaitVoter(voter, nowNanos + times.leadersWaitNanos());
     }

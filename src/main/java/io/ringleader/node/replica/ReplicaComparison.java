@@ -12,6 +12,7 @@ import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.StateDigest;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * Compares the states of the replicas of each partition, slowly and one partition after the other:
@@ -51,7 +52,9 @@ public final class ReplicaComparison implements Digester {
 
     private final Environment env;
     private final Clock clock;
-    private final RaftHost raft;
+    /** Returns the replica of a partition, or null. Only for the raft loop. */
+    private final IntFunction<PartitionGroup> groups;
+
     private final Router router;
 
     // on the client loop
@@ -61,10 +64,10 @@ public final class ReplicaComparison implements Digester {
     private long beganNanos;
     private volatile long lastTookNanos;
 
-    public ReplicaComparison(Environment env, RaftHost raft, Router router) {
+    public ReplicaComparison(Environment env, IntFunction<PartitionGroup> groups, Router router) {
         this.env = env;
         clock = env.clock();
-        this.raft = raft;
+        this.groups = groups;
         this.router = router;
     }
 
@@ -139,7 +142,7 @@ public final class ReplicaComparison implements Digester {
 
     private void logDigest(int partition, long index, long value) {
         env.raftLoop().execute(() -> {
-            PartitionGroup group = raft.group(partition);
+            PartitionGroup group = groups.apply(partition);
             if (group != null) {
                 StateDigest digest = new StateDigest(index, group.raft.id(), value);
                 env.clientLoop()
@@ -158,7 +161,7 @@ public final class ReplicaComparison implements Digester {
     @Override
     public void onDigests(int partition, List<StateDigest> digests) {
         env.raftLoop().execute(() -> {
-            PartitionGroup group = raft.group(partition);
+            PartitionGroup group = groups.apply(partition);
             if (group != null) {
                 List<Long> voters = group.raft.configuration().voters();
                 digests.forEach(digest -> group.digests.add(digest, voters));

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.config.Leases;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
@@ -7,13 +8,15 @@ import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.Servers;
 import io.ringleader.node.apply.PartitionTimes;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Raft;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.ReadKeys;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -25,43 +28,86 @@ public final class ReplicaReads {
     private static final int SEARCHED_MAX = 4_096;
 
     private final int self;
-    private final RaftHost host;
+    private final Groups groups;
     private final Loop loop;
     private final Clock clock;
-    private final StoreFeed feed;
+    private final HealthReports health;
+    private final ApplyQueue applyQueue;
+    private final OtherNodes others;
     private final ResultSender sender;
 
-    ReplicaReads(int self, RaftHost host, Loop loop, Clock clock, StoreFeed feed, ResultSender sender) {
+    /** By partition. */
+    private final Map<Integer, ReadLeases> readLeases = new HashMap<>();
+
+    private Leases leases = Leases.NONE;
+
+    ReplicaReads(
+            int self,
+            Groups groups,
+            Loop loop,
+            Clock clock,
+            HealthReports health,
+            ApplyQueue applyQueue,
+            RaftLinks links) {
         this.self = self;
-        this.host = host;
+        this.groups = groups;
         this.loop = loop;
         this.clock = clock;
-        this.feed = feed;
-        this.sender = sender;
+        this.health = health;
+        this.applyQueue = applyQueue;
+        others = links.others();
+        sender = links.resultSender();
+    }
+
+    void add(PartitionGroup group) {
+        readLeases.put(group.partition, new ReadLeases(group, leases, health, others));
+    }
+
+    void remove(PartitionGroup group) {
+        readLeases.remove(group.partition);
+    }
+
+    ReadLeases leasesOf(PartitionGroup group) {
+        return readLeases.get(group.partition);
+    }
+
+    Leases leases() {
+        return leases;
+    }
+
+    /** Sets the leases that all replicas of this node use and honor. */
+    public void use(Leases next) {
+        if (!next.equals(leases)) {
+            leases = next;
+            for (PartitionGroup group : groups.all()) {
+                group.raft.useLeases(next.leaderNanos(), next.votersWaitNanos(), clock.monotonicNanos());
+                leasesOf(group).use(next);
+            }
+        }
     }
 
     void onRequest(BatchRequest request) {
-        PartitionGroup group = host.group(request.partition());
-        if (group != null && !group.raft.isLeader() && host.health.own().syncs() == Health.Syncs.HANGING) {
+        PartitionGroup group = groups.get(request.partition());
+        if (group != null && !group.raft.isLeader() && health.own().syncs() == Health.Syncs.HANGING) {
             refuse(request, group.leader()); // otherwise the router would wait for this replica again and again
-        } else if (group == null || host.leases().holderNanos() == 0 || !serveByLease(group, request)) {
+        } else if (group == null || leases.holderNanos() == 0 || !serveByLease(group, request)) {
             askRaft(request);
         }
     }
 
     /** Called when another node has asked for a read lease, or has granted one. */
     public void onLeaseNote(int partition, LeaseNote note) {
-        PartitionGroup group = host.group(partition);
+        PartitionGroup group = groups.get(partition);
         if (group != null) {
-            group.leases.onNote(note, clock.monotonicNanos());
-            host.touch(group);
+            leasesOf(group).onNote(note, clock.monotonicNanos());
+            groups.touch(group);
         }
     }
 
     /** Returns whether the replica of this node holds a read lease now. */
     public boolean holdsLease(int partition) {
-        PartitionGroup group = host.group(partition);
-        return group != null && group.leases.isHeld(clock.monotonicNanos());
+        PartitionGroup group = groups.get(partition);
+        return group != null && leasesOf(group).isHeld(clock.monotonicNanos());
     }
 
     // ---- by a read lease
@@ -69,8 +115,8 @@ public final class ReplicaReads {
     /** Returns whether the reads were passed to the store. */
     private boolean serveByLease(PartitionGroup group, BatchRequest request) {
         ReadKeys keys = ReadKeys.of(request.bytes());
-        if (keys == null || !group.leases.onReads(clock.monotonicNanos())) {
-            host.touch(group); // a leader may have asked itself for a lease
+        if (keys == null || !leasesOf(group).onReads(clock.monotonicNanos())) {
+            groups.touch(group); // a leader may have asked itself for a lease
             return false;
         }
         OptionalLong stampMillis = searchUnapplied(group, keys);
@@ -78,9 +124,9 @@ public final class ReplicaReads {
             Marks.reached("the holder of a read lease has an entry that may change the key");
             return false;
         }
-        ReadWork read = new ReadWork(request, group.timeMillis());
+        ReadWork read = new ReadWork(request, group.proposals.timeMillis());
         Runnable otherwise = () -> loop.execute(() -> askRaft(request));
-        feed.add(store ->
+        applyQueue.add(store ->
                 store.reads.serveByLease(read, keys, stampMillis.getAsLong(), request.from() == self, otherwise));
         return true;
     }
@@ -116,35 +162,32 @@ public final class ReplicaReads {
     // ---- by a read index
 
     private void askRaft(BatchRequest request) {
-        PartitionGroup group = host.group(request.partition());
+        PartitionGroup group = groups.get(request.partition());
         // Without read leases, a follower serves only the clients of its own node.
-        if (group == null
-                || !(group.raft.isLeader()
-                        || request.from() == self
-                        || host.leases().leadersWaitNanos() > 0)) {
+        if (group == null || !(group.raft.isLeader() || request.from() == self || leases.leadersWaitNanos() > 0)) {
             refuse(request, group == null ? Servers.NO_NODE : group.leader());
-        } else if (group.raft.isLeader() && !group.knowsTime()) {
+        } else if (group.raft.isLeader() && !group.proposals.knowsTime()) {
             // Raft could not confirm this read yet, and would keep all reads until it can. So keep only the newest
             // reads of each node here.
-            group.keepEarly(request).ifPresent(host::refuseAsBusy);
+            group.proposals.keepEarly(request).ifPresent(this::refuseAsBusy);
         } else {
-            group.read(new ReadWork(request, group.timeMillis()), clock.monotonicNanos());
-            host.touch(group);
+            group.read(new ReadWork(request, group.proposals.timeMillis()), clock.monotonicNanos());
+            groups.touch(group);
         }
     }
 
     /** Handles the reads that Raft has confirmed or refused. Called after the new entries were passed to the store. */
     void carryOut(PartitionGroup group, Effects effects) {
         for (Effects.Read ready : effects.reads()) {
-            if (group.leases.isProof(ready.readId())) {
-                group.leases.onProved(ready.readId(), clock.monotonicNanos());
+            if (leasesOf(group).isProof(ready.readId())) {
+                leasesOf(group).onProved(ready.readId(), clock.monotonicNanos());
             } else {
                 serve(group, ready);
             }
         }
         for (long readId : effects.refusedReads()) {
-            if (group.leases.isProof(readId)) {
-                group.leases.onProofFailed(readId);
+            if (leasesOf(group).isProof(readId)) {
+                leasesOf(group).onProofFailed(readId);
             } else {
                 refuse(group.takeRead(readId).request(), group.leader());
             }
@@ -159,15 +202,19 @@ public final class ReplicaReads {
     private void serve(PartitionGroup group, Effects.Read ready) {
         if (group.cursor.has(ready.readIndex())) {
             ReadWork read = group.takeServed(ready.readId());
-            feed.add(store -> store.reads.serve(read));
+            applyQueue.add(store -> store.reads.serve(read));
             return;
         }
         BatchRequest request = group.takeRead(ready.readId()).request();
         if (group.raft.isLeader()) {
-            host.refuseAsBusy(request);
+            refuseAsBusy(request);
         } else {
             refuse(request, group.leader());
         }
+    }
+
+    private void refuseAsBusy(BatchRequest request) {
+        sender.sendResult(request.from(), BatchResult.failed(request.id(), BatchResult.Status.BUSY));
     }
 
     private void refuse(BatchRequest request, int leader) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Puts the state of a replica into the {@link Trash} before the node gives up its files. The log loop finds the entries,
  * and the snapshot loop copies them.
  */
-record ReplicaTrash(RaftLinks links, LogGate gate, Loop loop) {
+record ReplicaTrash(RaftLinks links, GroupCommit groupCommit, Loop loop) {
     /**
      * Runs {@code giveUp} on the raft loop when the trash has the state, or has no room for it. The actions of one
      * replica run in the order of the calls.
@@ -26,9 +26,9 @@ record ReplicaTrash(RaftLinks links, LogGate gate, Loop loop) {
         }
         int partition = group.partition;
         long commitIndex = group.raft.commitIndex();
-        gate.hurry();
-        gate.whenDurable(
-                gate.token(),
+        groupCommit.hurry();
+        groupCommit.whenDurable(
+                groupCommit.token(),
                 () -> links.log().run(writer -> {
                     Optional<StoredReplica> found = writer.locateReplica(partition, lastIndex);
                     links.snapshots().loop().execute(() -> {

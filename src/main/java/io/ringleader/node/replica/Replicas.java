@@ -6,10 +6,8 @@ import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Step;
 import io.ringleader.node.replica.MovePlanner.Voter;
 import io.ringleader.raft.Configuration;
-import io.ringleader.raft.Created;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.ReplicaStatus;
-import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,25 +67,32 @@ public final class Replicas {
     private record Move(PartitionGroup group, Step step) {}
 
     private final int self;
-    private Ring ring;
-    private final RaftHost host;
-    private final LongSupplier newServer;
+    private final Groups groups;
+    private final ReplicaLifecycle lifecycle;
+    private final HealthReports health;
+    private final OtherNodes others;
+    private final LongPredicate canStoreCopies;
+
     /** By partition. */
     private final Map<Integer, Seen> seen = new HashMap<>();
 
     private long nextNanos = Long.MAX_VALUE;
     private volatile boolean isNeeded = true;
 
-    /** @param newServer returns an id that no server has ever had */
-    Replicas(int self, Ring ring, RaftHost host, LongSupplier newServer) {
+    /** @param canStoreCopies whether the disk of this node works and has space for new replicas, at this time */
+    Replicas(
+            int self,
+            Groups groups,
+            ReplicaLifecycle lifecycle,
+            HealthReports health,
+            OtherNodes others,
+            LongPredicate canStoreCopies) {
         this.self = self;
-        this.ring = ring;
-        this.host = host;
-        this.newServer = newServer;
-    }
-
-    void adopt(Ring next) {
-        ring = next;
+        this.groups = groups;
+        this.lifecycle = lifecycle;
+        this.health = health;
+        this.others = others;
+        this.canStoreCopies = canStoreCopies;
     }
 
     /** Called once the node belongs to a cluster. */
@@ -95,22 +100,21 @@ public final class Replicas {
         nextNanos = Long.MIN_VALUE;
     }
 
-    /** Called at every tick of the raft loop. */
-    void tick(long nowNanos) {
+    /** Called at every tick of the raft loop. Returns whether it has looked at the replicas, which may have changed. */
+    boolean tick(long nowNanos) {
         if (nowNanos < nextNanos) {
-            return;
+            return false;
         }
         nextNanos = nowNanos + PERIOD_NANOS;
         createMissing();
-        host.shares.share(); // the replicas of partitions may have changed
         logIfNotNeeded();
         int changes = 0;
         List<Move> moves = new ArrayList<>();
-        for (PartitionGroup group : host.groups()) {
+        for (PartitionGroup group : groups.all()) {
             Raft raft = group.raft;
             boolean lacksLeader = group.leader() == Servers.NO_NODE || group.isReverted();
             if (raft.isVoter() ? lacksLeader : mayBeFilled(group, nowNanos)) {
-                host.announce(group, raft.status());
+                others.announceReplica(group.partition, raft.status());
             }
             if (raft.isLeader()) {
                 changes += raft.isChanging() ? 1 : 0;
@@ -123,6 +127,7 @@ public final class Replicas {
                 changes += change(move.group(), move.step().voters(), nowNanos) ? 1 : 0;
             }
         }
+        return true;
     }
 
     /**
@@ -134,12 +139,14 @@ public final class Replicas {
      * delete it.
      */
     private boolean mayBeFilled(PartitionGroup group, long nowNanos) {
-        return host.canStoreCopies(nowNanos) || !ring.replicas(group.partition).contains(self);
+        return canStoreCopies.test(nowNanos)
+                || !groups.ring().replicas(group.partition).contains(self);
     }
 
     private void logIfNotNeeded() {
         boolean wasNeeded = isNeeded;
-        isNeeded = ring.nodes().contains(self) || host.groups().iterator().hasNext();
+        isNeeded =
+                groups.ring().nodes().contains(self) || groups.all().iterator().hasNext();
         if (wasNeeded && !isNeeded) {
             log.info(
                     "This node is not in the ring and holds nothing. It may be stopped, unless \"ringleader apply\" will"
@@ -154,9 +161,9 @@ public final class Replicas {
 
     private void createMissing() {
         int created = 0;
-        for (int partition : ring.partitionsOf(self)) {
-            if (host.mayCreate(partition)) {
-                host.create(partition, new Created(newServer.getAsLong(), Configuration.NONE));
+        for (int partition : groups.ring().partitionsOf(self)) {
+            if (lifecycle.mayCreate(partition)) {
+                lifecycle.createLearner(partition);
                 created++;
             }
         }
@@ -178,7 +185,7 @@ public final class Replicas {
     void giveUpIdleCopy(PartitionGroup group, long nowNanos) {
         Raft raft = group.raft;
         if (raft.configuration().equals(Configuration.NONE) && raft.isElectionOverdue(IDLE_NANOS, nowNanos)) {
-            host.announce(group, new ReplicaStatus(raft.id(), raft.term(), true, 0, 0));
+            others.announceReplica(group.partition, new ReplicaStatus(raft.id(), raft.term(), true, 0, 0));
         }
     }
 
@@ -208,7 +215,11 @@ public final class Replicas {
         List<Voter> voters = servers.stream()
                 .map(server -> new Voter(server, health(raft, server, here, nowNanos), !trusted.contains(server)))
                 .toList();
-        return MovePlanner.next(voters, learners, ring.replicas(group.partition), ring.zones());
+        return MovePlanner.next(
+                voters,
+                learners,
+                groups.ring().replicas(group.partition),
+                groups.ring().zones());
     }
 
     private static Health health(Raft raft, long voter, Seen here, long nowNanos) {
@@ -232,7 +243,7 @@ public final class Replicas {
         Configuration wanted = new Configuration(0, next);
         boolean isSafe = next.equals(voters) || wanted.isMajority(server -> works(group.raft, server, nowNanos));
         boolean begun = isSafe && group.raft.changeVoters(wanted, nowNanos);
-        host.touch(group);
+        groups.touch(group);
         if (begun && !isChanging) {
             log.info(
                     "Partition {}: moves its replicas from nodes {} to {}",
@@ -249,7 +260,24 @@ public final class Replicas {
      */
     private boolean works(Raft raft, long server, long nowNanos) {
         boolean isLearner = !raft.configuration().names(server);
-        return host.health.isConnected(Servers.nodeOf(server)) && (isLearner || raft.storesEntries(server, nowNanos));
+        return health.isConnected(Servers.nodeOf(server)) && (isLearner || raft.storesEntries(server, nowNanos));
+    }
+
+    /** Returns the nodes of the voters of each partition that this node leads, if the ring does not name all of them. */
+    Map<Integer, List<Integer>> movingVoters() {
+        Map<Integer, List<Integer>> moving = new TreeMap<>();
+        for (PartitionGroup group : groups.all()) {
+            if (group.raft.isLeader()
+                    && !groups.ring().replicas(group.partition).containsAll(group.voters())) {
+                moving.put(group.partition, group.voters());
+            }
+        }
+        return moving;
+    }
+
+    /** Whether all replicas of this node are {@linkplain #isInPlace in place}. */
+    public boolean areInPlace() {
+        return groups.all().stream().allMatch(this::isInPlace);
     }
 
     /** Whether the voters are exactly on the nodes that the ring assigns to the partition. */
@@ -257,7 +285,7 @@ public final class Replicas {
         return !(group.raft.isLeader()
                         ? group.raft.isChanging()
                         : group.raft.configuration().isJoint())
-                && Set.copyOf(group.voters()).equals(Set.copyOf(ring.replicas(group.partition)));
+                && Set.copyOf(group.voters()).equals(Set.copyOf(groups.ring().replicas(group.partition)));
     }
 
     private static List<Integer> nodes(List<Long> servers) {
@@ -266,13 +294,13 @@ public final class Replicas {
 
     /** Called when another node has announced its replica of the partition. */
     void onReplica(int node, PartitionGroup group, ReplicaStatus replica, long nowNanos) {
-        boolean isWanted = ring.replicas(group.partition).contains(node);
+        boolean isWanted = groups.ring().replicas(group.partition).contains(node);
         boolean mayVote = group.raft.replicaReported(replica, isWanted);
         if (mayVote && isWanted && !group.raft.configuration().names(replica.server())) {
             seenIn(group).learners().put(node, new Found(replica.server(), nowNanos));
         } else if (group.raft.isLeader()) {
             seenIn(group).learners().remove(node); // a node has only one replica of a group
         }
-        host.touch(group);
+        groups.touch(group);
     }
 }

@@ -13,19 +13,23 @@ final class Unsynced {
     private final class Received {
         final Budget.Claim claim = budget.claim();
         /** The write that contains the entries. */
-        long token;
+        private long token;
+
+        void onWritten(long write) {
+            token = write;
+        }
     }
 
     final Budget budget;
-    private final LogGate gate;
+    private final GroupCommit groupCommit;
     private final ArrayDeque<Received> spare = new ArrayDeque<>();
     private final ArrayDeque<Received> ofThisBurst = new ArrayDeque<>();
     private final ArrayDeque<Received> written = new ArrayDeque<>();
     private long durableToken;
 
-    Unsynced(Budget budget, LogGate gate) {
+    Unsynced(Budget budget, GroupCommit groupCommit) {
         this.budget = budget;
-        this.gate = gate;
+        this.groupCommit = groupCommit;
     }
 
     /** Returns whether the entries of this message have room. If not, the caller drops the message. */
@@ -34,18 +38,18 @@ final class Unsynced {
             return true;
         }
         Received received = spare.isEmpty() ? new Received() : spare.pop();
-        boolean hasRoom = received.claim.growNow(StoreFeed.sizeBytes(message.entries()), partition);
+        boolean hasRoom = received.claim.growNow(ApplyQueue.sizeBytes(message.entries()), partition);
         (hasRoom ? ofThisBurst : spare).add(received);
         if (budget.usedBytes() > budget.size().commonBytes() / 4) {
-            gate.hurry();
+            groupCommit.hurry();
         }
         return hasRoom;
     }
 
-    /** Called when the groups have added their records to the gate. */
+    /** Called when the groups have added their records to the group commit. */
     void atEndOfBurst() {
         while (!ofThisBurst.isEmpty()) {
-            ofThisBurst.peek().token = gate.token();
+            ofThisBurst.peek().onWritten(groupCommit.token());
             written.add(ofThisBurst.poll());
         }
         onDurable(durableToken);

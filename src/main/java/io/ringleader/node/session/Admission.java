@@ -41,14 +41,14 @@ public final class Admission {
     private final int ofBackupsMax;
     private final LogLimiter logLimiter = new LogLimiter(LOG_SECONDS * 1_000_000_000L);
     /** The clients that must still log in, oldest first, with the times at which they connected. */
-    private final Map<ClientSession, Long> anonymous = new LinkedHashMap<>();
+    private final Map<Session, Long> anonymous = new LinkedHashMap<>();
 
-    private final Set<ClientSession> guests = new LinkedHashSet<>();
+    private final Set<Session> guests = new LinkedHashSet<>();
 
     /** The guests that belong to backups. They do not count towards {@link #GUESTS_MAX}. */
-    private final Set<ClientSession> ofBackups = new HashSet<>();
+    private final Set<Session> ofBackups = new HashSet<>();
     /** Sessions that were refused or have lost their place, but whose connections are still open. */
-    private final Set<ClientSession> refused = new HashSet<>();
+    private final Set<Session> refused = new HashSet<>();
 
     private long clients;
     private long refusals;
@@ -64,7 +64,7 @@ public final class Admission {
         this.clientsMax = clientsMax;
     }
 
-    void enter(ClientSession session, boolean mustLogIn, long nowNanos) {
+    void enter(Session session, boolean mustLogIn, long nowNanos) {
         if (takePlace(LOGIN_NANOS, nowNanos)) {
             if (mustLogIn) {
                 anonymous.put(session, nowNanos);
@@ -73,7 +73,7 @@ public final class Admission {
         }
         guests.add(session);
         if (guests.size() - ofBackups.size() > GUESTS_MAX) {
-            ClientSession oldest = guests.stream()
+            Session oldest = guests.stream()
                     .filter(guest -> !ofBackups.contains(guest))
                     .findFirst()
                     .orElseThrow();
@@ -83,7 +83,7 @@ public final class Admission {
     }
 
     /** Called when a session receives a command of a backup, which keeps a connection open for each replica. */
-    void onBackup(ClientSession session) {
+    void onBackup(Session session) {
         if (guests.contains(session) && ofBackups.size() < ofBackupsMax) {
             ofBackups.add(session);
         }
@@ -93,7 +93,7 @@ public final class Admission {
      * Called when a session receives a command with a key, or {@code flush_all}. If the session is a guest, it becomes
      * a client, or is refused if there are too many clients.
      */
-    void wantsData(ClientSession session, long nowNanos) {
+    void wantsData(Session session, long nowNanos) {
         if (guests.isEmpty() || !guests.contains(session)) {
             return;
         }
@@ -113,7 +113,7 @@ public final class Admission {
             clients++;
             return true;
         }
-        ClientSession oldest =
+        Session oldest =
                 anonymous.isEmpty() ? null : anonymous.keySet().iterator().next();
         if (oldest == null || nowNanos - anonymous.get(oldest) < loginNanos) {
             return false;
@@ -131,7 +131,7 @@ public final class Admission {
         return FIRST_PAUSE_NANOS << Math.min(failures, DOUBLINGS_MAX);
     }
 
-    void onLogin(ClientSession session, boolean accepted, long nowNanos) {
+    void onLogin(Session session, boolean accepted, long nowNanos) {
         if (accepted) {
             anonymous.remove(session);
         } else {
@@ -143,7 +143,7 @@ public final class Admission {
      * Logs what happens to a connection, unless the same reason was logged recently, perhaps with other numbers.
      * Otherwise anybody who reaches the port could fill the log.
      */
-    void report(String action, ClientSession session, String reason, long nowNanos) {
+    void report(String action, Session session, String reason, long nowNanos) {
         if (logLimiter.mayLog(reason.replaceAll("\\d+", ""), nowNanos)) {
             log.info(
                     "{} {}: {} This is logged at most every {} s.",
@@ -154,12 +154,11 @@ public final class Admission {
         }
     }
 
-    private void refuse(ClientSession guest) {
+    private void refuse(Session guest) {
         guests.remove(guest);
         refused.add(guest);
         refusals++;
-        guest.reply(REFUSAL);
-        guest.quit();
+        guest.dismiss(REFUSAL);
         if (!loggedFull) {
             loggedFull = true;
             log.warn(
@@ -169,7 +168,7 @@ public final class Admission {
         }
     }
 
-    void leave(ClientSession session) {
+    void leave(Session session) {
         anonymous.remove(session);
         ofBackups.remove(session);
         if (!guests.remove(session) && !refused.remove(session)) {

@@ -3,6 +3,7 @@ package io.ringleader.node.session;
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
 import io.ringleader.store.RunExecutor;
+import java.util.function.LongSupplier;
 
 /**
  * Claims memory for the results and the unread replies of one session. A result counts from the moment at which its
@@ -22,15 +23,17 @@ final class Answers {
      */
     static final int FIRST_BUFFER_BYTES = 16 << 10;
 
-    private final ClientSession session;
+    /** Returns how many bytes of replies the client has not read. */
+    private final LongSupplier unreadBytes;
+
     private final ClientServices services;
     private final CommandQueue queue;
     private final Budget.Claim claim;
     /** The number of the command for which the claim waits, if it waits. */
     private long waitingFor;
 
-    Answers(ClientSession session, ClientServices services, CommandQueue queue, Budget.Waiter waiter) {
-        this.session = session;
+    Answers(LongSupplier unreadBytes, ClientServices services, CommandQueue queue, Budget.Waiter waiter) {
+        this.unreadBytes = unreadBytes;
         this.services = services;
         this.queue = queue;
         claim = services.memory().answers.claim(waiter);
@@ -41,14 +44,13 @@ final class Answers {
     }
 
     private long neededBytes() {
-        return queue.answerBytes() + Math.max(0, session.unreadBytes() - FIRST_BUFFER_BYTES);
+        return queue.answerBytes() + Math.max(0, unreadBytes.getAsLong() - FIRST_BUFFER_BYTES);
     }
 
     /** Whether the session may write more replies. If not, the client has to read earlier replies first. */
     boolean takeReplies() {
-        long unreadBytes = session.unreadBytes();
-        return unreadBytes < services.outputMaxBytes()
-                && (unreadBytes <= FIRST_BUFFER_BYTES || claim.growIfSpare(neededBytes()));
+        long bytes = unreadBytes.getAsLong();
+        return bytes < services.outputMaxBytes() && (bytes <= FIRST_BUFFER_BYTES || claim.growIfSpare(neededBytes()));
     }
 
     /** Releases the bytes that the session no longer needs. */
@@ -83,7 +85,7 @@ final class Answers {
     }
 
     private boolean fitsFirstBuffer(Command command, int length) {
-        return passes(command) && session.unreadBytes() + length <= FIRST_BUFFER_BYTES;
+        return passes(command) && unreadBytes.getAsLong() + length <= FIRST_BUFFER_BYTES;
     }
 
     // ---- before a command is sent
@@ -107,9 +109,9 @@ final class Answers {
     /**
      * Like {@link #claimFor}, for all keys of a get. If the get is too large for that, for its first keys.
      *
-     * @param underWayBytes the expected size of the results that the session still waits for
+     * @param inFlightBytes the expected size of the results that the session still waits for
      */
-    boolean claimForGet(MultiKeyGet get, long underWayBytes) {
+    boolean claimForGet(MultiKeyGet get, long inFlightBytes) {
         Command first = queue.get(get.first);
         long end = endOfFitting(get);
         if (end < get.end && get.first != queue.head()) {
@@ -122,7 +124,7 @@ final class Answers {
             bytes += bytesOf(read, read.expectedBytes);
             lane = bytes > 0 && services.router().isStuck(read.partition) ? read.partition : lane;
         }
-        boolean isWithinOwnLimit = get.first == queue.head() || underWayBytes + bytes <= ownRoomBytes();
+        boolean isWithinOwnLimit = get.first == queue.head() || inFlightBytes + bytes <= ownRoomBytes();
         if (bytes > 0 && !(isWithinOwnLimit && grow(bytes, first, lane))) {
             return false;
         }
@@ -167,7 +169,7 @@ final class Answers {
 
     private boolean grow(long bytes, Command command, int lane) {
         long totalBytes = neededBytes() + bytes;
-        if (command != queue.get(queue.head()) || session.unreadBytes() > FIRST_BUFFER_BYTES) {
+        if (command != queue.get(queue.head()) || unreadBytes.getAsLong() > FIRST_BUFFER_BYTES) {
             return claim.growIfSpare(totalBytes); // otherwise the session tries again after its next reply was read
         }
         waitingFor = queue.head();

@@ -2,6 +2,8 @@ package io.ringleader.node.session;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
+import io.ringleader.memcached.Limits;
+import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TextProtocol;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.ResultReader;
@@ -22,12 +24,27 @@ public final class ClientMemory {
     final ResultReader reader = new ResultReader();
 
     /** A parser that no session needs now, see {@link SessionInput}; null if there is none. */
-    TextProtocol spareParser;
+    private TextProtocol spareParser;
 
     public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long patienceNanos, Router router) {
         severalPartitions = router.partitions();
         this.commands = new Budget(commands, loop, patienceNanos)
                 .withStuckLanes(lane -> lane != severalPartitions && router.isStuck(lane));
         this.answers = new Budget(answers, loop, patienceNanos).withStuckLanes(router::isStuck);
+    }
+
+    /** Returns the error for a command that has waited too long for memory. */
+    static String noRoom(boolean write) {
+        return (write ? "not applied: " : "not read: ") + Replies.NO_ROOM;
+    }
+
+    void giveParser(TextProtocol parser) {
+        spareParser = parser;
+    }
+
+    TextProtocol takeParser(Limits limits) {
+        TextProtocol spare = spareParser;
+        spareParser = null;
+        return spare == null ? new TextProtocol(limits) : spare;
     }
 }

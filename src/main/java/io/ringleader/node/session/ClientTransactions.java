@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * Begins the transactions of clients. A client sends a transaction either in one request ({@link TransactionText}) or
- * as several commands ({@link Conversation}).
+ * as several commands ({@link InteractiveTransaction}).
  */
 public final class ClientTransactions {
     /**
@@ -55,7 +55,7 @@ public final class ClientTransactions {
     private final Clock clock;
     private final int itemMaxBytes;
     /**
-     * For all open {@linkplain Conversation conversations}: what they have read and written, and their waiting
+     * For all open {@linkplain InteractiveTransaction interactive transactions}: what they have read and written, and their waiting
      * commands.
      */
     public final Budget open;
@@ -70,7 +70,13 @@ public final class ClientTransactions {
                 config.limits().budgets().openTransactions(),
                 loop,
                 config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI / PATIENCE_SHARE);
-        return new ClientTransactions(ClientEntrance.limits(config), router, coordinator, clock, () -> true, open);
+        return new ClientTransactions(
+                Limits.ofItemMaxBytes((int) config.limits().itemMaxBytes()),
+                router,
+                coordinator,
+                clock,
+                () -> true,
+                open);
     }
 
     /**
@@ -113,7 +119,7 @@ public final class ClientTransactions {
     }
 
     /**
-     * Whether this transaction can begin while earlier transactions of the client are still under way. For that, its
+     * Whether this transaction can begin while earlier transactions of the client are still in flight. For that, its
      * partitions must have room for it, see {@link Coordinator#haveRoom}.
      */
     boolean haveRoom(Parsed next) {
@@ -137,12 +143,12 @@ public final class ClientTransactions {
     }
 
     /** Begins a transaction of several commands. Returns null if too many such transactions are open. */
-    Conversation converse(Steps steps) {
+    InteractiveTransaction beginInteractive(Step steps) {
         if (openCount == Marks.size("transactions that are open", 8, OPEN_MAX)) {
             return null;
         }
         openCount++;
-        return new Conversation(router, coordinator, clock, itemMaxBytes, open, steps, () -> openCount--);
+        return new InteractiveTransaction(router, coordinator, clock, itemMaxBytes, open, steps, () -> openCount--);
     }
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */

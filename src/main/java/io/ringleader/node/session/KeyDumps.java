@@ -32,11 +32,6 @@ public final class KeyDumps {
      */
     static final int BACKUPS_MAX = 8;
 
-    /** Ends a list or a backup in place of END, so no client takes it for complete. */
-    static final byte[] NO_MEMORY =
-            "SERVER_ERROR ended early: this node has no memory for the old values that were still to be read\r\n"
-                    .getBytes(StandardCharsets.US_ASCII);
-
     private static final byte[] NOTHING = {};
     private static final int PIECE_BYTES = 32 << 10;
 
@@ -53,12 +48,6 @@ public final class KeyDumps {
         this.store = store;
         this.clientLoop = clientLoop;
         this.snapshotLoop = snapshotLoop;
-    }
-
-    /** Receives the pieces of a list, on the client loop. A piece may be empty. */
-    interface Taker {
-        /** @param end the last line of the list; null if more pieces follow */
-        void accept(byte[] piece, byte[] end);
     }
 
     /** Writes the line of an item. Returns false if the list has no line for this item. */
@@ -85,7 +74,7 @@ public final class KeyDumps {
      * Returns the items of one partition, for a backup. Returns null if {@link #BACKUPS_MAX} backups are reading this
      * partition, because each of them may keep old values of all its items in memory.
      */
-    KeyListing.Dump backupOf(Administration.Backup backup) {
+    Dump backupOf(Administration.Backup backup) {
         Integer partition = backup.partition();
         if (Collections.frequency(backups, partition) == BACKUPS_MAX) {
             return null;
@@ -95,7 +84,7 @@ public final class KeyDumps {
     }
 
     /** The list of keys for one client. The snapshot loop makes the pieces, and owns the fields that it changes. */
-    final class KeyDump implements KeyListing.Dump {
+    final class KeyDump implements Dump {
         private final Line line;
         /** Only the client loop uses this field. */
         private boolean hasBegun;
@@ -116,7 +105,7 @@ public final class KeyDumps {
 
         /** Makes the next piece. Must not be called again before the taker has received this piece. */
         @Override
-        public void next(Taker taker) {
+        public void next(Dump.Taker taker) {
             if (hasBegun) {
                 makePiece(taker);
             } else {
@@ -125,10 +114,10 @@ public final class KeyDumps {
             }
         }
 
-        private void makePiece(Taker taker) {
+        private void makePiece(Dump.Taker taker) {
             snapshotLoop.execute(() -> {
                 if (lacksMemory) {
-                    pass(taker, NOTHING, NO_MEMORY);
+                    pass(taker, NOTHING, Dump.NO_MEMORY);
                 } else if (items != null) {
                     writePiece(taker);
                 } else {
@@ -140,7 +129,7 @@ public final class KeyDumps {
             });
         }
 
-        private void begin(int next, SnapshotCapture capture, Taker taker) {
+        private void begin(int next, SnapshotCapture capture, Dump.Taker taker) {
             if (capture == null) {
                 pass(taker, NOTHING, Replies.END);
                 return;
@@ -155,7 +144,7 @@ public final class KeyDumps {
             writePiece(taker);
         }
 
-        private void writePiece(Taker taker) {
+        private void writePiece(Dump.Taker taker) {
             ByteWriter out = new ByteWriter();
             long aheadMillis = store.times.aheadOfWallMillis(partition);
             while (items != null && out.length() < Marks.size("bytes of a piece of a list of keys", 16, PIECE_BYTES)) {
@@ -169,7 +158,7 @@ public final class KeyDumps {
             pass(taker, out.toByteArray(), linesLeft == 0 ? Replies.END : null);
         }
 
-        private void pass(Taker taker, byte[] piece, byte[] end) {
+        private void pass(Dump.Taker taker, byte[] piece, byte[] end) {
             clientLoop.execute(() -> taker.accept(piece, end));
         }
 

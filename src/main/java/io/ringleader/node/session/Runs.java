@@ -26,13 +26,14 @@ final class Runs implements Coordinator.RunClient {
     /** A run of at most this many commands is tried twice before it is cut. */
     private static final int SHORT_RUN = 64;
 
-    private final Steps steps;
+    private final Step steps;
+    private final Answers answers;
     private final CommandQueue queue;
     private final ClientServices services;
 
-    /** The number of the first command behind the run that is under way. The run begins at the head of the queue. */
+    /** The number of the first command behind the run that is in flight. The run begins at the head of the queue. */
     private long end;
-    /** The partitions of the run that is under way, in ascending order. */
+    /** The partitions of the run that is in flight, in ascending order. */
     private int[] partitions;
     /** The partitions of this run whose results may contain values. */
     private final BitSet returningValues = new BitSet();
@@ -48,8 +49,9 @@ final class Runs implements Coordinator.RunClient {
     /** When the first command of the queue was first tried in a run; 0 if it was not. Its time limit begins then. */
     private long triedSinceNanos;
 
-    Runs(Steps steps, CommandQueue queue, ClientServices services) {
+    Runs(Step steps, Answers answers, CommandQueue queue, ClientServices services) {
         this.steps = steps;
+        this.answers = answers;
         this.queue = queue;
         this.services = services;
     }
@@ -74,7 +76,7 @@ final class Runs implements Coordinator.RunClient {
             }
         }
         if (!services.transactions().admitsRun(plan)
-                || !steps.answers.claimForRun(queue.get(end - 1), returningValues.cardinality())) {
+                || !answers.claimForRun(queue.get(end - 1), returningValues.cardinality())) {
             return false;
         }
         partitions = plan.partitions();
@@ -153,7 +155,7 @@ final class Runs implements Coordinator.RunClient {
                 int from = reader.position();
                 reader.next();
                 queue.keepResult(next, reader.buffer(), from, reader.position());
-                next.get = null; // all keys were read at one moment, so the get needs no check
+                next.leaveGet(); // all keys were read at one moment, so the get needs no check
                 commandsMax++;
             }
         }

@@ -31,7 +31,7 @@ final class SessionInput {
     int consume(ByteBuffer in, RequestHandler handler) {
         if (protocol == null && in.hasRemaining()) {
             protocol = hasPassedOn
-                    ? takeParser()
+                    ? services.memory().takeParser(services.limits())
                     : Protocol.of(in.get(in.position()), services.limits(), services.credentials());
         }
         if (protocol == null) {
@@ -42,17 +42,11 @@ final class SessionInput {
         current = null;
         hasRest = in.hasRemaining();
         if (protocol instanceof TextProtocol parser && parser.isBetweenRequests()) {
-            services.memory().spareParser = parser;
+            services.memory().giveParser(parser);
             protocol = null;
             hasPassedOn = true;
         }
         return needed;
-    }
-
-    private TextProtocol takeParser() {
-        TextProtocol spare = services.memory().spareParser;
-        services.memory().spareParser = null;
-        return spare == null ? new TextProtocol(services.limits()) : spare;
     }
 
     /** See {@link Protocol#refuseValue}. */

@@ -35,7 +35,7 @@ public final class StopDetector {
     private final Clock clock;
     private final long commandTimeoutNanos;
     /** All open sessions; null before {@link #start}. */
-    private Set<ClientSession> sessions;
+    private Set<Session> sessions;
 
     private long lookedNanos;
     /** Until this time, connections are closed because of the last stop. */
@@ -47,7 +47,7 @@ public final class StopDetector {
         this.commandTimeoutNanos = commandTimeoutNanos;
     }
 
-    void start(Set<ClientSession> ofNode) {
+    void start(Set<Session> ofNode) {
         sessions = ofNode;
         lookedNanos = clock.monotonicNanos();
         closingUntilNanos = lookedNanos;

@@ -1,25 +1,21 @@
 package io.ringleader.node.session;
 
-import io.ringleader.memcached.Request;
 import io.ringleader.memcached.RequestHandler.Kind;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Decides which commands of a connection may be under way together. There are three possibilities:
+ * Decides which commands of a connection may be in flight together. There are three possibilities:
  *
  * <ul>
  * <li>All are writes to the same partition. The router keeps their order.
- * <li>All are in the same group, see {@link #groupOf}. They may take effect in any order.
+ * <li>All are in the same group, see {@link Command#group}. They may take effect in any order.
  * <li>All are transactions, and no two of them have a key in common. They may take effect in any order, too. This
  *     matters because many client libraries share one connection among all threads of a program.
  * </ul>
  */
 final class Together {
-    /** The group of all reads that must go through the log. Their kind is {@link Kind#WRITE}. */
-    static final long READS_OF_LOG = -1;
-
     private boolean hasCommands;
     private boolean isOneGroup;
     private boolean isOnePartition;
@@ -30,27 +26,6 @@ final class Together {
     private boolean hasTransactions;
     /** The keys of all transactions that have not ended. */
     private final Set<Long> keyHashes = new HashSet<>();
-
-    /**
-     * Returns the group of a command among the commands of its kind:
-     *
-     * <ul>
-     * <li>All reads are one group, because they change nothing.
-     * <li>Plain sets with the same time to live are a group. Otherwise a pipeline of sets would be no faster than single
-     *     sets. Clients can still release a lock with a set: the lock usually has a different time to live than the data
-     *     that it protects, so this set waits for the data.
-     * <li>Any other write is a group of its own. Only the keys of one {@code gat} share a group.
-     * </ul>
-     *
-     * @param firstKey the number of the command for the first key in the client's line
-     */
-    static long groupOf(Request request, long firstKey) {
-        return switch (request.kind()) {
-            case READ -> 0;
-            case SET -> request.exptime();
-            case WRITE -> firstKey;
-        };
-    }
 
     /** Begins a new step. */
     void clear() {
@@ -72,7 +47,7 @@ final class Together {
         hasCommands = true;
     }
 
-    private boolean isInGroup(Command next) {
+    boolean isInGroup(Command next) {
         return !hasCommands || (isOneGroup && next.kind == kind && next.group == group);
     }
 

@@ -60,12 +60,13 @@ public final class Inspection {
     private RaftFacts raftFacts(StoreHost.StoreFacts stores) {
         List<ReplicaFacts> replicas = new ArrayList<>();
         for (PartitionGroup group : parts.raft().groups()) {
-            replicas.add(ReplicaFacts.of(group, stores.state(group.partition)));
+            replicas.add(ReplicaFacts.of(
+                    group, stores.state(group.partition), parts.raft().shares().limitBytes(group.partition)));
         }
         return new RaftFacts(
                 replicas,
                 moves(stores),
-                parts.raft().quorum.copy(),
+                parts.raft().quorum().copy(),
                 parts.raft().damagedSnapshots(),
                 parts.raft().areWritesRefused());
     }
@@ -74,7 +75,7 @@ public final class Inspection {
         int partitions = 0;
         long leftBytes = 0;
         for (PartitionGroup group : parts.raft().groups()) {
-            if (group.raft.isLeader() && !parts.raft().replicas.isInPlace(group)) {
+            if (group.raft.isLeader() && !parts.raft().replicas().isInPlace(group)) {
                 partitions++;
                 leftBytes += stores.state(group.partition).usedBytes();
             }
@@ -141,7 +142,7 @@ public final class Inspection {
                 new NodeFacts.Items(
                         parts.store().items(),
                         parts.store().bytes(),
-                        parts.raft().shares.limitBytes(),
+                        parts.raft().shares().limitBytes(),
                         stores.counters().get(Counter.ITEMS_EXPIRED),
                         parts.store().cache.bytes(),
                         stores.counters().get(Counter.ITEMS_EVICTED)),

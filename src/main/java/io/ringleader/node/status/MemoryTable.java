@@ -17,7 +17,7 @@ final class MemoryTable {
     static List<NodeFacts.Queue> of(NodeParts parts, StoreHost.Memory stores, Ledger ledger) {
         Limits limits = parts.config().limits();
         long itemBytes = parts.store().bytes();
-        long itemLimitBytes = parts.raft().shares.limitBytes();
+        long itemLimitBytes = parts.raft().shares().limitBytes();
         long sessions = (long) parts.config().partitions()
                 * parts.entry().ring().nodes().size();
         Stream<NodeFacts.Queue> ofStores = Stream.of(

@@ -3,6 +3,7 @@ package io.ringleader.node.status;
 import io.ringleader.budget.Budget;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.replica.MemoryShares;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.raft.Raft;
 import java.util.Locale;
@@ -21,14 +22,14 @@ public final class RaftStatistics {
         this.stores = stores;
     }
 
-    public byte[] of(Budget uncommitted, Iterable<PartitionGroup> groups) {
+    public byte[] of(Budget uncommitted, Iterable<PartitionGroup> groups, MemoryShares shares) {
         lines.stat("uncommitted_bytes", uncommitted.usedBytes());
         lines.stat("uncommitted_refusals", uncommitted.shortages());
-        groups.forEach(this::group);
+        groups.forEach(group -> group(group, shares.limitBytes(group.partition)));
         return lines.end();
     }
 
-    private void group(PartitionGroup group) {
+    private void group(PartitionGroup group, long limitBytes) {
         Raft raft = group.raft;
         String prefix = group.partition + ":";
         lines.stat(prefix + "role", raft.role().name().toLowerCase(Locale.ROOT));
@@ -45,15 +46,15 @@ public final class RaftStatistics {
         lines.stat(prefix + "applied_index", store.appliedIndex());
         lines.stat(prefix + "quiet", "false"); // kept for programs that read it
         lines.stat(prefix + "bytes", store.usedBytes());
-        lines.stat(prefix + "limit_maxbytes", group.maxBytes);
+        lines.stat(prefix + "limit_maxbytes", limitBytes);
         lines.stat(prefix + "store_no_memory", store.outOfMemory());
         lines.stat(prefix + "snapshot_index", raft.snapshot().index());
         if (store.flushIndex() > raft.snapshot().index()) {
             lines.stat(prefix + "flush_index", store.flushIndex());
         }
         lines.stat(prefix + "log_bytes", raft.logBytes());
-        lines.stat(prefix + "read_batches_leading", group.servedLeading);
-        lines.stat(prefix + "read_batches_following", group.servedFollowing);
+        lines.stat(prefix + "read_batches_leading", group.servedLeading());
+        lines.stat(prefix + "read_batches_following", group.servedFollowing());
         lines.stat(prefix + "states_differ", Boolean.toString(group.statesDiffer()));
         lines.stat(prefix + "differences", group.digests.differences());
         lines.stat(prefix + "election_millis", group.lastElection.wallMillis());

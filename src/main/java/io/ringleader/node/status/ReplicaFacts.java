@@ -66,7 +66,7 @@ public record ReplicaFacts(
         return standing.equals("voter") && caughtUp;
     }
 
-    static ReplicaFacts of(PartitionGroup group, StoreHost.State store) {
+    static ReplicaFacts of(PartitionGroup group, StoreHost.State store, long limitBytes) {
         Raft raft = group.raft;
         return new ReplicaFacts(
                 group.partition,
@@ -83,7 +83,7 @@ public record ReplicaFacts(
                 raft.snapshot().index(),
                 raft.logBytes(),
                 store.usedBytes(),
-                group.maxBytes,
+                limitBytes,
                 store.outOfMemory(),
                 group.digests.differences(),
                 group.lastElection.count(),

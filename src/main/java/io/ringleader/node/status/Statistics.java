@@ -8,8 +8,8 @@ import io.ringleader.net.ClusterVersion;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.session.ClientServices;
-import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.NodeQueries;
+import io.ringleader.node.session.Session;
 import io.ringleader.node.session.SessionState;
 import io.ringleader.storage.Trash;
 import io.ringleader.store.ByteWriter;
@@ -152,7 +152,7 @@ public final class Statistics implements NodeQueries {
         stat.accept("connection_structures", (long) services.sessions().size());
         parts.readiness().report(stat);
         stat.accept("ring_version", parts.entry().ring().version());
-        stat.accept("may_be_stopped", parts.raft().replicas.isNeeded() ? 0L : 1L);
+        stat.accept("may_be_stopped", parts.raft().replicas().isNeeded() ? 0L : 1L);
         parts.disk().report(stat);
         Trash.Summary trash = parts.trash().summary();
         stat.accept("trash_bytes", trash.bytes());
@@ -163,8 +163,8 @@ public final class Statistics implements NodeQueries {
         stat.accept("log_watchers", (long) services.watchers().count());
         stat.accept("log_watcher_sent", services.watchers().linesSent());
         stat.accept("log_watcher_skipped", services.watchers().linesSkipped());
-        stat.accept("limit_maxbytes", parts.raft().shares.limitBytes());
-        stat.accept("fitting_bytes", parts.raft().shares.fittingBytes());
+        stat.accept("limit_maxbytes", parts.raft().shares().limitBytes());
+        stat.accept("fitting_bytes", parts.raft().shares().fittingBytes());
         stat.accept("bytes", parts.store().bytes());
         stat.accept("cached_bytes", parts.store().cache.bytes());
         stat.accept("curr_items", parts.store().items());
@@ -184,7 +184,7 @@ public final class Statistics implements NodeQueries {
         return new SettingsStatistics(
                 parts.config(),
                 parts.entry().ring().replicas(),
-                parts.raft().shares.limitBytes(),
+                parts.raft().shares().limitBytes(),
                 parts.self(),
                 parts.settings().get(),
                 services.credentials().isPresent(),
@@ -195,7 +195,7 @@ public final class Statistics implements NodeQueries {
     private byte[] connections(StatsWriter writer) {
         StatsLines lines = new StatsLines(writer);
         long nowNanos = env.clock().monotonicNanos();
-        for (ClientSession session : services.sessions()) {
+        for (Session session : services.sessions()) {
             SessionState state = session.state();
             String prefix = state.number() + ":";
             boolean local = state.remoteAddress().startsWith("unix");
@@ -215,7 +215,10 @@ public final class Statistics implements NodeQueries {
         onRaftLoop(
                 reply,
                 stores -> new RaftStatistics(writer, stores)
-                        .of(parts.raft().uncommitted, parts.raft().groups()));
+                        .of(
+                                parts.raft().uncommitted(),
+                                parts.raft().groups(),
+                                parts.raft().shares()));
     }
 
     private void recovery(StatsWriter writer, Consumer<byte[]> reply) {

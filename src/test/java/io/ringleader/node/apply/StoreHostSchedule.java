@@ -9,7 +9,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost.Committed;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -51,7 +51,7 @@ public final class StoreHostSchedule {
 
     /** A committed entry: a key that was set, or no key for a tick. The pending request is null if no client waits. */
     private record Told(
-            String key, String value, long expiresMillis, long timeMillis, byte[] payload, Pending pending) {}
+            String key, String value, long expiresMillis, long timeMillis, byte[] payload, Proposal pending) {}
 
     private final Random random;
     private final VirtualWorld world;
@@ -130,10 +130,10 @@ public final class StoreHostSchedule {
         long now = partitionMillis();
         byte[] batch = Command.batch(1, 1, log.size() + 1, List.of(Command.set(key, 0, seconds, value)));
         byte[] payload = Command.stamped(batch, now);
-        Pending pending = null;
+        Proposal pending = null;
         if (random.nextBoolean()) {
             BatchRequest request = new BatchRequest(1, ++requests, PARTITION, true, 1, batch);
-            pending = new Pending(log.size() + 1, TERM, now, request);
+            pending = new Proposal(log.size() + 1, TERM, now, request, 0);
             expected.put(request.id(), Result.name(Result.STORED));
         }
         append(new Told(key, value, seconds == 0 ? 0 : now + seconds * 1_000L, now, payload, pending));
@@ -206,7 +206,7 @@ public final class StoreHostSchedule {
             return;
         }
         while (submitted < log.size()) {
-            Pending pending = log.get(submitted++).pending();
+            Proposal pending = log.get(submitted++).pending();
             if (pending != null && !pending.writes.isEmpty()) {
                 expected.remove(pending.writes.get(0).id());
             } else if (pending != null) {
@@ -248,7 +248,7 @@ public final class StoreHostSchedule {
 
     /** The tick is committed after all other entries. */
     private void onTickNeeded(int partition, ReadWork read, long nowMillis) {
-        Pending pending = new Pending(log.size() + 1, TERM, nowMillis, null);
+        Proposal pending = new Proposal(log.size() + 1, TERM, nowMillis, null, 0);
         append(new Told(null, null, 0, nowMillis, CommandBatch.tick(nowMillis), pending));
         if (read != null) {
             pending.reads.add(read);

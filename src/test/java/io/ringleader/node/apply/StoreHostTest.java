@@ -9,7 +9,7 @@ import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchRequest;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost.Committed;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -49,7 +49,7 @@ class StoreHostTest {
     void start() {
         raft.set(new StoreHost.Ticks() {
             @Override
-            public void onTickNeeded(int partition, Pending.ReadWork read, long nowMillis) {}
+            public void onTickNeeded(int partition, Proposal.ReadWork read, long nowMillis) {}
 
             @Override
             public void onSizes(Map<Integer, Long> sizes, StoreHost.HeapUse use) {}

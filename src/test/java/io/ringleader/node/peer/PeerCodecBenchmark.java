@@ -144,6 +144,11 @@ public class PeerCodecBenchmark {
         }
 
         @Override
+        public void onMovingVoters(int node, int partition, List<Integer> unreached) {
+            throw new IllegalStateException("All nodes are reached.");
+        }
+
+        @Override
         public void onCache(int node, CacheMessage message) {}
 
         @Override

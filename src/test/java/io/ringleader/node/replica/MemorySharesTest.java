@@ -188,6 +188,18 @@ class MemorySharesTest {
         }
     }
 
+    @Test
+    void aNodeCountsAReplicaThatHasNotLeftItYet() {
+        Ring ring = Ring.build(List.of(1, 2, 3), 1, 3, 16, 1.25);
+        MemoryShares shares = new MemoryShares(1, MUCH, MUCH, ring, new ArrayList<>());
+        shares.onSize(0, LITTLE);
+        shares.onMovingVoters(0, List.of(2, 3, 4));
+        assertThat(shares.partitionsOn(4)).containsExactly(0);
+
+        shares.onSize(0, LITTLE);
+        assertThat(shares.partitionsOn(4)).isEmpty();
+    }
+
     /** Counts how often {@link MemoryShares} goes through all groups of the node. */
     private static final class CountedGroups extends ArrayList<PartitionGroup> {
         private static final long serialVersionUID = 1;
@@ -203,8 +215,7 @@ class MemorySharesTest {
     private static PartitionGroup follower(int partition) {
         Created created = new Created(1, new Configuration(0, List.of(1L, 2L, 3L)));
         Raft raft = new Raft(PersistentState.of(created), new Settings().config(), new Random(1), 0, StepObserver.NONE);
-        return new PartitionGroup(
-                partition, List.of(2), raft, new Budget(new Budget.Size("uncommitted", MUCH, 0), null, 0), null);
+        return new PartitionGroup(partition, raft, new Budget(new Budget.Size("uncommitted", MUCH, 0), null, 0), null);
     }
 
     @Test

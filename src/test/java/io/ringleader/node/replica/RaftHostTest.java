@@ -6,8 +6,8 @@ import io.ringleader.lab.script.MessageText;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.PartitionTimes;
-import io.ringleader.node.apply.Pending;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.persist.DiskSpace;
 import io.ringleader.node.persist.LogWriter;
 import io.ringleader.node.persist.SnapshotKeeper;
@@ -49,7 +49,7 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(question.to()).isEqualTo(2);
         deliver(new Message.ReadIndexReply(2, 1, 5, question.ask(), 0));
         assertThat(statusOf(own)).isEqualTo(BatchResult.Status.OK);
-        assertThat(group.servedFollowing).isEqualTo(1);
+        assertThat(group.servedFollowing()).isEqualTo(1);
         BatchRequest other = ask(new BatchRequest(3, nextRequest++, PARTITION, false, 1, own.bytes()));
         assertThat(statusOf(other)).isEqualTo(BatchResult.Status.NOT_LEADER);
     }
@@ -98,7 +98,7 @@ class RaftHostTest extends RaftHostHarness {
         world.runMillis(2_900);
         deliver("2>1 PreVoteReply t6 yes");
         world.runMillis(200);
-        assertThat(host.health.own().syncs()).isEqualTo(Health.Syncs.HANGING);
+        assertThat(host.health().own().syncs()).isEqualTo(Health.Syncs.HANGING);
         deliver("2>1 VoteReply t6 yes");
         world.runMillis(200);
         assertThat(group.raft.isLeader()).isTrue();
@@ -107,7 +107,7 @@ class RaftHostTest extends RaftHostHarness {
     /** With a slow disk, these syncs take longer than ten election timeouts, and the leader would step down. */
     @Test
     void aReadOfOldEntriesDoesNotHangWhileItWaitsForSyncs() {
-        LogGate gate = new LogGate();
+        GroupCommit gate = new GroupCommit();
         gate.add(new LogWriter.Append(PARTITION, List.of(new HardState(1, 0)), 0));
         PayloadReads reads = new PayloadReads(null, world, gate, loop::execute);
         Entry entry = new Entry(1, 1, EntryType.NOOP, new byte[0]);
@@ -143,7 +143,7 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void aWatcherSeesWhyAVoteIsRefused() {
         List<String> events = new ArrayList<>();
-        host.watch.listen((wallMillis, event) -> events.add(event));
+        host.watch().listen((wallMillis, event) -> events.add(event));
         receive("2>1 RequestVote t5 log 0@0");
         receive("3>1 RequestVote t5 log 0@0");
 
@@ -324,7 +324,7 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     private PartitionGroup addLearner(int partition) {
-        onLoop(() -> host.create(partition, new Created(1 + FURTHER_SERVER, Configuration.NONE)));
+        onLoop(() -> host.lifecycle().create(partition, new Created(1 + FURTHER_SERVER, Configuration.NONE)));
         return host.group(partition);
     }
 
@@ -376,7 +376,7 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void aSnapshotOfAnIdleLeaderThatFoundNoRoomIsTriedAgain() {
         becomeLeader();
-        group.snapshotBytes = 8_000;
+        group.snapshots.onFound(8_000);
         progress = Optional.empty();
         writeAndCommit(4);
         keepLeading(4_000);
@@ -519,7 +519,7 @@ class RaftHostTest extends RaftHostHarness {
         SnapshotKeeper.Received whole = new SnapshotKeeper.Received(0, Optional.of(loaded));
         storeLoop.hold();
         follow(group, 4);
-        loop.execute(() -> host.snapshots.onChunkStored(PARTITION, new SnapshotPoint(10, 5), Optional.of(whole)));
+        loop.execute(() -> host.snapshots().onChunkStored(PARTITION, new SnapshotPoint(10, 5), Optional.of(whole)));
         release(storeLoop);
         assertThat(group.raft.snapshot().index()).isEqualTo(10);
         assertThat(pieces).isEmpty();
@@ -540,12 +540,12 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(deletedFiles).as("its deletion is not durable yet").isEmpty();
         snapshotLoop.hold();
         release(logLoop);
-        assertThat(host.mayCreate(PARTITION))
+        assertThat(host.lifecycle().mayCreate(PARTITION))
                 .as("the files of the old replica still exist")
                 .isFalse();
         release(snapshotLoop);
         assertThat(deletedFiles).containsExactly(PARTITION);
-        assertThat(host.mayCreate(PARTITION)).isTrue();
+        assertThat(host.lifecycle().mayCreate(PARTITION)).isTrue();
     }
 
     @Test
@@ -556,11 +556,11 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest waiting = ask(write(10));
         remove();
         assertThat(statusOf(waiting)).isEqualTo(BatchResult.Status.LOST);
-        assertThat(host.uncommitted.usedBytes()).isZero();
+        assertThat(host.uncommitted().usedBytes()).isZero();
         release(snapshotLoop);
         assertThat(pieces).hasSize(1);
         long next = 1 + FURTHER_SERVER;
-        onLoop(() -> host.create(PARTITION, new Created(next, Configuration.NONE)));
+        onLoop(() -> host.lifecycle().create(PARTITION, new Created(next, Configuration.NONE)));
         PartitionGroup created = host.groups().iterator().next();
         assertThat(created.raft.status()).isEqualTo(new ReplicaStatus(next, 0, false, 0, 0));
         receive(created, "2>1 Heartbeat t5 commit 0 round 0");
@@ -574,17 +574,17 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void damageToASnapshotOfADeletedReplicaIsIgnored() {
         remove();
-        onLoop(() -> host.snapshots.onDamaged(PARTITION, new SnapshotPoint(10, 5)));
+        onLoop(() -> host.snapshots().onDamaged(PARTITION, new SnapshotPoint(10, 5)));
         assertThat(host.damagedSnapshots()).isZero();
     }
 
     @Test
     void manyWaitingWritesCountWithWhatTheLeaderKeepsForThem() {
         becomeLeader();
-        for (int i = 0; i < Pending.USUAL_MAX + 2; i++) {
+        for (int i = 0; i < Proposal.USUAL_MAX + 2; i++) {
             ask(write(1));
         }
-        assertThat(host.uncommitted.usedBytes()).isGreaterThan(group.raft.uncommittedBytes() + Pending.BYTES);
+        assertThat(host.uncommitted().usedBytes()).isGreaterThan(group.raft.uncommittedBytes() + Proposal.BYTES);
     }
 
     /** The replica was a leader, and is deleted while its last write still waits for the disk. */
@@ -593,11 +593,11 @@ class RaftHostTest extends RaftHostHarness {
         becomeLeader();
         logLoop.hold();
         ask(write(900));
-        assertThat(host.uncommitted.usedBytes()).isPositive();
+        assertThat(host.uncommitted().usedBytes()).isPositive();
         remove();
         release(logLoop);
         assertThat(deletedFiles).hasSize(1);
-        assertThat(host.uncommitted.usedBytes()).isZero();
+        assertThat(host.uncommitted().usedBytes()).isZero();
     }
 
     @Test

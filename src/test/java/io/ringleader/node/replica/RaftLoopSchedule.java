@@ -224,9 +224,9 @@ public final class RaftLoopSchedule {
 
         /** Checks that this node counts the uncommitted bytes of the group only while it leads the group. */
         void checkRoom() {
-            assertThat(host.uncommitted.usedBytes())
+            assertThat(host.uncommitted().usedBytes())
                     .as("what node %d counts as uncommitted", id)
-                    .isEqualTo(raft().isLeader() ? raft().uncommittedBytes() + group.earlyBytes() : 0);
+                    .isEqualTo(raft().isLeader() ? raft().uncommittedBytes() + group.proposals.earlyBytes() : 0);
         }
 
         void heal() {
@@ -260,7 +260,7 @@ public final class RaftLoopSchedule {
         }
 
         @Override
-        public void announceSizes(Map<Integer, Long> sizes) {}
+        public void announceSizes(Map<Integer, Long> sizes, Map<Integer, List<Integer>> movingVoters) {}
 
         @Override
         public void announceLeader(int partition) {}

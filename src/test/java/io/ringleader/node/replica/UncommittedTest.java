@@ -8,7 +8,7 @@ import io.ringleader.memcached.TextReplies;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
-import io.ringleader.node.apply.Pending.ReadWork;
+import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.status.RaftStatistics;
 import io.ringleader.raft.Entry;
@@ -51,7 +51,7 @@ class UncommittedTest extends RaftHostHarness {
     }
 
     private long uncommittedBytes() {
-        return host.uncommitted.usedBytes();
+        return host.uncommitted().usedBytes();
     }
 
     /** Writes to one partition until it has no more room for uncommitted entries. */
@@ -79,7 +79,7 @@ class UncommittedTest extends RaftHostHarness {
     @Test
     void proposalsOfOneBurstCountAtOnce() {
         leadBoth();
-        ClientSide.fill(host.uncommitted);
+        ClientSide.fill(host.uncommitted());
         List<BatchRequest> writes = List.of(write(group, 100), write(other, 100));
         onLoop(() -> writes.forEach(host::onRequest));
         assertThat(writes).extracting(this::statusOf).containsExactly(null, Status.BUSY);
@@ -127,7 +127,7 @@ class UncommittedTest extends RaftHostHarness {
 
     /** Takes all room that is left, as further partitions might. */
     private List<Budget.Claim> fillTheRest() {
-        return ClientSide.exhaust(host.uncommitted);
+        return ClientSide.exhaust(host.uncommitted());
     }
 
     @Test
@@ -218,11 +218,11 @@ class UncommittedTest extends RaftHostHarness {
         leadBoth();
         fillBy(group);
         fillTheRest();
-        long refusals = host.uncommitted.shortages();
+        long refusals = host.uncommitted().shortages();
         loop.execute(() -> host.transferLeadership(other.partition, 2));
 
         assertThat(statusOfWrite(other, VALUE_BYTES)).isEqualTo(Status.NOT_LEADER);
-        assertThat(host.uncommitted.shortages()).isEqualTo(refusals);
+        assertThat(host.uncommitted().shortages()).isEqualTo(refusals);
     }
 
     @Test
@@ -242,9 +242,9 @@ class UncommittedTest extends RaftHostHarness {
         byte[] stats = new RaftStatistics(
                         TextReplies.STATS,
                         new StoreHost.StoreFacts(Map.of(), new StoreCounters(), 0, new StoreHost.Memory(0, 0, 0, 0)))
-                .of(host.uncommitted, host.groups());
+                .of(host.uncommitted(), host.groups(), host.shares());
         assertThat(new String(stats, US_ASCII))
                 .startsWith("STAT uncommitted_bytes " + bytes + "\r\nSTAT uncommitted_refusals "
-                        + host.uncommitted.shortages() + "\r\n");
+                        + host.uncommitted().shortages() + "\r\n");
     }
 }

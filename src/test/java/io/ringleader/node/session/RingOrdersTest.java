@@ -67,8 +67,8 @@ class RingOrdersTest {
         assertThat(answers)
                 .hasSize(2)
                 .contains("STORED")
-                .anyMatch(answer -> answer.startsWith("CLIENT_ERROR ")
-                        && answer.contains("somebody else has put another ring 2 into force"));
+                .anyMatch(answer ->
+                        answer.startsWith("CLIENT_ERROR ") && answer.contains("ring 2 is in force and differs"));
     }
 
     /** Suppose an operator repeats an order: the second one may arrive first. */

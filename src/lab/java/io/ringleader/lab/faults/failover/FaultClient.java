@@ -2,6 +2,7 @@ package io.ringleader.lab.faults.failover;
 
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.namespaces.NamespaceNode;
+import io.ringleader.lab.protocol.ReplyLine;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -123,11 +124,11 @@ final class FaultClient {
     private Outcome read(int counter) {
         long floor = ledger.floor(counter);
         return ask(() -> {
-            String line = connection.command("get " + ledger.counterKey(counter));
-            if (!line.startsWith("VALUE ")) {
-                return Outcome.ofError(line);
+            ReplyLine line = new ReplyLine(connection.command("get " + ledger.counterKey(counter)));
+            if (!line.isItem()) {
+                return Outcome.ofError(line.text());
             }
-            long value = Long.parseLong(connection.line().strip());
+            long value = Long.parseLong(connection.blockOf(line).strip());
             connection.line();
             ledger.seen(counter, floor, value);
             return Outcome.DONE;

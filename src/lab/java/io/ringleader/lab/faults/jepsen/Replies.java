@@ -3,38 +3,20 @@ package io.ringleader.lab.faults.jepsen;
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.linearizability.Answer;
 import io.ringleader.lab.linearizability.Operation.Outcome;
+import io.ringleader.lab.protocol.ReplyLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads answers of the text protocol and finds the outcomes of the commands. An error means "no effect" only if
  * docs/compatibility.md promises this. Stateless.
  */
 final class Replies {
-    private static final String NON_NUMERIC = "CLIENT_ERROR cannot increment or decrement non-numeric value";
-
-    private static final Map<String, Answer> LINES = Map.of(
-            "STORED",
-            Answer.stored(),
-            "NOT_STORED",
-            Answer.notStored(),
-            "EXISTS",
-            Answer.exists(),
-            "NOT_FOUND",
-            Answer.notFound(),
-            "DELETED",
-            Answer.deleted(),
-            "TOUCHED",
-            Answer.touched(),
-            "OK",
-            Answer.ok(),
-            NON_NUMERIC,
-            Answer.nonNumeric());
-
     /** An answer that no node should give to such a request. */
     static final class StrangeAnswerException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -60,13 +42,8 @@ final class Replies {
     }
 
     static Heard line(String line, Invocation request) throws StrangeAnswerException {
-        Answer answer = LINES.get(line);
-        if (answer != null) {
-            return Heard.answered(answer);
-        }
-        return line.matches("\\d{1,20}")
-                ? Heard.answered(Answer.number(Long.parseUnsignedLong(line)))
-                : error(line, request);
+        Optional<Answer> answer = new ReplyLine(line).answer();
+        return answer.isPresent() ? Heard.answered(answer.get()) : error(line, request);
     }
 
     private static Heard error(String line, Invocation request) throws StrangeAnswerException {
@@ -83,21 +60,14 @@ final class Replies {
         Map<String, Heard> found = new HashMap<>();
         Heard others = null;
         while (others == null) {
-            String line = client.line();
-            if (line.equals("END")) {
+            ReplyLine line = client.reply();
+            if (line.text().equals("END")) {
                 others = Heard.answered(Answer.miss());
-            } else if (line.startsWith("VALUE ")) {
-                String[] words = line.split(" ");
-                if (words.length != 5 || !request.keys().contains(words[1])) {
-                    throw new StrangeAnswerException(request.text().strip() + " was answered: " + line);
-                }
-                String value = client.block(Integer.parseInt(words[3]));
-                client.block(2);
-                Answer answer =
-                        Answer.hit(value, Integer.parseUnsignedInt(words[2])).withCas(Long.parseUnsignedLong(words[4]));
-                found.put(words[1], Heard.answered(answer));
+            } else if (line.isItem() && line.cas().isPresent() && request.keys().contains(line.key())) {
+                Answer hit = Answer.hit(client.blockOf(line), line.flags());
+                found.put(line.key(), Heard.answered(hit.withCas(line.cas().get())));
             } else {
-                others = error(line, request);
+                others = error(line.text(), request);
             }
         }
         List<Heard> heard = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.ringleader.lab.faults.namespaces;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.File;
 import java.io.IOException;
@@ -119,14 +120,7 @@ public final class NamespaceNode {
         }
         // ip replaces itself by the node, so the node has the process id of ip
         List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
-        command.addAll(program());
-        command.addAll(List.of(
-                "serve",
-                "--config",
-                RingFiles.of(directory, id).toString(),
-                "--node",
-                Integer.toString(id),
-                "--exit-with-parent"));
+        command.addAll(ClusterSetup.serve(program(), RingFiles.of(directory, id), id));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));

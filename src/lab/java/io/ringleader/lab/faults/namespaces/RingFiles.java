@@ -3,9 +3,9 @@ package io.ringleader.lab.faults.namespaces;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.ring.Ring;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,33 +62,17 @@ final class RingFiles implements AutoCloseable {
     }
 
     private void write(Collection<NamespaceNode> nodes) throws IOException {
-        Map<String, StringBuilder> tables = new TreeMap<>();
-        settings.forEach((key, value) -> {
-            int dot = key.indexOf('.');
-            tables.computeIfAbsent(key.substring(0, dot), name -> new StringBuilder("[" + name + "]\n"))
-                    .append(key.substring(dot + 1) + " = " + value + "\n");
-        });
-        StringBuilder text = new StringBuilder();
-        tables.values().forEach(text::append);
+        ClusterSetup setup = new ClusterSetup(settings);
+        nodes.forEach(node -> setup.node(node.id(), node.clientAddress(), node.peerAddress(), node.data()));
+        setup.write(directory.resolve(NEWEST));
         for (NamespaceNode node : nodes) {
-            text.append("[[node]]\nid = " + node.id())
-                    .append("\nclient = \"" + address(node.clientAddress()))
-                    .append("\"\npeer = \"" + address(node.peerAddress()))
-                    .append("\"\ndata = \"" + node.data() + "\"\n");
-        }
-        Files.writeString(directory.resolve(NEWEST), text);
-        for (NamespaceNode node : nodes) {
-            Files.writeString(of(directory, node.id()), text);
+            setup.write(of(directory, node.id()));
         }
         try {
             ring = ConfigFile.load(directory.resolve(NEWEST)).ring();
         } catch (ConfigException e) {
             throw new IOException("The nodes would refuse their file: " + e.getMessage(), e);
         }
-    }
-
-    private static String address(InetSocketAddress address) {
-        return address.getHostString() + ":" + address.getPort();
     }
 
     /** Puts the newest ring into force. The replicas move afterwards. */

@@ -42,8 +42,8 @@ final class Backlog {
         long keys = command.startsWith("g")
                 ? command.chars().filter(each -> each == ' ').count()
                 : 1;
-        // Unless a gat is alone, a node reserves room for the largest value.
-        boolean claimsLargest = TOUCHES.matcher(command).lookingAt() && (isPipelined || silent > 0 || keys > 2);
+        // If another write may share the batch of a gat, a node reserves room for the largest value.
+        boolean claimsLargest = TOUCHES.matcher(command).lookingAt() && (isPipelined || silent > 0);
         long valueBytes = claimsLargest ? cluster.config().limits().itemMaxBytes() : isRead ? load.valueMaxBytes() : 0;
         long bytes = command.length() + keys * valueBytes;
         boolean mayLock = silent > 0 || isPipelined || (command.startsWith("gat") && keys > 2);

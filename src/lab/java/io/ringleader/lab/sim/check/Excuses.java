@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Finds the {@link Excuse} that holds for a command. Each excuse needs evidence from the time of this command. */
 final class Excuses {
@@ -37,6 +38,8 @@ final class Excuses {
     /** By node: when one of its budgets was last short. */
     private final Map<Integer, Long> shortMillis = new HashMap<>();
 
+    /** By node: when it last had a batch that had waited for {@link #lateMillis}. */
+    private final Map<Integer, Long> queuedMillis = new HashMap<>();
     /** When a leader last refused new transactions. */
     private long heldMillis = Long.MIN_VALUE;
 
@@ -66,6 +69,19 @@ final class Excuses {
         if (cluster.isUp(node) && wasShort(node)) {
             shortMillis.put(node, cluster.nowMillis());
         }
+        if (cluster.isUp(node) && backlog.wasExcessive(cluster.nowMillis()) && hasLateBatch(node)) {
+            queuedMillis.put(node, cluster.nowMillis());
+        }
+    }
+
+    /** A node refuses commands only when earlier commands have waited twice as long. */
+    private long lateMillis() {
+        return cluster.options().commandTimeoutMillis / 4;
+    }
+
+    private boolean hasLateBatch(int node) {
+        return IntStream.range(0, cluster.config().partitions())
+                .anyMatch(partition -> cluster.node(node).hasOldBatch(partition, lateMillis()));
     }
 
     private long settlingMillis() {
@@ -139,7 +155,9 @@ final class Excuses {
         } else if (shortMillis.getOrDefault(node, Long.MIN_VALUE) >= beginMillis) {
             return Excuse.MEMORY;
         }
-        return backlog.wasExcessive(sentMillis) ? Excuse.BACKLOG : Excuse.NONE;
+        boolean hasWaited = cluster.nowMillis() - beginMillis >= lateMillis()
+                || queuedMillis.getOrDefault(node, Long.MIN_VALUE) >= beginMillis;
+        return hasWaited && backlog.wasExcessive(sentMillis) ? Excuse.BACKLOG : Excuse.NONE;
     }
 
     /** Whether only one of three replicas has failed, and the timeout is long enough for a fail-over. */

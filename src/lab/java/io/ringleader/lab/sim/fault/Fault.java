@@ -31,6 +31,8 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
         LATE,
         /** A monotonic clock runs ahead, so items may expire early. */
         FAST_CLOCK,
+        /** Without leases, the fault is worse, or it happens only then. */
+        BREAKS_LEASES,
         /** A wall clock is wrong, so Unix times in commands mean other moments. */
         WRONG_CLOCK,
         /** The node may lose files or lack room for them, so its trash may be incomplete. */

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.fault;
 
 import static io.ringleader.lab.sim.Draws.pick;
+import static io.ringleader.lab.sim.fault.Fault.Trait.BREAKS_LEASES;
 import static io.ringleader.lab.sim.fault.Fault.Trait.FAST_CLOCK;
 import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
@@ -16,11 +17,11 @@ public final class TimeFaults {
             Fault.of("wall clock jumps", TimeFaults::jump, WRONG_CLOCK, HARMLESS),
             Fault.of("wall clock stands still", TimeFaults::freeze, WRONG_CLOCK, HARMLESS),
             Fault.ofProcess("power loss that sets the wall clock wrong", TimeFaults::coldStart, WRONG_CLOCK),
-            Fault.of("clock drift", TimeFaults::drift, WRONG_CLOCK, FAST_CLOCK, LATE),
+            Fault.of("clock drift", TimeFaults::drift, WRONG_CLOCK, FAST_CLOCK, LATE, BREAKS_LEASES),
             // Leases need monotonic clocks that neither jump nor stop.
-            Fault.ofProcess("machine asleep", hit -> NodeFaults.pause(hit, hit.cluster()::sleep), LATE)
+            Fault.ofProcess("machine asleep", hit -> NodeFaults.pause(hit, hit.cluster()::sleep), LATE, BREAKS_LEASES)
                     .onlyIf(TimeFaults::hasNoLeases),
-            Fault.ofProcess("monotonic clock jumps", TimeFaults::jumpAhead, FAST_CLOCK)
+            Fault.ofProcess("monotonic clock jumps", TimeFaults::jumpAhead, FAST_CLOCK, BREAKS_LEASES)
                     .onlyIf(TimeFaults::hasNoLeases));
 
     private static final long HOUR_MILLIS = 3_600_000;

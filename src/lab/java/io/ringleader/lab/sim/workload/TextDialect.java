@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import io.ringleader.lab.linearizability.Answer;
 import io.ringleader.lab.linearizability.Answer.Status;
 import io.ringleader.lab.linearizability.Command;
+import io.ringleader.lab.protocol.ReplyLine;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Set;
 final class TextDialect implements Dialect {
     private static final String END_OF_LINE = "\r\n";
     private static final Set<String> META_CODES = Set.of("VA", "HD", "EN", "NF", "NS", "EX");
-    private static final String NON_NUMERIC = "CLIENT_ERROR cannot increment or decrement non-numeric value";
 
     @Override
     public Piece take(StringBuilder input) {
@@ -23,9 +23,8 @@ final class TextDialect implements Dialect {
         String line = input.substring(0, lineEnd);
         int end = lineEnd + END_OF_LINE.length();
         String data = null;
-        if (line.startsWith("VALUE ") || line.startsWith("VA ")) {
-            String[] words = line.split(" ");
-            int length = Integer.parseInt(words[line.startsWith("VA ") ? 1 : 3]);
+        int length = new ReplyLine(line).blockBytes();
+        if (length >= 0) {
             if (input.length() < end + length + END_OF_LINE.length()) {
                 return null;
             }
@@ -73,16 +72,7 @@ final class TextDialect implements Dialect {
     }
 
     private static Heard line(ClientRequest request, Piece piece) {
-        String line = piece.head();
-        if (!line.isEmpty() && Character.isDigit(line.charAt(0))) {
-            return Heard.of(Answer.number(Long.parseUnsignedLong(line)));
-        }
-        return switch (line) {
-            case "STORED", "NOT_STORED", "EXISTS", "NOT_FOUND", "DELETED", "TOUCHED", "OK" ->
-                Heard.of(Answer.of(Status.valueOf(line)));
-            case NON_NUMERIC -> Heard.of(Answer.nonNumeric());
-            default -> error(request, piece);
-        };
+        return new ReplyLine(piece.head()).answer().map(Heard::of).orElseGet(() -> error(request, piece));
     }
 
     static Heard error(ClientRequest request, Piece piece) {

@@ -1,6 +1,7 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.loop.LoopRef;
+import io.ringleader.node.persist.DiskSpace;
 import io.ringleader.node.persist.LogWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,8 +13,8 @@ import java.util.List;
  * example, a vote may be sent only after it is on the disk. Such an action waits here until the log loop reports the
  * token of the write.
  */
-final class LogGate {
-    /** After a late write, a disk counts as slow for this many times the patience. */
+final class GroupCommit {
+    /** After a late write, a disk counts as slow for this many times {@link RaftTimes#slowDiskNanos}. */
     private static final int SLOW_MEMORY = 5;
 
     private record Held(long token, Runnable action) {}
@@ -26,6 +27,7 @@ final class LogGate {
     private boolean urgent;
 
     private final Stall writes = new Stall();
+    private DiskSpace space = DiskSpace.UNKNOWN;
     /** One write at a time is timed, from {@link #timedNanos} until it is durable. */
     private long timedToken;
 
@@ -46,6 +48,15 @@ final class LogGate {
     /** Makes the next {@link #handOver} write all collected records, even if they could wait. */
     void hurry() {
         urgent = true;
+    }
+
+    /** Returns what the log loop has last reported. */
+    DiskSpace space() {
+        return space;
+    }
+
+    void onDiskSpace(DiskSpace found) {
+        space = found;
     }
 
     long lastToken() {
@@ -78,19 +89,19 @@ final class LogGate {
     }
 
     /**
-     * Returns how fast the disk is. Called regularly. A disk is slow if a write has waited for longer than the patience,
+     * Returns how fast the disk is. Called regularly. A disk is slow if a write has waited for longer than {@link RaftTimes#slowDiskNanos},
      * including its wait for the previous sync. The disk then counts as slow for a few seconds. Suppose the writes of
-     * all nodes take about as long as the patience: if only the present write counted, leaderships would move back and
+     * all nodes take about this long: if only the present write counted, leaderships would move back and
      * forth.
      */
     Health.Syncs syncs(RaftTimes times, long nowNanos) {
-        long patienceNanos = times.diskPatienceNanos();
-        boolean isLate = timedToken > writes.done() && nowNanos - timedNanos >= patienceNanos;
-        lateNanos = isLate || isStalled(patienceNanos, nowNanos) ? nowNanos : lateNanos;
+        long slowNanos = times.slowDiskNanos();
+        boolean isLate = timedToken > writes.done() && nowNanos - timedNanos >= slowNanos;
+        lateNanos = isLate || isStalled(slowNanos, nowNanos) ? nowNanos : lateNanos;
         if (isStalled(times.diskHangsNanos(), nowNanos)) {
             return Health.Syncs.HANGING;
         }
-        return nowNanos - lateNanos < SLOW_MEMORY * patienceNanos ? Health.Syncs.SLOW : Health.Syncs.FAST;
+        return nowNanos - lateNanos < SLOW_MEMORY * slowNanos ? Health.Syncs.SLOW : Health.Syncs.FAST;
     }
 
     /**

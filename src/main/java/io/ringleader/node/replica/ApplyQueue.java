@@ -1,10 +1,13 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
+import io.ringleader.node.Durations;
 import io.ringleader.node.apply.PartitionTimes;
+import io.ringleader.node.apply.Proposal;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.apply.StoreHost.Committed;
 import io.ringleader.raft.Entry;
@@ -15,7 +18,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -23,67 +25,13 @@ import java.util.function.Consumer;
  * store is busy with some pieces, all later entries stay in the log. If the log has the payloads of the next piece only
  * on disk, this class first reads them. So after a restart, a node applies millions of entries with little memory.
  */
-final class StoreFeed {
-    /** How far the store of one partition has come in the log. Each field is the index of an entry. */
-    static final class Cursor {
-        /** The last entry that was passed to the store. The store applies it before everything that is passed later. */
-        private long passed;
-        /** The last entry whose payload had to be read from the disk. If it was not passed yet, it is being read. */
-        private long read;
-        /** The last entry that the store has certainly applied. It is exact only while the store catches up. */
-        private long applied;
-
-        Cursor(long snapshotIndex) {
-            passed = snapshotIndex;
-        }
-
-        /** Returns whether the store finds the entry applied when it begins the next task that is passed to it. */
-        boolean has(long index) {
-            return passed >= index;
-        }
-
-        long passed() {
-            return passed;
-        }
-
-        private boolean isReading() {
-            return passed < read;
-        }
-
-        /**
-         * Returns whether the store has not yet applied all entries that had to be read from the disk. Then it can be
-         * far behind, as after a restart, and this replica should not lead.
-         */
-        boolean catchesUp() {
-            return applied < read;
-        }
-
-        /** Returns whether the log has many more entries, or the next entry is only on disk. */
-        boolean hasFarToGo(Raft raft) {
-            boolean hasNext = passed >= raft.logBase().index() && passed < raft.lastIndex();
-            return hasNext
-                    && (raft.lastIndex() - passed > BEHIND_ENTRIES
-                            || !raft.entry(passed + 1).isInMemory());
-        }
-
-        /**
-         * Returns the last entry that counts as applied. Usually this includes the few entries that were passed to the
-         * store just now. Otherwise a replica under load would seem to fall behind again and again.
-         */
-        long lastApplied() {
-            return catchesUp() ? applied : passed;
-        }
-    }
-
-    /** A store that lacks more entries than this is far behind. */
-    private static final int BEHIND_ENTRIES = 1_000;
-
+final class ApplyQueue {
     /** A piece takes the store some milliseconds. A larger entry is a piece of its own. */
     private static final int PIECE_BYTES = 256 << 10;
     /** The heap that the task for a piece takes in addition to its entries. */
     private static final int TASK_BYTES = 128;
     /**
-     * Stores that are far behind may together have only this many pieces under way: being read, or passed to the store
+     * Stores that are far behind may together have only this many pieces in flight: being read, or passed to the store
      * and not applied yet. The store may share its thread with Raft and with the clients, which must not wait for long.
      */
     private static final int PIECES_MAX = 4;
@@ -92,17 +40,21 @@ final class StoreFeed {
     private final Loop loop;
     private final PayloadReads reads;
     private final long pieceBytes;
-    /** For all entries that are under way, and for the uses of cached items that other nodes report. */
+    /** For all entries that are in flight, and for the uses of cached items that other nodes report. */
     final Budget budget;
 
-    /** A leader whose store hangs would still commit entries and send heartbeats, but would answer no client. */
-    final Stall stall = new Stall();
+    private final Stall stall = new Stall();
 
-    private final BiFunction<PartitionGroup, List<Entry>, List<Committed>> withRequests;
-    private final Consumer<PartitionGroup> touch;
+    /** How long writes took from their proposal by this node until they were committed. */
+    final Durations quorum = new Durations();
 
+    private final Groups groups;
+    private final RaftWatch watch;
+    private final Clock clock;
+
+    private boolean hangs;
     private List<Consumer<StoreHost>> work = new ArrayList<>();
-    /** Number of pieces under way for stores that are far behind. */
+    /** Number of pieces in flight for stores that are far behind. */
     private int latePieces;
     /** Size of the entries that were passed without a claim. The next claim includes them. */
     private long passedBytes;
@@ -112,28 +64,35 @@ final class StoreFeed {
      */
     private final Set<PartitionGroup> waiting = new LinkedHashSet<>();
 
-    /**
-     * @param loop the raft loop
-     * @param readMaxBytes the most bytes that may be read from the disk at once
-     * @param withRequests finds the requests that wait for these entries, which leave the log for the store now
-     * @param touch called when {@link #proceed} must be called again for a group
-     */
-    StoreFeed(
+    /** @param readMaxBytes the most bytes that may be read from the disk at once */
+    ApplyQueue(
+            Groups groups,
             LoopRef<StoreHost> store,
-            Loop loop,
+            Loop raftLoop,
+            Clock clock,
             PayloadReads reads,
+            RaftWatch watch,
             long readMaxBytes,
-            Budget budget,
-            BiFunction<PartitionGroup, List<Entry>, List<Committed>> withRequests,
-            Consumer<PartitionGroup> touch) {
+            Budget budget) {
+        this.groups = groups;
         this.store = store;
-        this.loop = loop;
+        loop = raftLoop;
+        this.clock = clock;
         this.reads = reads;
+        this.watch = watch;
         pieceBytes =
                 Math.min(Marks.size("bytes of entries that the store gets at once", 256, PIECE_BYTES), readMaxBytes);
         this.budget = budget;
-        this.withRequests = withRequests;
-        this.touch = touch;
+    }
+
+    /** Called regularly. The store hangs if it has finished no work for this long. */
+    void look(long timeoutNanos, long nowNanos) {
+        hangs = stall.nanos(nowNanos) >= timeoutNanos;
+    }
+
+    /** A leader whose store hangs would still commit entries and send heartbeats, but would answer no client. */
+    boolean hangs() {
+        return hangs;
     }
 
     /** Adds a task for the store. The store first applies all entries that were passed before. */
@@ -143,7 +102,7 @@ final class StoreFeed {
 
     /** Passes the next committed entries of the group to the store, as far as there is room for them. */
     void proceed(PartitionGroup group) {
-        Cursor cursor = group.cursor;
+        ApplyCursor cursor = group.cursor;
         long committed = group.raft.commitIndex();
         boolean hasRoom = true;
         while (hasRoom && !cursor.has(committed) && !cursor.isReading()) {
@@ -161,7 +120,7 @@ final class StoreFeed {
 
     /** Takes the next piece. Returns false if it has no room. */
     private boolean take(PartitionGroup group, boolean isLate) {
-        List<Entry> piece = pieceAfter(group.cursor.passed, group.raft);
+        List<Entry> piece = pieceAfter(group.cursor.passed(), group.raft);
         boolean isInMemory = piece.get(0).isInMemory();
         long bytes = passedBytes + TASK_BYTES + sizeBytes(piece);
         // A claim ends with a receipt from the store, which would cost too much for each small piece.
@@ -210,36 +169,53 @@ final class StoreFeed {
 
     /** @param claim null if the piece has none */
     private void pass(PartitionGroup group, List<Entry> piece, Budget.Claim claim, boolean isLate) {
-        Cursor cursor = group.cursor;
+        ApplyCursor cursor = group.cursor;
         long last = lastIndex(piece);
-        cursor.passed = last;
-        List<Committed> committed = withRequests.apply(group, piece);
-        PartitionTimes.Stamp arrived = group.arrived;
+        cursor.onPassed(last);
+        int restarts = cursor.restarts();
+        List<Committed> committed = withRequests(group, piece);
+        PartitionTimes.Stamp arrived = cursor.arrived();
         work.add(own -> own.apply(group.partition, committed, arrived));
         if (claim != null) {
             work.add(own -> loop.execute(() -> {
-                cursor.applied = Math.max(cursor.applied, last);
+                if (cursor.restarts() == restarts) {
+                    cursor.onApplied(last);
+                }
                 release(claim, isLate);
             }));
         }
     }
 
-    /** Called when the entries of this claim are no longer under way. */
+    /** Finds the requests that wait for these entries, which leave the log for the store now. */
+    private List<Committed> withRequests(PartitionGroup group, List<Entry> entries) {
+        watch.committed(group.partition, entries);
+        List<Committed> committed = new ArrayList<>(entries.size());
+        long nowNanos = clock.monotonicNanos();
+        for (Entry entry : entries) {
+            Proposal proposal = group.proposals.take(entry);
+            if (proposal != null && !proposal.writes.isEmpty()) {
+                quorum.add(nowNanos - proposal.proposedNanos);
+            }
+            committed.add(new Committed(entry, proposal));
+        }
+        return committed;
+    }
+
+    /** Called when the entries of this claim are no longer in flight. */
     private void release(Budget.Claim claim, boolean isLate) {
         claim.release();
         latePieces -= isLate ? 1 : 0;
-        waiting.forEach(touch);
+        waiting.forEach(groups::touch);
     }
 
     private void read(PartitionGroup group, List<Entry> piece, Budget.Claim claim) {
-        Cursor cursor = group.cursor;
-        cursor.applied = cursor.lastApplied();
-        cursor.read = lastIndex(piece);
+        int restarts = group.cursor.restarts();
+        group.cursor.onReading(lastIndex(piece));
         reads.read(new PayloadReads.Request(
                 group.partition,
                 piece,
-                found -> onRead(group, cursor, piece, claim, found, null),
-                failure -> onRead(group, cursor, piece, claim, Optional.empty(), failure)));
+                found -> onRead(group, restarts, piece, claim, found, null),
+                failure -> onRead(group, restarts, piece, claim, Optional.empty(), failure)));
     }
 
     /**
@@ -249,12 +225,12 @@ final class StoreFeed {
      */
     private void onRead(
             PartitionGroup group,
-            Cursor cursor,
+            int restarts,
             List<Entry> piece,
             Budget.Claim claim,
             Optional<List<Entry>> found,
             IOException failure) {
-        if (group.cursor != cursor) {
+        if (group.cursor.restarts() != restarts) {
             release(claim, true); // a snapshot has replaced the entries, or the replica was deleted
             return;
         }
@@ -266,7 +242,7 @@ final class StoreFeed {
                         failure)),
                 claim,
                 true);
-        touch.accept(group);
+        groups.touch(group);
     }
 
     /**
@@ -275,7 +251,7 @@ final class StoreFeed {
      */
     void restart(PartitionGroup group, long index) {
         waiting.remove(group);
-        group.cursor = new Cursor(index);
+        group.cursor.restart(index);
     }
 
     /** Called at the end of a burst. */

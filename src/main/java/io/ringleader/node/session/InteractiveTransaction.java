@@ -33,7 +33,7 @@ import java.util.Set;
  * that much memory, and reads the item again. It never holds more than the reserve of the budget, so it can always go
  * on when its turn for the reserve has come.
  */
-final class Conversation implements Budget.Waiter {
+final class InteractiveTransaction implements Budget.Waiter {
     static final byte[] BEGUN = line("OK");
     static final byte[] NOT_ALLOWED = line("CLIENT_ERROR cannot be in a transaction");
     static final byte[] NONE = line("CLIENT_ERROR no transaction on this connection; if one was begun, the connection"
@@ -87,7 +87,7 @@ final class Conversation implements Budget.Waiter {
     private final Budget.Claim claim;
     private final long maxBytes;
     private final Runnable onEnd;
-    private final Steps steps;
+    private final Step steps;
 
     /** Null once there is a {@link #refusal}. */
     private TransactionView view;
@@ -112,13 +112,13 @@ final class Conversation implements Budget.Waiter {
     /** The work since the last pause, see {@link #WORK_MAX_BYTES}. */
     private long workBytes;
 
-    Conversation(
+    InteractiveTransaction(
             Router router,
             Coordinator coordinator,
             Clock clock,
             int itemMaxBytes,
             Budget budget,
-            Steps steps,
+            Step steps,
             Runnable onEnd) {
         this.router = router;
         this.coordinator = coordinator;
@@ -164,11 +164,11 @@ final class Conversation implements Budget.Waiter {
      *
      * @param isFirst whether all earlier commands have their replies
      */
-    boolean admits(Command next, boolean isFirst) {
+    boolean admits(int commandBytes, boolean isFirst) {
         if (isRefusing()) {
             return true;
         }
-        long bytes = next.length() + LOOK_BYTES;
+        long bytes = commandBytes + LOOK_BYTES;
         if (isFirst) {
             return claim(bytes) || isRefusing();
         }
@@ -194,7 +194,7 @@ final class Conversation implements Budget.Waiter {
         }
         wantedBytes = Math.max(wantedBytes, moreBytes);
         if (steps.doOthersWaitForCommands()) {
-            giveUp(Steps.noRoom(true));
+            giveUp(ClientMemory.noRoom(true));
         }
         return false;
     }
@@ -217,7 +217,7 @@ final class Conversation implements Budget.Waiter {
 
     @Override
     public void onOverdue() {
-        giveUp(Steps.noRoom(true));
+        giveUp(ClientMemory.noRoom(true));
         steps.go();
     }
 

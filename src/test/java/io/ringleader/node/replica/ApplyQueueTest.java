@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how committed entries reach the store of node 1, which leads a partition. */
-class StoreFeedTest extends RaftHostHarness {
+class ApplyQueueTest extends RaftHostHarness {
     /** About five times the size of the entries that may be on their way to the store. */
     private static final int WRITES = 50;
 
@@ -21,7 +21,7 @@ class StoreFeedTest extends RaftHostHarness {
     @BeforeEach
     void lead() {
         becomeLeader();
-        assertThat(group.knowsTime()).isTrue();
+        assertThat(group.proposals.knowsTime()).isTrue();
     }
 
     private List<BatchRequest> writeAndCommit() {
@@ -69,7 +69,7 @@ class StoreFeedTest extends RaftHostHarness {
         assertThat(host.groups()).isEmpty();
         storeLoop.release();
         world.runMillis(10);
-        assertThat(host.uncommitted.usedBytes()).isZero();
+        assertThat(host.uncommitted().usedBytes()).isZero();
 
         sent.clear();
         group = addGroup(preferring1(1));

@@ -12,7 +12,7 @@ import java.util.List;
  * expire: items expire only when an entry with a new time stamp is applied. Only the raft loop uses this object until
  * the entry is committed. After that, only the store loop uses it.
  */
-public final class Pending {
+public final class Proposal {
     /** About how much heap a leader needs for each entry that waits, in addition to what Raft counts for the entry. */
     public static final int BYTES = 512;
     /** So many entries of a partition may wait without any trouble. */
@@ -31,15 +31,16 @@ public final class Pending {
      * time. A batch may arrive through several relays, so there is at most one request for each node.
      */
     public final List<BatchRequest> writes = new ArrayList<>(1);
-    /** When the write was proposed; 0 if the entry contains no write. */
-    public long proposedNanos;
+    /** When the write was proposed; 0 for an entry without a write. */
+    public final long proposedNanos;
     /** Reads to serve once the entry is applied. */
     public final List<ReadWork> reads = new ArrayList<>(0);
 
     /** The header of the batch, as its sender has written it. It has the session and the number of the batch. */
     private final byte[] header;
 
-    public Pending(long index, long term, long timeMillis, BatchRequest write) {
+    public Proposal(long index, long term, long timeMillis, BatchRequest write, long proposedNanos) {
+        this.proposedNanos = proposedNanos;
         this.index = index;
         this.term = term;
         this.timeMillis = timeMillis;

@@ -1,0 +1,97 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.ring.Ring;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The table of this node's replicas, with the ring in force. It also knows which replicas have effects to carry out. */
+final class Groups {
+    private final TreeMap<Integer, PartitionGroup> byPartition = new TreeMap<>();
+    /** The nodes with {@code leads = false}. */
+    private final Set<Integer> reluctant;
+    /** By partition, see {@link #assigned}. */
+    private final Map<Integer, List<Integer>> assigned = new HashMap<>();
+
+    private final ArrayDeque<PartitionGroup> touched = new ArrayDeque<>();
+    /** The partitions of the replicas in {@link #touched}, unless they were removed. */
+    private final BitSet isTouched = new BitSet();
+
+    private Ring ring;
+
+    Groups(Ring ring, Set<Integer> reluctant) {
+        this.ring = ring;
+        this.reluctant = reluctant;
+    }
+
+    Ring ring() {
+        return ring;
+    }
+
+    void adopt(Ring next) {
+        ring = next;
+        assigned.clear();
+    }
+
+    /** Returns the nodes that the ring assigns to the partition. The first is the preferred leader. */
+    List<Integer> assigned(int partition) {
+        return assigned.computeIfAbsent(partition, missing -> ring.candidates(missing, reluctant));
+    }
+
+    void add(PartitionGroup group) {
+        byPartition.put(group.partition, group);
+    }
+
+    void remove(PartitionGroup group) {
+        byPartition.remove(group.partition);
+        isTouched.clear(group.partition);
+    }
+
+    /** Returns the replica of the partition; null if there is none. */
+    PartitionGroup get(int partition) {
+        return byPartition.get(partition);
+    }
+
+    /** Returns false if the replica was deleted. */
+    boolean has(PartitionGroup group) {
+        return get(group.partition) == group;
+    }
+
+    /** Returns a view of all replicas, in the order of their partitions. */
+    Collection<PartitionGroup> all() {
+        return byPartition.values();
+    }
+
+    /** Returns the partitions that this node leads. */
+    List<Integer> led() {
+        return all().stream()
+                .filter(group -> group.raft.isLeader())
+                .map(group -> group.partition)
+                .toList();
+    }
+
+    /** Must be called each time a replica has handled an event, so that its effects are carried out at the end of the burst. */
+    void touch(PartitionGroup group) {
+        group.proposals.countUncommitted();
+        if (!isTouched.get(group.partition) && has(group)) {
+            isTouched.set(group.partition);
+            touched.add(group);
+        }
+    }
+
+    /** Removes and returns the next replica that was touched; null if there is none. */
+    PartitionGroup nextTouched() {
+        for (PartitionGroup group = touched.poll(); group != null; group = touched.poll()) {
+            if (has(group)) {
+                isTouched.clear(group.partition);
+                return group;
+            }
+        }
+        return null;
+    }
+}

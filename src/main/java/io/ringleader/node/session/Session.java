@@ -1,0 +1,24 @@
+package io.ringleader.node.session;
+
+import io.ringleader.budget.Budget;
+
+/** A {@link ClientSession}, as the parts see it that look after all connections of a node. */
+public interface Session {
+    SessionState state();
+
+    /**
+     * Closes the connection once all commands are answered, for example because the node stops or the client is idle.
+     *
+     * @param atOnce whether to stop reading now. Otherwise commands that arrive before the last reply are still served
+     */
+    void end(boolean atOnce);
+
+    /** Closes the connection immediately. The client gets no more replies, and its waiting commands have no effect. */
+    void drop(String reason);
+
+    /** Reads no more commands, and closes the connection after this last reply. */
+    void dismiss(byte[] reply);
+
+    /** Called while other clients wait for this budget. */
+    void yieldMemory(long nowNanos, Budget budget);
+}

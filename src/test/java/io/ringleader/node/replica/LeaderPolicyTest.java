@@ -1,0 +1,147 @@
+package io.ringleader.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.node.replica.LeaderPolicy.Action;
+import io.ringleader.node.replica.LeaderPolicy.Commits;
+import io.ringleader.node.replica.LeaderPolicy.Decision;
+import io.ringleader.node.replica.LeaderPolicy.Election;
+import io.ringleader.node.replica.LeaderPolicy.State;
+import io.ringleader.node.replica.LeaderPolicy.Successors;
+import io.ringleader.node.replica.LeaderRule.Fitness;
+import io.ringleader.node.replica.LeaderRule.Voter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs each row of the table in docs/failover.md. Node 1 has the policy, and its log ends with entry 10. */
+class LeaderPolicyTest {
+    private static final long T = 500_000_000;
+    private static final Set<String> FACTS = Set.of(
+            "nothing else",
+            "its timer runs",
+            "it stops, hangs or was put back",
+            "a better voter is up",
+            "the leader's process has ended",
+            "its vote has taken 1 T",
+            "it has stepped down",
+            "an entry waits",
+            "it has stepped down before without a commit",
+            "the other voters are behind",
+            "a disk is slow",
+            "the other disks do not work",
+            "the preferred leader is up",
+            "the successor has the proof");
+
+    private final LeaderPolicy policy = new LeaderPolicy(RaftTimes.of(T / 10, T));
+    private List<String> facts;
+    private Decision last;
+
+    static Stream<Arguments> rows() throws IOException {
+        return Files.readAllLines(Path.of("docs/failover.md")).stream()
+                .filter(line -> line.matches("\\| `[A-Z]+` \\|.*"))
+                .map(line -> line.replace("`", "").split("\\s*\\|\\s*"))
+                .map(cells -> Arguments.of(State.valueOf(cells[1]), cells[2], cells[3], Action.valueOf(cells[4])));
+    }
+
+    @Test
+    void theTableHasEachStateAndEachAction() throws IOException {
+        assertThat(rows().flatMap(row -> Arrays.stream(row.get())))
+                .contains((Object[]) State.values())
+                .contains((Object[]) Action.values());
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void thePolicyActsAtTheTimeInTheTableAndNotEarlier(State state, String given, String after, Action action) {
+        facts = List.of(given.split("; "));
+        assertThat(FACTS).containsAll(facts);
+        long beganNanos = enter(state);
+        assertThat(policy.state(beganNanos)).isEqualTo(state);
+
+        long waitedNanos = 0;
+        while (waitedNanos < 1_000 * T
+                && decide(state, waitedNanos, beganNanos + waitedNanos).action() == Action.WAIT) {
+            waitedNanos += T / 2;
+        }
+
+        assertThat(waitedNanos == 1_000 * T ? "ever" : waitedNanos / T + " T").isEqualTo(after);
+        assertThat(last.action()).isEqualTo(action);
+    }
+
+    /** Returns the time at which the policy is in the state. */
+    private long enter(State state) {
+        long nowNanos = 1_000_000 * T;
+        if (facts.stream().anyMatch(fact -> fact.startsWith("it has stepped down"))) {
+            policy.onRoleChange(true, nowNanos);
+            while (policy.decide(commits(true), successors(), true, nowNanos).action() != Action.STEP_DOWN) {
+                nowNanos += T;
+            }
+        }
+        boolean leads = state == State.LEADING || state == State.PROVING;
+        policy.onRoleChange(leads, nowNanos);
+        if (state == State.VOTING || facts.contains("its vote has taken 1 T")) {
+            policy.onVote();
+        }
+        if (facts.contains("its vote has taken 1 T")) {
+            policy.onVoteWritten(T, true, 1, nowNanos);
+        }
+        if (state == State.PROVING) {
+            assertThat(policy.decide(commits(false), successors(), true, nowNanos)
+                            .action())
+                    .isEqualTo(Action.PROVE);
+            policy.onProofAppended(10);
+        }
+        return nowNanos;
+    }
+
+    private Decision decide(State state, long waitedNanos, long nowNanos) {
+        Election election = new Election(
+                !facts.contains("it stops, hangs or was put back"),
+                facts.contains("its timer runs") ? -1 : waitedNanos,
+                facts.contains("the leader's process has ended"),
+                facts.contains("a better voter is up"));
+        boolean leads = state == State.LEADING || state == State.PROVING;
+        boolean mayProve = state == State.LEADING;
+        last = leads
+                ? policy.decide(commits(facts.contains("an entry waits")), successors(), mayProve, nowNanos)
+                : policy.decide(election, nowNanos);
+        return last;
+    }
+
+    private Commits commits(boolean waits) {
+        long committed = waits ? 9 : 10;
+        long fastIndex = facts.contains("a disk is slow") ? -1 : facts.contains("the other voters are behind") ? 0 : 10;
+        return new Commits(
+                committed,
+                committed,
+                10,
+                false,
+                facts.contains("a disk is slow"),
+                !facts.contains("the other disks do not work"),
+                fastIndex);
+    }
+
+    private Successors successors() {
+        Voter self = new Voter(1, facts.contains("a better voter is up") ? Fitness.BEHIND : Fitness.SOUND);
+        long matchIndex = facts.contains("the successor has the proof") ? 10 : 9;
+        int preferred = facts.contains("the preferred leader is up") ? 2 : 1;
+        return new Successors(
+                self,
+                List.of(self, new Voter(2, Fitness.SOUND)),
+                node -> matchIndex,
+                preferred,
+                Long.MIN_VALUE,
+                true,
+                false,
+                false);
+    }
+}
