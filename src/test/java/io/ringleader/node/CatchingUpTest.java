@@ -40,6 +40,7 @@ class CatchingUpTest {
 
     @Test
     void thePreferredLeaderLeadsAgainOnlyWhenItHasAppliedItsLog() {
+        cluster.runMillis(600_000); // the next leader forgets the backoff of its earlier transfers
         restart(preferred);
         long readsUntilMillis = cluster.nowMillis() + READS_MILLIS;
         while (cluster.nowMillis() < readsUntilMillis - SHORT_MILLIS) {

@@ -242,6 +242,17 @@ class LeaseTest {
         assertThat(grants(node, 2, false)).isTrue();
     }
 
+    @Test
+    void aVoterHonorsALeaseThatIsLongerThanItsOwnElectionTimeout() {
+        OneNode node = OneNode.of(3).log("[1@1]").inTerm(1);
+        node.raft().useLeases(0, 3 * Settings.TIMEOUT_MIN, 0);
+        node.receive("2>1 Heartbeat t1 commit 0 round 0");
+        node.advance(3 * Settings.TIMEOUT_MIN - 1);
+        assertThat(grants(node, 2, false)).isFalse();
+        node.advance(1);
+        assertThat(grants(node, 2, false)).isTrue();
+    }
+
     /**
      * A voter hears from the leader of term 1, and then learns from another server that there is a term 2. The leader
      * of term 1 may still have a lease, so the voter must not vote for a candidate of term 2 yet.

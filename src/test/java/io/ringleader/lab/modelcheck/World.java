@@ -24,24 +24,24 @@ import java.util.Set;
 enum World {
     CRASHES_OF_TWO(
             Bounds.of(2, 2, 2).with(PROPOSALS, 1).with(CRASHES, 1).withSlowDisks(),
-            357_724,
+            388_394,
             Set.of(Reached.ELECTED_IN_A_LATER_TERM, Reached.COMMITTED, Reached.RESTARTED, Reached.WRITES_LOST)),
     REPLICATION(
             Bounds.of(3, 2, 1).with(PROPOSALS, 1).with(DUPLICATES, 1),
-            205_508,
+            205_082,
             Set.of(Reached.TWO_LEADERS, Reached.COMMITTED, Reached.TRUNCATED)),
     SNAPSHOTS_OF_THREE(
             Bounds.of(3, 2, 1).with(SNAPSHOTS, 1).with(TICKS, 1),
-            423_246,
+            422_844,
             Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED, Reached.SNAPSHOT_INSTALLED)),
-    READS_OF_THREE(Bounds.of(3, 2, 1).with(READS, 1), 155_178, Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED)),
+    READS_OF_THREE(Bounds.of(3, 2, 1).with(READS, 1), 155_256, Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED)),
     FOLLOWER_READS_OF_THREE(
             Bounds.of(3, 2, 1).with(FOLLOWER_READS, 1),
-            194_214,
+            195_102,
             Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED_BY_FOLLOWER)),
     CRASHES_OF_THREE(
             Bounds.of(3, 2, 1).with(CRASHES, 1),
-            327_666,
+            354_891,
             Set.of(Reached.RESTARTED, Reached.TWO_LEADERS, Reached.COMMITTED)),
     /** A new voter replaces the only voter. */
     CHANGE_OF_ONE(

@@ -52,6 +52,18 @@ class ValueLimitTest extends SessionHarness {
     }
 
     @Test
+    void onlyTheKeyAboveTheLimitIsRepeated() {
+        client.says("gat 0 " + key + " " + key + "\r\n");
+        Asked limited = side.next();
+        assertThat(first(limited).valueLimit()).isLessThan(ValueLimit.NONE);
+        side.answer(limited, Result.OVER_LIMIT, Result.MISS);
+        Asked again = side.next();
+        assertThat(again.request().commandCount()).isEqualTo(1);
+        side.answer(again, Result.MISS);
+        assertThat(client.heard()).isEqualTo("END\r\n");
+    }
+
+    @Test
     void aGatThatSharesItsBatchWithALaterWriteHasNoLimit() {
         client.says(gat + "delete " + key + "\r\n");
         assertThat(first(side.next()).valueLimit()).isEqualTo(ValueLimit.NONE);
