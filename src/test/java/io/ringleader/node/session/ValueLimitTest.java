@@ -56,7 +56,7 @@ class ValueLimitTest extends SessionHarness {
         client.says("gat 0 " + key + " " + key + "\r\n");
         Asked limited = side.next();
         assertThat(first(limited).valueLimit()).isLessThan(ValueLimit.NONE);
-        side.answer(limited, Result.OVER_LIMIT, Result.MISS);
+        side.respond(BatchResult.ok(limited.request().id(), 2, new byte[] {Result.OVER_LIMIT, Result.MISS}));
         Asked again = side.next();
         assertThat(again.request().commandCount()).isEqualTo(1);
         side.answer(again, Result.MISS);
