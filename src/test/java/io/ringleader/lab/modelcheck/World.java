@@ -79,17 +79,17 @@ enum World {
             Set.of(Reached.CHANGE_TAKEN_BACK, Reached.VOTERS_CHANGED, Reached.SERVER_DELETED)),
     LARGE_TRANSFERS(
             Bounds.of(3, 2, 1).with(TRANSFERS, 1).with(RECONNECTS, 1),
-            677_382,
+            676_992,
             Set.of(Reached.HANDED_OVER, Reached.TWO_LEADERS)),
-    LARGE_ELECTIONS(Bounds.of(3, 3, 1), 1_044_573, Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED)),
-    LARGE_NETWORK(Bounds.of(3, 2, 2), 2_359_812, Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED)),
+    LARGE_ELECTIONS(Bounds.of(3, 3, 1), 1_046_205, Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED)),
+    LARGE_NETWORK(Bounds.of(3, 2, 2), 3_002_274, Set.of(Reached.TWO_LEADERS, Reached.TRUNCATED)),
     LARGE_DISKS(
             Bounds.of(3, 2, 1).with(CRASHES, 1).withSlowDisks(),
-            5_555_019,
+            6_010_449,
             Set.of(Reached.WRITES_LOST, Reached.TWO_LEADERS, Reached.TRUNCATED)),
     LARGE_READS(
             Bounds.of(3, 2, 1).with(READS, 1).with(TICKS, 1).with(SILENCES, 1),
-            5_441_562,
+            5_403_180,
             Set.of(Reached.READ_SERVED, Reached.TWO_LEADERS));
 
     final Bounds bounds;
