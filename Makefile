@@ -1,7 +1,7 @@
 # The jar is made by Maven; these are shortcuts.
 #   make run ARGS="--nodes 5 --restart"
 
-MVN ?= mvn -q -B
+MVN ?= src/lab/bin/mvn.sh -q -B
 ARGS ?=
 JAR := target/ringleader.jar
 # A program of src/lab follows after a dot. The jar supplies the libraries. Logback would warn that it finds its file twice.
@@ -34,7 +34,8 @@ target/ringleader.jsa: $(JAR)
 	@bin/ringleader prepare || true
 
 $(JAR): pom.xml $(shell find src/main src/lab/java src/lab/resources -type f)
-	$(MVN) -Dmaven.test.skip=true package
+	@echo "Building $(JAR). This takes a minute, and longer if Maven has to download the libraries." >&2
+	@$(MVN) -Dmaven.test.skip=true package
 
 FILE ?= data/cluster.toml
 check-config: build ## Check a configuration file (FILE=data/cluster.toml)

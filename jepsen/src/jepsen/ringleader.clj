@@ -154,9 +154,9 @@
     :parse-fn parse-double
     :validate [pos? "Must be positive"]]
 
-   [nil "--reads HOW" "index or lease"
+   [nil "--reads HOW" "index, lease or local"
     :default "index"
-    :validate [#{"index" "lease"} "Must be index or lease"]]
+    :validate [#{"index" "lease" "local"} "Must be index, lease or local"]]
 
    [nil "--replicas NUMBER" "Replicas of each partition, all nodes at most"
     :default 5

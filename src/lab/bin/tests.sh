@@ -1,11 +1,30 @@
 #!/usr/bin/env bash
-# Runs a command that runs tests with Maven. Prints how many tests passed, or the command's output if it fails.
+# Runs a command that runs tests with Maven. Prints its progress, and then how many tests passed, or the command's output
+# if it fails.
 #   src/lab/bin/tests.sh mvn -q verify
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit
 log=target/tests.log
 mkdir -p target
 rm -rf target/surefire-reports target/failsafe-reports
+
+# Prints a line when a phase begins, and otherwise every 30 s. Maven creates the folder for the reports of a phase when it begins.
+report() {
+    local phase last='' next=0
+    while kill -0 $$ 2>/dev/null; do
+        phase="Compiling (the first run also downloads the libraries)"
+        [ ! -d target/surefire-reports ] || phase="Running the unit tests"
+        [ ! -d target/failsafe-reports ] || phase="Running the tests with real nodes"
+        if [ "$phase" != "$last" ] || ((SECONDS >= next)); then
+            printf '%2d:%02d %s%s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$phase" \
+                "$(find target/*-reports -name 'TEST-*.xml' 2>/dev/null | awk 'END { if (NR) printf "; %d classes are done", NR }')"
+            last=$phase next=$((SECONDS + 30))
+        fi
+        sleep 1
+    done
+}
+report &
+trap "kill $! 2>/dev/null" EXIT
 
 if ! "$@" >"$log" 2>&1; then
     cat "$log"

@@ -1,0 +1,20 @@
+#!/bin/sh
+# Runs Maven with the given arguments. If the JDK or Maven is missing or too old, says what to install.
+set -eu
+
+refuse() {
+    echo "Cannot build Ringleader: $1" >&2
+    exit 1
+}
+
+javac=${JAVA_HOME:+$JAVA_HOME/bin/}javac
+get_jdk="Install a JDK 17 or newer (Debian: apt install default-jdk-headless), or set JAVA_HOME to one."
+command -v "$javac" >/dev/null || refuse "there is no $javac. $get_jdk"
+version=$("$javac" -J-XX:TieredStopAtLevel=1 -version 2>&1 | sed -n 's/^javac //p')
+case $version in
+    [0-9] | [0-9].* | 1[0-6] | 1[0-6][.-]*) refuse "$javac has the version $version. $get_jdk" ;;
+esac
+
+# The enforcer in pom.xml checks the version of Maven.
+command -v mvn >/dev/null || refuse "there is no mvn on the PATH. Install Maven 3.8 or newer (Debian: apt install maven)."
+exec mvn "$@"
