@@ -93,7 +93,7 @@ grade: test-classes ## Run the tests of all exercises in a folder, and write the
 LIBRARY := target/ringleader-raft
 library: $(LIBRARY).jar ## Make target/ringleader-raft.jar, with its sources and Javadoc
 
-$(LIBRARY).jar: pom.xml src/lab/bin/library.sh $(wildcard src/main/java/io/ringleader/raft/*)
+$(LIBRARY).jar: pom.xml src/lab/bin/library.sh $(wildcard src/main/java/io/ringleader/raft/* src/main/java/io/ringleader/driver/*)
 	src/lab/bin/library.sh target
 
 INSTALL := $(MVN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file

@@ -69,6 +69,7 @@ class ArchitectureTest {
         arrows.put("budget", List.of("loop"));
         arrows.put("ring", List.of());
         arrows.put("raft", List.of());
+        arrows.put("driver", List.of("raft"));
         arrows.put("mark", List.of());
         arrows.put("store", List.of("mark", "ring"));
         arrows.put("memcached", List.of("store"));
@@ -120,7 +121,7 @@ class ArchitectureTest {
         arrows.put("lab.mutants", and(inTheJar, "lab.script"));
         arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
-        arrows.put("lab.example", List.of("raft"));
+        arrows.put("lab.example", List.of("raft", "driver"));
         arrows.put("lab.common", List.of("lab.protocol"));
         arrows.put("lab.browser", List.of());
         arrows.put("lab.manual", List.of("cli"));
@@ -328,6 +329,7 @@ class ArchitectureTest {
                         "io.ringleader.net.HostNames",
                         "io.ringleader.storage.GradualDeletion",
                         "io.ringleader.bench.",
+                        "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
@@ -345,6 +347,7 @@ class ArchitectureTest {
                         "io.ringleader.net.DiskLoop",
                         "io.ringleader.net.Acceptor",
                         "io.ringleader.bench.",
+                        "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
@@ -361,6 +364,7 @@ class ArchitectureTest {
                         "io.ringleader.config.TextFile",
                         "io.ringleader.net.LocalSockets",
                         "io.ringleader.lab.sim.workload.Backups",
+                        "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()
@@ -374,6 +378,7 @@ class ArchitectureTest {
                         "io.ringleader.net.",
                         "io.ringleader.lab.sim.Terminal",
                         "io.ringleader.bench.",
+                        "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))
                 .should()

@@ -3,7 +3,7 @@
  * thread, clock, socket, file or randomness of its own, and needs only {@code java.base}.
  *
  * <p>Begin with {@link io.ringleader.raft.Raft} and {@link io.ringleader.raft.Effects}. README.md, which is in the jar
- * and beside the sources, builds a replicated counter step by step.
+ * and beside the sources, shows how to use the package.
  *
  * <p>In comments, "§" and "Figure" cite Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm
  * (Extended Version)", and "thesis §" cites Ongaro, "Consensus: Bridging Theory and Practice".

@@ -39,7 +39,7 @@ class ExampleIT {
     final Processes processes = Processes.untilEndOfTest();
 
     private final Path directory = processes.directory();
-    private final int firstPort = Ports.freeRow(6, 0);
+    private final int firstPort = Ports.freeRow(8, 0);
     private final Map<Integer, Process> running = new TreeMap<>();
     private int leader = 1;
     private long acknowledged;
@@ -63,12 +63,13 @@ class ExampleIT {
     }
 
     @Test
-    void theLibraryIsThePackageRaftWithItsSourcesAndJavadoc() throws IOException {
+    void theLibraryHasRaftAndItsDriverWithItsSourcesAndJavadoc() throws IOException {
         assertThat(filesIn("ringleader-raft.jar"))
                 .contains("io/ringleader/raft/Raft.class", "META-INF/README.md", "META-INF/LICENSE")
-                .allMatch(name -> name.startsWith("io/ringleader/raft/") || name.startsWith("META-INF/"));
+                .allMatch(name -> name.matches("(io/ringleader/(raft|driver)|META-INF)/.*"));
         assertThat(filesIn("ringleader-raft-sources.jar")).contains("io/ringleader/raft/Raft.java");
-        assertThat(filesIn("ringleader-raft-javadoc.jar")).contains("io/ringleader/raft/Raft.html");
+        assertThat(filesIn("ringleader-raft-javadoc.jar"))
+                .contains("io/ringleader/raft/Raft.html", "io/ringleader/driver/Replica.html");
     }
 
     @Test
@@ -86,21 +87,47 @@ class ExampleIT {
     }
 
     @Test
-    void aReplicaThatLagsBehindASnapshotInstallsItAndRestartsFromIt() throws IOException {
-        startAll();
-        add(1);
-        int lagging = leader % 3 + 1;
-        kill(lagging);
-        add(250);
+    void aLargeStateSurvivesAReplacedVoterAndTheDeathOfAllReplicas() throws IOException {
+        for (int id : IDS) {
+            startBlobs(id);
+        }
+        for (int blob = 0; blob < 200; blob++) {
+            askUntilOk("put " + blob);
+        }
+        String digest = askUntilOk("digest");
+        assertThat(digest).startsWith("OK 200000000 bytes");
 
-        start(lagging);
-        assertEveryReplicaReadsTheSum();
-        assertThat(directory.resolve(lagging + ".log")).content().contains("has installed the snapshot");
+        kill(1);
+        startBlobs(4);
+        askUntilOk("voters 2 3 4");
+        assertThat(directory.resolve("4.log")).content().contains("has installed the snapshot");
+        List.copyOf(running.keySet()).forEach(this::kill);
+        startBlobs(3);
+        startBlobs(4);
 
-        kill(lagging);
-        add(1);
-        start(lagging);
-        assertEveryReplicaReadsTheSum();
+        for (int id : running.keySet()) {
+            Await.until(
+                    "replica " + id + " has all",
+                    PATIENCE,
+                    () -> ask(id, "digest").equals(digest));
+        }
+    }
+
+    private void startBlobs(int id) throws IOException {
+        start(id, "-Xmx800m", "target/test-classes", BlobServer.class.getName(), Stream.of(firstPort + 4));
+    }
+
+    /** Asks the running replicas in turn, and stays with the replica that answers. */
+    private String askUntilOk(String line) {
+        String[] reply = {""};
+        Await.until("a replica answers " + line, PATIENCE, () -> {
+            int asked = leader;
+            leader = leader % 4 + 1;
+            reply[0] = running.containsKey(asked) ? ask(asked, line) : "";
+            leader = reply[0].startsWith("OK") ? asked : leader;
+            return leader == asked;
+        });
+        return reply[0];
     }
 
     private static List<String> filesIn(String name) throws IOException {
@@ -119,17 +146,26 @@ class ExampleIT {
     }
 
     private void start(int id) throws IOException {
+        start(
+                id,
+                "-Xmx64m",
+                built + "/classes",
+                "io.ringleader.lab.example.CounterServer",
+                IDS.stream().map(peer -> firstPort + 2 + peer));
+    }
+
+    private void start(int id, String heap, String classes, String main, Stream<Integer> peerPorts) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
+                heap,
                 "-XX:TieredStopAtLevel=1",
                 "--limit-modules=java.base",
-                "--class-path=" + jar + ":" + built.resolve("classes"),
-                "io.ringleader.lab.example.CounterServer",
+                "--class-path=" + jar + ":" + classes,
+                main,
                 Integer.toString(id),
                 directory.resolve("data-" + id).toString(),
                 Integer.toString(firstPort + id - 1)));
-        IDS.forEach(peer -> command.add(Integer.toString(firstPort + 2 + peer)));
+        peerPorts.forEach(port -> command.add(port.toString()));
         running.put(id, processes.start(command, directory.resolve(id + ".log")));
     }
 

@@ -1,29 +1,36 @@
 package io.ringleader.lab.example;
 
-import java.nio.ByteBuffer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringleader.driver.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 
 /** A number. Each command is an amount to add. */
 final class Counter implements StateMachine {
     private long value;
 
     @Override
-    public String apply(String amount) {
-        value += Long.parseLong(amount);
-        return Long.toString(value);
+    public byte[] apply(byte[] amount) {
+        value += Long.parseLong(new String(amount, UTF_8));
+        return query(amount);
     }
 
     @Override
-    public String query(String question) {
-        return Long.toString(value);
+    public byte[] query(byte[] question) {
+        return Long.toString(value).getBytes(UTF_8);
     }
 
     @Override
-    public byte[] save() {
-        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    public void save(OutputStream out) throws IOException {
+        new DataOutputStream(out).writeLong(value);
     }
 
     @Override
-    public void load(byte[] saved) {
-        value = ByteBuffer.wrap(saved).getLong();
+    public void load(InputStream in) throws IOException {
+        value = new DataInputStream(in).readLong();
     }
 }

@@ -1,0 +1,145 @@
+package io.ringleader.driver;
+
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Deleted;
+import io.ringleader.raft.Durable;
+import io.ringleader.raft.Effects;
+import io.ringleader.raft.HardState;
+import io.ringleader.raft.LogRecords;
+import io.ringleader.raft.Message;
+import io.ringleader.raft.PersistentState;
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.SnapshotPoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** The owner of a {@link Raft}: it passes events to the Raft, and carries out the effects, all on the Raft thread. */
+final class RaftLoop implements Transport.Receiver {
+    private static final System.Logger LOG = System.getLogger(RaftLoop.class.getName());
+    private static final int TICK_MILLIS = 10;
+    private static final int MAILBOX_BYTES = 16 << 20;
+
+    final Mailbox<Task> raftThread = new Mailbox<>(MAILBOX_BYTES);
+    final Mailbox<Task> applyThread = new Mailbox<>(MAILBOX_BYTES);
+    final Requests requests;
+    final Voters voters;
+
+    private final Created created;
+    private final LogFile log;
+    private final Transport transport;
+    private final Raft raft;
+    private final Snapshots snapshots;
+    private boolean isRemoved;
+
+    /** The first start and a restart are the same, once the log has its first record. */
+    RaftLoop(Path directory, Created created, StateMachine machine, Transport transport, Settings settings)
+            throws IOException {
+        this.created = created;
+        this.transport = transport;
+        log = new LogFile(directory);
+        List<Durable> records = log.exists() ? log.read() : List.of(created);
+        if (records.isEmpty() || !records.get(0).equals(created)) {
+            throw new IOException(directory + " does not belong to " + created
+                    + ". Give each replica its own directory, and the same Created at each start.");
+        }
+        SnapshotFiles files = new SnapshotFiles(directory);
+        PersistentState stored = PersistentState.recover(records, snapshot -> files.load(snapshot.index(), machine));
+        log.replace(LogRecords.compact(records));
+        raft = new Raft(stored, settings.raft(), new Random(), System.nanoTime());
+        requests = new Requests(raft, machine, applyThread);
+        voters = new Voters(raft, transport::send, System.nanoTime());
+        snapshots = new Snapshots(raft, files, machine, settings.snapshotLogBytes(), raftThread, applyThread);
+    }
+
+    @Override
+    public void onFrame(Frame frame, int bytes) {
+        raftThread.offer(() -> receive(frame), bytes); // if the mailbox is full, the sender repeats the frame
+    }
+
+    @Override
+    public void onConnected(long replica) {
+        raftThread.offer(() -> raft.reconnected(replica), 0);
+    }
+
+    private void receive(Frame frame) {
+        if (frame instanceof Frame.OfRaft ofRaft) {
+            raft.receive(ofRaft.message(), System.nanoTime());
+        } else if (frame instanceof Frame.Probe probe) {
+            transport.send(new Frame.Status(probe.from(), raft.status()));
+        } else if (frame instanceof Frame.Status report) {
+            voters.onStatus(report.status());
+        }
+    }
+
+    /** Runs all tasks that wait, so that they share one write to the disk (group commit). */
+    void runBurst() throws IOException, InterruptedException {
+        for (Task task : raftThread.takeAll(TICK_MILLIS)) {
+            task.run();
+        }
+        raft.tick(System.nanoTime());
+        voters.poll(System.nanoTime());
+        Effects effects;
+        do {
+            raft.flush(System.nanoTime());
+            effects = raft.takeEffects();
+            carryOut(effects);
+        } while (!effects.isEmpty() && !isRemoved);
+        snapshots.takeIfDue(System.nanoTime());
+        requests.forgetEnded();
+    }
+
+    boolean isRemoved() {
+        return isRemoved;
+    }
+
+    private void carryOut(Effects effects) throws IOException {
+        effects.messages().stream().filter(m -> !m.waitsForDisk()).forEach(this::send);
+        persist(effects.durables()); // returns when they are on disk
+        effects.messages().stream().filter(Message::waitsForDisk).forEach(this::send);
+        if (effects.restore() != null) {
+            snapshots.restore(effects.restore());
+        }
+        requests.onEffects(effects);
+        requests.passCommitted();
+        for (Effects.ChunkToSend chunk : effects.chunksToSend()) {
+            snapshots.send(chunk, transport::send);
+        }
+        for (Message.InstallSnapshot chunk : effects.chunksToStore()) {
+            snapshots.store(chunk);
+        }
+        for (Effects.RoleChange change : effects.roleChanges()) {
+            LOG.log(System.Logger.Level.INFO, "Replica " + raft.id() + " is " + change.role() + ": " + change.reason());
+        }
+        if (effects.removed()) {
+            log.append(List.of(new Deleted()));
+            isRemoved = true;
+            voters.onRemoved();
+        }
+    }
+
+    private void send(Message message) {
+        if (message.to() == raft.id()) {
+            raftThread.add(() -> raft.receive(message, System.nanoTime()), 0);
+        } else {
+            transport.send(new Frame.OfRaft(message));
+        }
+    }
+
+    /** After a new snapshot, writes the log again without the entries that the snapshot contains (§7). */
+    private void persist(List<Durable> records) throws IOException {
+        if (records.stream().anyMatch(SnapshotPoint.class::isInstance)) {
+            List<Durable> needed =
+                    new ArrayList<>(List.of(created, new HardState(raft.term(), raft.votedFor()), raft.snapshot()));
+            for (long index = raft.snapshot().index() + 1; index <= raft.lastIndex(); index++) {
+                needed.add(raft.entry(index));
+            }
+            log.replace(needed);
+            snapshots.onLogged(raft.snapshot());
+        } else if (!records.isEmpty()) {
+            log.append(records);
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.ringleader.driver;
+
+import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Effects;
+import io.ringleader.raft.Message.InstallSnapshot;
+import io.ringleader.raft.Raft;
+import io.ringleader.raft.SnapshotPoint;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Takes, sends and receives snapshots (§7). It runs on the Raft thread, and leaves slow work to the apply thread. */
+final class Snapshots {
+    private static final System.Logger LOG = System.getLogger(Snapshots.class.getName());
+
+    /** While a follower receives a snapshot, the next snapshot waits until the log is this many times as long. */
+    private static final int DELAY_FACTOR = 4;
+
+    /** Two leaders may have different files for one snapshot, so a new term begins a new transfer. */
+    private record Transfer(long term, SnapshotPoint snapshot) {}
+
+    private final Raft raft;
+    private final SnapshotFiles files;
+    private final StateMachine machine;
+    private final long logBytes;
+    private final Mailbox<Task> raftThread;
+    private final Mailbox<Task> applyThread;
+
+    private long lastFileBytes;
+    private boolean isSaving;
+
+    private Transfer incoming;
+    private long incomingBytes;
+    private boolean isCheckingIncoming;
+
+    Snapshots(
+            Raft raft,
+            SnapshotFiles files,
+            StateMachine machine,
+            long logBytes,
+            Mailbox<Task> raftThread,
+            Mailbox<Task> applyThread)
+            throws IOException {
+        this.raft = raft;
+        this.files = files;
+        this.machine = machine;
+        this.logBytes = logBytes;
+        this.raftThread = raftThread;
+        this.applyThread = applyThread;
+        lastFileBytes = files.sizeBytes(raft.snapshot().index());
+    }
+
+    void takeIfDue(long nowNanos) {
+        long index = raft.lastApplied();
+        long dueBytes = Math.max(logBytes, lastFileBytes / 2);
+        if (isSaving
+                || raft.logBytesAfterSnapshot() < dueBytes
+                || index <= raft.snapshot().index()) {
+            return;
+        }
+        boolean waitsForFollower =
+                !raft.snapshotsBeingSent(nowNanos).isEmpty() && raft.logBytesAfterSnapshot() < DELAY_FACTOR * dueBytes;
+        if (waitsForFollower || !raft.maySnapshot(index)) {
+            return;
+        }
+        isSaving = true;
+        Configuration configuration = raft.configurationAt(index);
+        Task saved = () -> {
+            isSaving = false;
+            if (index > raft.snapshot().index()) { // otherwise the leader has sent a newer snapshot meanwhile
+                raft.snapshotTaken(index, logBytes / 4);
+            }
+        };
+        applyThread.add(
+                () -> {
+                    files.save(index, configuration, machine);
+                    raftThread.add(saved, 0);
+                },
+                0);
+    }
+
+    /** Call this when the log on disk names a new snapshot. The apply thread first loads the files that it needs. */
+    void onLogged(SnapshotPoint snapshot) throws IOException {
+        lastFileBytes = files.sizeBytes(snapshot.index());
+        applyThread.add(() -> files.deleteBefore(snapshot.index()), 0);
+    }
+
+    void restore(SnapshotPoint snapshot) {
+        applyThread.add(() -> files.load(snapshot.index(), machine), 0);
+        LOG.log(System.Logger.Level.INFO, "Replica " + raft.id() + " has installed the snapshot " + snapshot);
+    }
+
+    void send(Effects.ChunkToSend wanted, Consumer<Frame> network) throws IOException {
+        if (wanted.snapshot().equals(raft.snapshot())) {
+            SnapshotFiles.Chunk chunk = files.readChunk(wanted.snapshot().index(), wanted.offset());
+            network.accept(new Frame.OfRaft(wanted.message(raft.id(), chunk.data(), chunk.isLast())));
+        } else {
+            raft.reconnected(wanted.to()); // this snapshot is gone, so begin again with the newest one
+        }
+    }
+
+    /** Steps 2 to 5 of Figure 13. */
+    void store(InstallSnapshot chunk) throws IOException {
+        if (isCheckingIncoming) {
+            return; // the leader repeats the last chunk until it gets a reply
+        }
+        Transfer transfer = new Transfer(chunk.term(), chunk.snapshot());
+        if (!transfer.equals(incoming)) {
+            incoming = transfer;
+            incomingBytes = 0;
+            files.beginIncoming();
+        }
+        if (chunk.offset() == incomingBytes) {
+            files.appendIncoming(chunk.data());
+            incomingBytes += chunk.data().length;
+            if (chunk.done()) {
+                check(chunk.snapshot());
+                return;
+            }
+        }
+        raft.chunkStored(chunk.snapshot(), incomingBytes);
+    }
+
+    private void check(SnapshotPoint snapshot) {
+        isCheckingIncoming = true;
+        applyThread.add(
+                () -> {
+                    Optional<Configuration> configuration = files.acceptIncoming(snapshot.index());
+                    raftThread.add(() -> onChecked(snapshot, configuration), 0);
+                },
+                0);
+    }
+
+    private void onChecked(SnapshotPoint snapshot, Optional<Configuration> configuration) {
+        isCheckingIncoming = false;
+        incoming = null;
+        if (configuration.isPresent()) {
+            raft.snapshotLoaded(snapshot, configuration.get());
+        } else {
+            LOG.log(System.Logger.Level.WARNING, "Replica " + raft.id() + " has received a damaged snapshot.");
+            raft.chunkStored(snapshot, 0);
+        }
+    }
+}

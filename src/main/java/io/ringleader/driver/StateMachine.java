@@ -1,0 +1,26 @@
+package io.ringleader.driver;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/**
+ * The state of which each replica has a copy. One thread of the {@link Replica} calls all methods, so they need no
+ * locks. They may take their time, because another thread sends the heartbeats.
+ */
+public interface StateMachine {
+    /**
+     * Carries out a committed command, and returns the result. All replicas must get the same state, so use no clock
+     * and no random numbers. Never throw: the command is in the log, and would stop each replica after each restart.
+     */
+    byte[] apply(byte[] command);
+
+    /** Answers a question, and changes nothing. An exception fails only this read. */
+    byte[] query(byte[] question);
+
+    /** Writes the whole state, for a snapshot. */
+    void save(OutputStream out) throws IOException;
+
+    /** Replaces the whole state by what {@link #save} has written. */
+    void load(InputStream in) throws IOException;
+}

@@ -1,0 +1,63 @@
+package io.ringleader.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.ringleader.raft.Configuration;
+import io.ringleader.raft.HardState;
+import io.ringleader.raft.ReplicaStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Keeps the bytes of format 1. A change needs a new number, and code that reads the old format. */
+class FormatsTest {
+    private static final Configuration VOTERS = new Configuration(0, List.of(1L));
+
+    @TempDir
+    Path directory;
+
+    private String hexOf(String file) throws IOException {
+        return HexFormat.of().formatHex(Files.readAllBytes(directory.resolve(file)));
+    }
+
+    @Test
+    void theLogKeepsItsBytes() throws IOException {
+        new LogFile(directory).replace(List.of(new HardState(2, 3)));
+        assertThat(hexOf("log")).isEqualTo("01000000117bc85623f1449e9d0100000000000000020000000000000003");
+    }
+
+    @Test
+    void aSnapshotKeepsItsBytes() throws IOException {
+        new SnapshotFiles(directory).save(7, VOTERS, new Blobs());
+        assertThat(hexOf("snapshot-7")).isEqualTo("01c4bc44ee0000001200000000000000000100000000000000010000000000");
+    }
+
+    @Test
+    void aReportKeepsItsBytes() {
+        Frame report = new Frame.Status(1, new ReplicaStatus(2, 3, true, 4, 5));
+        assertThat(HexFormat.of().formatHex(report.encode()))
+                .isEqualTo("03000000000000000100000000000000020000000000000003" + "0100000000000000040000000000000005");
+        assertThat(Frame.decode(report.encode())).isEqualTo(report);
+    }
+
+    @Test
+    void everyFlippedBitOfASnapshotIsNoticed() throws IOException {
+        SnapshotFiles files = new SnapshotFiles(directory);
+        files.save(7, VOTERS, new Blobs());
+        byte[] whole = files.readChunk(7, 0).data();
+        for (int at = 0; at < whole.length; at++) {
+            byte[] damaged = whole.clone();
+            damaged[at] ^= 1;
+            files.beginIncoming();
+            files.appendIncoming(damaged);
+            assertThat(files.acceptIncoming(8)).isEmpty();
+            Files.write(directory.resolve("snapshot-7"), damaged);
+            assertThatIOException().isThrownBy(() -> files.load(7, new Blobs())).withMessageContaining("is damaged");
+        }
+    }
+}

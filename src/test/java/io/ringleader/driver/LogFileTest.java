@@ -1,0 +1,68 @@
+package io.ringleader.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
+import io.ringleader.raft.HardState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the log does after a power loss, which killing a process cannot show. */
+class LogFileTest {
+    private static final Created CREATED = Created.voter(1, List.of(1L, 2L));
+
+    @TempDir
+    Path directory;
+
+    private Path file;
+    private LogFile log;
+    private int lastBlock;
+    private byte[] whole;
+
+    @BeforeEach
+    void writeThreeBlocks() throws IOException {
+        file = directory.resolve("log");
+        log = new LogFile(directory);
+        log.replace(List.of(CREATED));
+        log.append(List.of(new HardState(1, 1)));
+        lastBlock = (int) Files.size(file);
+        log.append(List.of(new HardState(2, 2)));
+        whole = Files.readAllBytes(file);
+    }
+
+    @Test
+    void theLogContinuesBeforeAnIncompleteLastBlock() throws IOException {
+        for (int length = lastBlock; length < whole.length; length += 3) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            log.replace(log.read());
+            log.append(List.of(new HardState(3, 1)));
+            assertThat(log.read()).containsExactly(CREATED, new HardState(1, 1), new HardState(3, 1));
+        }
+    }
+
+    @Test
+    void damageBeforeTheLastBlockIsAnError() throws IOException {
+        for (int at = 0; at < lastBlock; at++) {
+            byte[] damaged = whole.clone();
+            damaged[at] ^= 1;
+            Files.write(file, damaged);
+            assertThatIOException().isThrownBy(log::read).withMessageContaining("is damaged");
+        }
+    }
+
+    @Test
+    void anIncompleteCommandMayContainACopyOfTheLog() throws IOException {
+        log.append(List.of(new Entry(1, 2, EntryType.COMMANDS, whole)));
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
+        assertThat(log.read()).hasSize(3);
+    }
+}
