@@ -141,6 +141,19 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     @Test
+    void aLearnerThatKnowsNoVotersMayVote() {
+        int partition = preferring1(1);
+        long learner = 1 + FURTHER_SERVER;
+        onLoop(() -> host.lifecycle().create(partition, Created.learner(learner)));
+        world.runMillis(20);
+
+        onLoop(() -> host.onMessage(partition, MessageText.parse("2>" + learner + " RequestVote t5 log 1@1")));
+        world.runMillis(20);
+
+        assertThat(sent(Message.VoteReply.class)).hasSize(1);
+    }
+
+    @Test
     void aWatcherSeesWhyAVoteIsRefused() {
         List<String> events = new ArrayList<>();
         host.watch().listen((wallMillis, event) -> events.add(event));

@@ -230,10 +230,10 @@ public final class Answers {
         private List<Integer> partitionsOf(Asked asked, String error) {
             Matcher named = PARTITION.matcher(error);
             Matcher single = SINGLE_KEY.matcher(asked.command);
-            if (!cluster.options().cachePrefixes.isEmpty() && load.mayFill && error.contains("no answer yet")) {
-                return partitions; // the write may have waited for the evictions of any partition
-            } else if (named.find()) {
-                return List.of(Integer.parseInt(named.group(1)));
+            if (named.find()) {
+                int partition = Integer.parseInt(named.group(1));
+                // A write without room waits for the evictions of any partition.
+                return excuses.hasAwaitedEvictionsSince(partition, asked.sentMillis) ? partitions : List.of(partition);
             } else if (asked.isAlone && waiting.isEmpty() && beginMillis == Long.MAX_VALUE && single.lookingAt()) {
                 return List.of(cluster.partitionOf(single.group(1)));
             }

@@ -22,7 +22,7 @@ final class Excuses {
     /** The budgets in which commands of clients wait. */
     private static final Set<String> CLIENT_BUDGETS = Set.of("commands", "answers", "open_transactions", "commits");
 
-    private static final long HOLDS_LOOK_MILLIS = 100;
+    private static final long LOOK_MILLIS = 100;
     /** A router that has failed pauses for at most 100 ms. Then it sends the commands that have waited. */
     private static final long RETRY_MILLIS = 150;
 
@@ -40,6 +40,8 @@ final class Excuses {
 
     /** By node: when it last had a batch that had waited for {@link #lateMillis}. */
     private final Map<Integer, Long> queuedMillis = new HashMap<>();
+    /** By partition: when a write last waited for evictions. */
+    private final Map<Integer, Long> evictionsMillis = new HashMap<>();
     /** When a leader last refused new transactions. */
     private long heldMillis = Long.MIN_VALUE;
 
@@ -54,7 +56,7 @@ final class Excuses {
         this.load = load;
         backlog = new Backlog(cluster, load);
         routes = new RouteWatch(scene, settlingMillis());
-        watchHolds();
+        watchLeaders();
     }
 
     void promise(Set<Integer> nodes) {
@@ -88,19 +90,26 @@ final class Excuses {
         return RETRY_MILLIS + Backlog.STEPS_OF_COMMIT * backlog.commitMillis();
     }
 
-    private void watchHolds() {
+    private void watchLeaders() {
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             int leader = cluster.leaderOf(partition);
             if (leader != 0 && cluster.node(leader).storeHost.isHeld(partition)) {
                 heldMillis = cluster.nowMillis();
             }
+            if (leader != 0 && cluster.node(leader).storeHost.cache.hasWaiters(partition)) {
+                evictionsMillis.put(partition, cluster.nowMillis());
+            }
         }
-        cluster.world().after(HOLDS_LOOK_MILLIS, this::watchHolds);
+        cluster.world().after(LOOK_MILLIS, this::watchLeaders);
+    }
+
+    boolean hasAwaitedEvictionsSince(int partition, long millis) {
+        return evictionsMillis.getOrDefault(partition, Long.MIN_VALUE) >= millis;
     }
 
     /** Returns whether a hold was really in force since this time, because a client has asked for it or a fault has kept it. */
     boolean wasHeldSince(long sentMillis) {
-        return heldMillis >= sentMillis - HOLDS_LOOK_MILLIS
+        return heldMillis >= sentMillis - LOOK_MILLIS
                 && (scene.mayBeHeld.getAsBoolean() || !troubles(sentMillis).isEmpty());
     }
 
