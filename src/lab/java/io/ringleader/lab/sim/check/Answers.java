@@ -33,8 +33,6 @@ public final class Answers {
     static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
     private static final Pattern NEEDS_LOCKS = Pattern.compile("(?m)^(append ringleader:transaction|commit|flush_all)");
 
-    private static final Pattern AT_ARRIVAL =
-            Pattern.compile("is behind with what was asked before$|^this node serves nothing");
     private static final Pattern PARTITION = Pattern.compile("partition (\\d+) (\\(replicas|is behind)");
     private static final Pattern SINGLE_KEY =
             Pattern.compile("(?:set|add|delete|incr|touch|m[gsda]|gets?(?= \\S+\r\n$)) ([\\w:]+)[ \r]");
@@ -216,8 +214,8 @@ public final class Answers {
         }
 
         private Excuse excuseOf(Asked asked, String error, long askedMillis) {
-            // A node may refuse a command when it arrives, long before the answer has its turn.
-            long decidedMillis = AT_ARRIVAL.matcher(error).find() ? asked.sentMillis : askedMillis;
+            // In a pipeline, a command may fail at any time after its arrival, long before its answer has its turn.
+            long decidedMillis = error.isEmpty() ? askedMillis : asked.sentMillis;
             return excuses.of(
                     node,
                     partitionsOf(asked, error),
