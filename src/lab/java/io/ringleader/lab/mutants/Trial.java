@@ -2,6 +2,8 @@ package io.ringleader.lab.mutants;
 
 import io.ringleader.cli.common.LogSettings;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
@@ -22,7 +24,9 @@ final class Trial {
         for (Harness harness : Harness.values()) {
             // The simulator takes minutes if it notices nothing, so the named tests run before it.
             if (harness == Harness.SIMULATION && mutant.isPresent()) {
-                for (String test : new MutantTable(MutantTable.FILE).noticing(args[0])) {
+                List<String> named = new ArrayList<>(mutant.get().tests());
+                named.addAll(new MutantTable(MutantTable.FILE).noticing(args[0]));
+                for (String test : named) {
                     NamedTests.find(Trial.class.getClassLoader(), test)
                             .ifPresent(method -> exitIfCaught(test, 1, seed -> NamedTests.run(method)));
                 }

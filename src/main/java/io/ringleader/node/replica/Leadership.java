@@ -89,7 +89,8 @@ final class Leadership {
             // A learner votes if the candidate counts it as a voter already, but it may know no voters itself.
             boolean othersAreFast = raft.isVoter()
                     && raft.configuration()
-                            .isMajority(voter -> voter == raft.id() || health.hasFastDisk(Servers.nodeOf(voter), nowNanos));
+                            .isMajority(
+                                    voter -> voter == raft.id() || health.hasFastDisk(Servers.nodeOf(voter), nowNanos));
             double share = new SplittableRandom(raft.id() + raft.term()).nextDouble();
             policy.onVoteWritten(nowNanos - votedNanos, othersAreFast, share, nowNanos);
         };
