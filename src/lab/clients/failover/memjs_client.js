@@ -13,7 +13,7 @@ function client(settings) {
     conntimeout: 1,
     timeout: 6,
   });
-  // a command that was under way when its node died would wait forever
+  // a command that was in flight when its node died would wait forever
   const limited = (command) =>
     Promise.race([command, new Promise((_, fail) => setTimeout(fail, 6000, new Error('no answer')).unref())]);
   // page: end

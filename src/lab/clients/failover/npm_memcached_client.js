@@ -13,7 +13,7 @@ function client(settings) {
   // page: begin
   // HAProxy: with several addresses, a node that died once is never used again
   const cache = new Memcached('127.0.0.1:11211', { timeout: 6000, retries: 0, failures: 1000000, retry: 100 });
-  // a command that was under way when its node died would wait forever
+  // a command that was in flight when its node died would wait forever
   const limited = (command) =>
     Promise.race([command, new Promise((_, fail) => setTimeout(fail, 6000, new Error('no answer')).unref())]);
   // page: end
