@@ -15,8 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterFaultsTest {
     private static final String OK = "STORED";
 
-    /** If the leader pauses, clients must wait for an election. So a node that pauses often should not lead. */
-    /** Each of the two other nodes gives the leadership back after 5 s and after 10 s, and then waits for too long. */
+    /**
+     * If the leader pauses, clients must wait for an election. So a node that pauses often should not lead. Each of the
+     * two other nodes gives the leadership back after 5 s and after 10 s, and then waits for too long.
+     */
     @ParameterizedTest
     @ValueSource(longs = {26, 27, 28})
     void aNodeThatPausesAgainAndAgainDoesNotLeadForLong(long seed) {
