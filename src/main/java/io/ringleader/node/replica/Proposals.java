@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The entries that one replica proposes as the leader, and the requests that wait for them or for their turn. */
+/** The proposals of one leader: its entries in flight, and the requests that wait. */
 final class Proposals {
     /** An entry counts at most this much in addition to its payload: in Raft, and as a {@link Proposal}. */
     private static final int ENTRY_BYTES = 64 + Proposal.BYTES;
