@@ -325,7 +325,7 @@ class ArchitectureTest {
                 .that(notAllowed(
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.net.SelectorLoop",
-                        "io.ringleader.net.DiskLoop",
+                        
                         "io.ringleader.net.HostNames",
                         "io.ringleader.storage.GradualDeletion",
                         "io.ringleader.bench.",
@@ -344,7 +344,7 @@ class ArchitectureTest {
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.loop.TaskQueue",
                         "io.ringleader.net.SelectorLoop",
-                        "io.ringleader.net.DiskLoop",
+                        
                         "io.ringleader.net.Acceptor",
                         "io.ringleader.bench.",
                         "io.ringleader.driver.",

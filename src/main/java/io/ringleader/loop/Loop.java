@@ -25,12 +25,4 @@ public interface Loop {
      */
     void atEndOfBurst(Runnable hook);
 
-    /**
-     * Runs a long task before the next burst of this loop. Only hooks of this loop may call this. If another loop
-     * shares the thread of this loop, the task runs on a separate thread, so that the other loop need not wait.
-     * Otherwise the task runs at once.
-     */
-    default void aside(Runnable task) {
-        task.run();
-    }
 }

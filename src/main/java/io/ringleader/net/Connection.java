@@ -1,13 +1,12 @@
 package io.ringleader.net;
 
-import io.ringleader.loop.Prefetchable;
 
 /**
  * One open connection, as its {@link ConnectionHandler} sees it. All methods must be called on the loop of the
  * {@link Network}. The loop sends written bytes only after it has run the tasks in its queue, so that many small
  * replies leave in one system call.
  */
-public interface Connection extends Prefetchable {
+public interface Connection {
     /**
      * Queues a copy of the bytes and returns at once. If the unsent output would exceed the limit of the network,
      * closes the connection instead. So a caller should check {@link #pendingOutputBytes} and slow down in time. If the

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  *
  * <p>Each event passes through a {@link Mail}, which also publishes the fields that describe the event.
  */
-final class HandedSocket extends Mail.FrequentEvent implements SelectorLoop.Pollable {
+final class HandedSocket implements Runnable, SelectorLoop.Pollable {
     private static final AtomicIntegerFieldUpdater<HandedSocket> PERMIT =
             AtomicIntegerFieldUpdater.newUpdater(HandedSocket.class, "permit");
 
@@ -46,17 +46,7 @@ final class HandedSocket extends Mail.FrequentEvent implements SelectorLoop.Poll
     // Created once, so that a request allocates nothing.
     private final Runnable write = this::write;
     private final Runnable onWritten = this::onWritten;
-    private final Runnable writeShort = new Mail.FrequentEvent() {
-        @Override
-        public long prefetch() {
-            return shortOutput.prefetch() + (channel.isOpen() ? 1 : 0);
-        }
-
-        @Override
-        public void run() {
-            writeShort();
-        }
-    };
+    private final Runnable writeShort = this::writeShort;
 
     // The last read and the last write.
     private long readPosition;
@@ -112,11 +102,6 @@ final class HandedSocket extends Mail.FrequentEvent implements SelectorLoop.Poll
             isWatchingOutput = true;
             socketLoop.toSockets.add(() -> poll(SelectionKey.OP_WRITE, true));
         }
-    }
-
-    @Override
-    public long prefetch() {
-        return connection.handler.prefetch();
     }
 
     /** Called when the socket loop has used its permit. */

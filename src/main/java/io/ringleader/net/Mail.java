@@ -1,6 +1,5 @@
 package io.ringleader.net;
 
-import io.ringleader.loop.Prefetchable;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 
@@ -9,13 +8,8 @@ import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
  * the receiving loop only once. A connection has only a few events under way, so the queue needs no limit of its own.
  */
 final class Mail {
-    /** An event for which the receiver prefetches. This is a class, because Java tests for an interface more slowly. */
-    abstract static class FrequentEvent implements Runnable, Prefetchable {}
 
     private static final int CHUNK_EVENTS = 256;
-
-    /** The receiver prefetches for this many events at a time. */
-    private static final int GROUP_EVENTS = 32;
 
     private final SelectorLoop from;
     private final SelectorLoop to;
@@ -23,12 +17,6 @@ final class Mail {
     private final Runnable deliver = this::deliver;
     /** Only the sending loop uses this field. */
     private boolean isPostDue;
-
-    // Only the receiving loop uses these fields.
-    private final Runnable[] group = new Runnable[GROUP_EVENTS];
-
-    /** See {@link Prefetchable#prefetch}. */
-    long prefetched;
 
     Mail(SelectorLoop from, SelectorLoop to) {
         this.from = from;
@@ -66,19 +54,10 @@ final class Mail {
 
     /** Called on the receiving loop. Runs the events that have arrived so far. */
     void deliver() {
-        for (int left = events.size(); left > 0; left -= GROUP_EVENTS) {
-            int count = Math.min(left, GROUP_EVENTS);
-            for (int i = 0; i < count; i++) {
-                group[i] = events.poll();
-            }
-            for (int i = 0; i < count; i++) {
-                prefetched += group[i] instanceof FrequentEvent event ? event.prefetch() : 0;
-            }
-            for (int i = 0; i < count; i++) {
-                if (group[i] != null) {
-                    group[i].run();
-                    group[i] = null;
-                }
+        for (int left = events.size(); left > 0; left--) {
+            Runnable event = events.poll();
+            if (event != null) {
+                event.run();
             }
         }
     }

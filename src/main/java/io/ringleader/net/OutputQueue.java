@@ -66,10 +66,6 @@ final class OutputQueue {
         return bytes;
     }
 
-    long prefetch() {
-        return shortOutput == null ? 0 : shortOutput.prefetch();
-    }
-
     long pendingBytes() {
         return pendingBytes;
     }

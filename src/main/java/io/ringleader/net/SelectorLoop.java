@@ -41,11 +41,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
      */
     private static final int BURSTS_PER_TURN_MAX = 8;
 
-    private static final int GATHER_TURNS_MAX = 4;
-    private static final long GATHER_NANOS_MAX = 2_000_000L;
 
-    /** If a yield takes longer than this, another thread has run meanwhile. */
-    private static final long SWITCH_NANOS = 10_000;
 
     private static final long CLOSE_GRACE_NANOS = 250_000_000L;
 
@@ -59,13 +55,8 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private final Selector selector;
     private final TaskQueue tasks;
     private final CountDownLatch ended = new CountDownLatch(1);
-    /**
-     * The thread that runs this loop. If a {@link DiskLoop} shares the thread and blocks it for too long, another
-     * thread takes over this loop. Otherwise the thread never changes.
-     */
+    /** The thread that runs this loop. */
     private volatile Thread thread;
-    /** The loop that shares the thread of this loop; null if there is none. */
-    private DiskLoop guest;
 
     private final List<TcpNetwork> networks = new CopyOnWriteArrayList<>();
     /** The socket loops of these networks. */
@@ -93,10 +84,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private boolean workLeft;
 
     private long turns;
-    /** How many sockets were ready in this turn. */
-    private int readySockets;
 
-    final Crowd crowd = new Crowd();
 
     /** @param name the name of the loop and of its thread, for messages */
     public SelectorLoop(String name, LoopFailureHandler failureHandler) throws IOException {
@@ -105,7 +93,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         warmUp();
         selector = Selector.open();
         tasks = new TaskQueue(selector::wakeup);
-        thread = new Thread(this::live, name);
+        thread = new Thread(this::run, name);
     }
 
     /**
@@ -116,11 +104,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private static void warmUp() throws IOException {
         Selector.open().close();
         SocketChannel.open().close();
-    }
-
-    /** Gives the guest a turn after each turn of this loop. Must be called before the start. */
-    void share(DiskLoop guest) {
-        this.guest = guest;
     }
 
     void add(TcpNetwork network) {
@@ -188,34 +171,12 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         }
     }
 
-    private void live() {
-        if (!run()) {
-            guest.standBy();
-        }
-    }
 
-    /** Returns the thread that runs this loop, or ran it last. */
-    Thread thread() {
-        return thread;
-    }
 
-    /**
-     * Runs this loop on the calling thread.
-     *
-     * @return true if this loop has ended; false if another thread runs it now
-     */
-    boolean run() {
-        thread = Thread.currentThread();
-        thread.setName(name);
+    private void run() {
         try {
             while (!stopping) {
                 workLeft = turn();
-                if (guest != null && crowd.isThere()) {
-                    gather();
-                }
-                if (guest != null && !guest.visit()) {
-                    return false;
-                }
             }
             stop();
         } catch (Throwable cause) { // after any failure the state of this loop cannot be trusted
@@ -226,44 +187,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
             }
         }
         ended.countDown();
-        return true;
-    }
-
-    /**
-     * Runs a few more turns before the guest syncs, as long as input keeps arriving, so that more writes share the sync.
-     * A loop has a guest only if processors are scarce. So the thread first yields to the processes that send the input,
-     * which costs nothing if no process waits for the processor.
-     */
-    private void gather() throws IOException {
-        long endNanos = System.nanoTime() + GATHER_NANOS_MAX;
-        for (int turn = 0; turn < GATHER_TURNS_MAX && readySockets > 0 && guest.isDue(); turn++) {
-            Thread.yield();
-            workLeft = true;
-            workLeft = turn();
-            if (System.nanoTime() - endNanos >= 0) {
-                return;
-            }
-        }
-    }
-
-    /**
-     * Lets the threads that wait for this processor run first, and then takes their mail before the hooks run. So a busy
-     * machine sends fewer and larger batches. If no thread has waited, the hooks run at once.
-     */
-    private void gatherMail() {
-        long beganNanos = System.nanoTime();
-        for (int burst = 0; burst < GATHER_TURNS_MAX; burst++) {
-            flush();
-            long yieldNanos = System.nanoTime();
-            if (yieldNanos - beganNanos >= GATHER_NANOS_MAX) {
-                return;
-            }
-            Thread.yield();
-            if (System.nanoTime() - yieldNanos < SWITCH_NANOS || !tasks.isPending()) {
-                return;
-            }
-            tasks.runBurst();
-        }
     }
 
     /** Runs one turn on the calling thread, without waiting. So a test decides in which order several loops run. */
@@ -280,8 +203,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
      */
     private boolean turn() throws IOException {
         turns++;
-        readySockets = 0;
-        crowd.onTurn();
         long waitNanos = workLeft ? 0 : tasks.beginWait();
         if (waitNanos == 0) {
             selector.selectNow(onReady);
@@ -291,9 +212,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
             selector.select(onReady, (waitNanos + 999_999) / 1_000_000); // rounded up, so that no timer is early
         }
         tasks.endWait();
-        // Clears the interrupt flag. With this flag, the selector would never wait again, and the next file that the
-        // guest uses would be closed.
-        Thread.interrupted();
+        Thread.interrupted(); // clears the interrupt flag, with which the selector would never wait again
         int bursts = 0;
         boolean handled;
         // Socket loops get their output after each burst. Otherwise they would be idle while this loop works, and then
@@ -302,9 +221,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         do {
             do {
                 tasks.runBurst();
-                if (hasSocketLoops && crowd.isThere()) {
-                    gatherMail();
-                }
                 tasks.runHooks();
                 bursts++;
             } while (!hasSocketLoops && bursts < BURSTS_PER_TURN_MAX && tasks.isPending());
@@ -315,7 +231,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
 
     private void onReady(SelectionKey key) {
         tasks.endWait(); // the loop is awake, so a task that a handler submits need not wake it
-        readySockets++;
         ((Pollable) key.attachment()).onReady(key);
     }
 

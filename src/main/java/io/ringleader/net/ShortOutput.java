@@ -1,6 +1,5 @@
 package io.ringleader.net;
 
-import io.ringleader.loop.Prefetchable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -9,11 +8,10 @@ import java.nio.channels.WritableByteChannel;
  * A small buffer between a connection and its socket loop. The bytes count as sent once they are handed over, like the
  * bytes in a buffer of the kernel. So the socket loop need not report the write of a short reply.
  */
-final class ShortOutput implements Prefetchable {
+final class ShortOutput {
     /** This much is a part of the memory of each connection. */
     static final int BYTES = 512;
 
-    private static final int CACHE_LINE_BYTES = 64;
 
     private final byte[] bytes = new byte[BYTES];
 
@@ -22,12 +20,6 @@ final class ShortOutput implements Prefetchable {
 
     /** How many of these bytes the kernel has taken. Only the socket loop uses this field. */
     private int sentBytes;
-
-    /** A short reply usually fills two lines of the processor's cache. */
-    @Override
-    public long prefetch() {
-        return bytes[0] + bytes[CACHE_LINE_BYTES];
-    }
 
     // ---- on the loop of the handlers
 

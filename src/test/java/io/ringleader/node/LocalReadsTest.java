@@ -213,14 +213,6 @@ class LocalReadsTest {
         assertThat(cluster.isUp(holder)).isFalse();
     }
 
-    @Test
-    void aHolderOnTheSameMachineSyncsAtOnce() {
-        start(options -> options.oneMachine = true);
-        keepAsking(cluster.client(3), "get other"); // without a lease, the node with the highest id syncs 5 ms late
-        cluster.runMillis(1_500);
-        cluster.world().latency(10_000, 20_000);
-        assertThat(writeMillis()).isLessThan(5);
-    }
 
     // ---- entries that the holder has not applied
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.SystemClock;
-import io.ringleader.net.DiskLoop;
+import io.ringleader.loop.ThreadLoop;
 import io.ringleader.net.SelectorLoop;
 import io.ringleader.node.persist.DiskSpace;
 import io.ringleader.node.persist.LogWriter;
@@ -75,7 +75,7 @@ class StalledDiskTest {
     @Test
     void nothingIsAcknowledgedWhileAnFsyncHangs() throws Exception {
         SelectorLoop node = new SelectorLoop("test-node", (name, cause) -> failure.complete(cause));
-        DiskLoop loop = new DiskLoop("test-log", node, 2_000_000, (name, cause) -> failure.complete(cause));
+        ThreadLoop loop = new ThreadLoop("test-log", (name, cause) -> failure.complete(cause));
         Disk disk = stalling(Disk.class, new MemoryDisk(1));
         WriteAheadLog.Options options = new WriteAheadLog.Options(64 << 10, 1 << 10);
         WriteAheadLog wal = openLog(disk, options, 1).log();
@@ -107,7 +107,7 @@ class StalledDiskTest {
     }
 
     /** Appends like the raft loop, which runs on the thread of the node. */
-    private static void append(SelectorLoop node, DiskLoop loop, LogWriter writer, long token, Durable record) {
+    private static void append(SelectorLoop node, ThreadLoop loop, LogWriter writer, long token, Durable record) {
         node.execute(() -> loop.execute(
                 () -> writer.append(token, List.of(new LogWriter.Append(3, List.of(record), Long.MAX_VALUE)))));
     }

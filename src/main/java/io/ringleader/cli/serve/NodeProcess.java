@@ -7,7 +7,6 @@ import io.ringleader.config.Budgets;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
-import io.ringleader.config.ReadPolicy;
 import io.ringleader.http.HttpPort;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -15,7 +14,6 @@ import io.ringleader.loop.LoopFailureHandler;
 import io.ringleader.loop.Reason;
 import io.ringleader.loop.SystemClock;
 import io.ringleader.loop.ThreadLoop;
-import io.ringleader.net.DiskLoop;
 import io.ringleader.net.NetLimits;
 import io.ringleader.net.NetStats;
 import io.ringleader.net.SelectorLoop;
@@ -46,8 +44,6 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one node in this process, with real threads, sockets and files. */
 public final class NodeProcess implements AutoCloseable {
-    /** See {@link DiskLoop}. */
-    private static final long SLOW_SYNC_NANOS = 2_000_000;
 
     private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
     /**
@@ -80,8 +76,6 @@ public final class NodeProcess implements AutoCloseable {
     private final List<SelectorLoop> selectorLoops = new ArrayList<>();
 
     private final List<ThreadLoop> threadLoops = new ArrayList<>();
-    /** Null if the log has a thread of its own. */
-    private DiskLoop diskLoop;
 
     /**
      * Opens the data directory and creates the node. The node does nothing until {@link #start}.
@@ -131,7 +125,7 @@ public final class NodeProcess implements AutoCloseable {
         Loop storeLoop = loopThreads < 3 ? raftLoop : threadLoop("store");
         Loop snapshotLoop = threadLoop("snapshot");
         Loop readLoop = threadLoop("read");
-        Loop logLoop = loopThreads == 1 ? diskLoop(raftLoop, config) : threadLoop("log");
+        Loop logLoop = threadLoop("log");
         peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
         NetLimits forClients =
                 clientLimits(config, descriptors.connectionsBeyondClients() + descriptors.forBackup(config));
@@ -238,14 +232,6 @@ public final class NodeProcess implements AutoCloseable {
         return loop;
     }
 
-    /** With read leases, a get needs neither a message nor a disk, so it should wait only for very short syncs. */
-    private DiskLoop diskLoop(SelectorLoop host, ClusterConfig config) {
-        long slowNanos = ReadPolicy.of(config.settings()).mode() == ReadPolicy.Mode.LOCAL
-                ? SLOW_SYNC_NANOS / 2
-                : SLOW_SYNC_NANOS;
-        diskLoop = new DiskLoop("log", host, slowNanos, onFailure);
-        return diskLoop;
-    }
 
     /**
      * Returns the limits for the connections of clients. The input buffer of a connection has room for the largest
@@ -288,9 +274,6 @@ public final class NodeProcess implements AutoCloseable {
 
     public void start() {
         threadLoops.forEach(ThreadLoop::start);
-        if (diskLoop != null) {
-            diskLoop.start();
-        }
         selectorLoops.forEach(SelectorLoop::start);
         log.info(
                 "Node {} serves memcached clients at {}{}, data in {}",
@@ -396,9 +379,6 @@ public final class NodeProcess implements AutoCloseable {
             http.close();
         }
         selectorLoops.forEach(SelectorLoop::close);
-        if (diskLoop != null) {
-            diskLoop.close();
-        }
         threadLoops.forEach(ThreadLoop::close);
         node.close();
         directory.close();

@@ -242,7 +242,7 @@ public final class LogWriter implements Closeable {
             long token = durableToken;
             listener.run(notified -> notified.onDurable(token));
             if (untidiedBytes >= Math.min(TIDY_BYTES, wal.segmentBytes() / TIDY_PER_SEGMENT) || !marks.isEmpty()) {
-                loop.aside(this::tidy);
+                tidy();
             }
         } catch (DiskFullException e) {
             if (!space.logWaits()) {

@@ -23,8 +23,6 @@ final class GroupCommit {
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
     private List<LogWriter.Append> appends = new ArrayList<>();
-    /** Whether the collected records must be written at the end of this burst, see {@link LastDisk}. */
-    private boolean urgent;
 
     private final Stall writes = new Stall();
     private DiskSpace space = DiskSpace.UNKNOWN;
@@ -36,19 +34,10 @@ final class GroupCommit {
     private long lateNanos = Long.MIN_VALUE / 2;
 
     void add(LogWriter.Append append) {
-        add(append, false);
-    }
-
-    /** @param mayWait whether these records may wait here until urgent records are written */
-    void add(LogWriter.Append append, boolean mayWait) {
         appends.add(append);
-        urgent |= !mayWait;
     }
 
-    /** Makes the next {@link #handOver} write all collected records, even if they could wait. */
-    void hurry() {
-        urgent = true;
-    }
+
 
     /** Returns what the log loop has last reported. */
     DiskSpace space() {
@@ -68,9 +57,9 @@ final class GroupCommit {
         return appends.isEmpty() ? lastToken() : lastToken() + 1;
     }
 
-    /** Called at the end of a burst. If any of the added records are urgent, passes all of them to the log loop. */
+    /** Called at the end of a burst. Passes the added records to the log loop. */
     void handOver(LoopRef<LogWriter> log, long nowNanos) {
-        if (urgent && !appends.isEmpty()) {
+        if (!appends.isEmpty()) {
             long token = writes.onHandOver(nowNanos);
             if (timedToken <= writes.done()) {
                 timedToken = token;
@@ -80,7 +69,6 @@ final class GroupCommit {
             appends = new ArrayList<>();
             log.run(writer -> writer.append(token, written));
         }
-        urgent = false;
     }
 
     /** Whether the log has something to write, but nothing has become durable for this long. */

@@ -40,9 +40,6 @@ final class Unsynced {
         Received received = spare.isEmpty() ? new Received() : spare.pop();
         boolean hasRoom = received.claim.growNow(ApplyQueue.sizeBytes(message.entries()), partition);
         (hasRoom ? ofThisBurst : spare).add(received);
-        if (budget.usedBytes() > budget.size().commonBytes() / 4) {
-            groupCommit.hurry();
-        }
         return hasRoom;
     }
 

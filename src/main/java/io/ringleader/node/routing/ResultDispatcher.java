@@ -31,7 +31,6 @@ public final class ResultDispatcher {
      */
     int dispatch(PartitionQueue queue, Batch batch, BatchResult result, long nowNanos) {
         boolean write = queue.write;
-        batch.prefetch(result.answered());
         int skipped = 0;
         results.reset(result.results(), 0, result.results().length);
         int answered = 0;

@@ -1,12 +1,11 @@
 package io.ringleader.node.routing;
 
-import io.ringleader.loop.Prefetchable;
 
 /**
  * Receives the results of commands that were sent through a {@link Router}. Called on the client loop. For example, the
  * session of each client is a handler.
  */
-public interface ResultHandler extends Prefetchable {
+public interface ResultHandler {
     /** Ignores all results. The node's statistics do not count the commands of this handler. */
     ResultHandler IGNORE = new ResultHandler() {};
 
