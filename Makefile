@@ -19,7 +19,7 @@ help:
 		/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 test-classes:
-	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile=target/test.classpath
+	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -DexcludeGroupIds=org.teavm -Dmdep.outputFile=target/test.classpath
 
 ##@ Run
 
@@ -91,31 +91,28 @@ grade: test-classes ## Run the tests of all exercises in a folder, and write the
 ##@ Use it in your own program
 
 LIBRARY := target/ringleader-raft
-library: $(LIBRARY).jar ## Make target/ringleader-raft.jar, with its sources and Javadoc
+library: $(LIBRARY)-javadoc.jar ## Make target/ringleader-raft.jar, with its sources and Javadoc
 
-$(LIBRARY).jar: pom.xml src/lab/bin/library.sh $(wildcard src/main/java/io/ringleader/raft/* src/main/java/io/ringleader/driver/*)
-	src/lab/bin/library.sh target
+$(LIBRARY)-javadoc.jar: pom.xml $(wildcard src/main/java/io/ringleader/raft/* src/main/java/io/ringleader/driver/*)
+	$(MVN) -Dmaven.test.skip=true pre-integration-test
 
-INSTALL := $(MVN) org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file
-install: library build ## Put ringleader-raft, and ringleader for a cluster inside your tests, into the local Maven repository
-	$(INSTALL) -Dfile=target/ringleader-embedded.jar -DpomFile=pom.xml
-	$(INSTALL) -Dfile=$(LIBRARY).jar -DpomFile=$(LIBRARY).pom \
-		-Dsources=$(LIBRARY)-sources.jar -Djavadoc=$(LIBRARY)-javadoc.jar
+install: ## Put ringleader-raft, and ringleader for a cluster inside your tests, into the local Maven repository: "mvn install" without tests
+	$(MVN) -Dmaven.test.skip=true -Dspotless.check.skip=true install
 	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use Raft, and docs/clients.md how to test with a cluster."
 
 example: PORT = 7101
-example: library ## Run a replicated counter on that jar as three processes, until Ctrl-C (PORT=7101)
+example: build ## Run a replicated counter on that jar as three processes, until Ctrl-C (PORT=7101)
 	@exec src/lab/bin/example.sh $(LIBRARY).jar target/example '$(PORT)'
 
 ##@ Test
 
-test: ## Build, run the main tests, and check the format: five minutes
-	@src/lab/bin/tests.sh $(MVN) verify
+test: ## Build, run the main tests, and check the format: four minutes
+	@src/lab/bin/tests.sh $(MVN) -Dmaven.javadoc.skip=true verify
 
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
 # and with the Java options that need the least processor time.
 test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
-	@$(MVN) -DskipTests package
+	@$(MVN) -DskipTests pre-integration-test
 	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test & \
 		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real'
 

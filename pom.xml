@@ -47,8 +47,8 @@
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
-    <!-- most tests end before the optimising compiler pays off. Only Linux has huge pages -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+    <!-- most tests end before the optimising compiler pays off, and each processor has a JVM of its own. Only Linux has huge pages -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
   </properties>
 
   <dependencyManagement>
@@ -128,6 +128,26 @@
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
       <!-- the lab talks to a browser -->
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.teavm</groupId>
+      <artifactId>teavm-tooling</artifactId>
+      <version>${teavm.version}</version>
+      <!-- "make play" compiles Raft to JavaScript -->
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.teavm</groupId>
+      <artifactId>teavm-jso</artifactId>
+      <version>${teavm.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains</groupId>
+      <artifactId>annotations</artifactId>
+      <version>26.0.2</version>
+      <!-- TeaVM uses it, but does not name it as a dependency. Without it, javac warns -->
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -221,8 +241,6 @@
             </goals>
             <configuration>
               <compileSourceRoots>${project.basedir}/src/lab/java</compileSourceRoots>
-              <!-- needs TeaVM, see the profile "play" -->
-              <excludes>io/ringleader/lab/play/**</excludes>
             </configuration>
           </execution>
         </executions>
@@ -289,6 +307,43 @@
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
         <version>3.3.1</version>
+        <executions>
+          <execution>
+            <id>raft</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/raft</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.build.outputDirectory}</directory>
+                  <includes>
+                    <include>io/ringleader/raft/*.class</include>
+                    <include>io/ringleader/driver/*.class</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>${project.basedir}</directory>
+                  <includes>LICENSE</includes>
+                  <targetPath>META-INF</targetPath>
+                </resource>
+                <resource>
+                  <directory>src/main/java/io/ringleader/raft</directory>
+                  <includes>README.md</includes>
+                  <targetPath>META-INF</targetPath>
+                </resource>
+                <resource>
+                  <directory>src/main</directory>
+                  <includes>ringleader-raft.pom</includes>
+                  <targetPath>META-INF</targetPath>
+                  <filtering>true</filtering>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>
@@ -302,6 +357,8 @@
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
           <forkCount>1C</forkCount>
+          <!-- no test needs TeaVM, and each jar takes a file descriptor -->
+          <classpathDependencyExcludes>org.teavm:*</classpathDependencyExcludes>
           <systemPropertyVariables>
             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
           </systemPropertyVariables>
@@ -375,7 +432,7 @@
           </archive>
         </configuration>
         <executions>
-          <!-- For "make install": without libraries, and without files that would configure the log of another project. -->
+          <!-- Installed as io.ringleader:ringleader: without libraries, and without files that would configure the log of another project. -->
           <execution>
             <id>embedded</id>
             <goals>
@@ -388,6 +445,100 @@
                 <exclude>META-INF/services/**</exclude>
                 <exclude>log*.xml</exclude>
               </excludes>
+            </configuration>
+          </execution>
+          <!-- Installed as io.ringleader:ringleader-raft: the packages raft and driver, which need only java.base. -->
+          <execution>
+            <id>raft</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>raft</classifier>
+              <classesDirectory>${project.build.directory}/raft</classesDirectory>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+                <manifestEntries>
+                  <Automatic-Module-Name>io.ringleader.raft</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <id>raft-sources</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>raft-sources</classifier>
+              <classesDirectory>src/main/java</classesDirectory>
+              <includes>
+                <include>io/ringleader/raft/*</include>
+                <include>io/ringleader/driver/*</include>
+              </includes>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <executions>
+          <!-- behind the phase "package", so that "make run" need not wait for it -->
+          <execution>
+            <id>raft-javadoc</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>raft-javadoc</classifier>
+              <sourcepath>src/main/java</sourcepath>
+              <subpackages>io.ringleader.raft:io.ringleader.driver</subpackages>
+              <doctitle>ringleader-raft ${project.version}</doctitle>
+              <windowtitle>ringleader-raft ${project.version}</windowtitle>
+              <!-- a comment that says "Returns ..." needs no @return, and a parameter with a clear name needs no @param -->
+              <doclint>all,-missing</doclint>
+              <failOnWarnings>true</failOnWarnings>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.1.4</version>
+        <executions>
+          <!-- target/ringleader.jar is the program with all its libraries, and no dependency for other projects -->
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>embedded</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/ringleader-embedded.jar</file>
+              <pomFile>pom.xml</pomFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>raft</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/ringleader-raft.jar</file>
+              <pomFile>${project.build.directory}/raft/META-INF/ringleader-raft.pom</pomFile>
+              <sources>${project.build.directory}/ringleader-raft-sources.jar</sources>
+              <javadoc>${project.build.directory}/ringleader-raft-javadoc.jar</javadoc>
             </configuration>
           </execution>
         </executions>
@@ -533,47 +684,19 @@
         </plugins>
       </build>
     </profile>
-    <!-- "make play": compiles Raft to JavaScript, and makes a page for a browser -->
+    <!-- "make play": adds the JDK of TeaVM, and writes the class path with which Raft is compiled to JavaScript -->
     <profile>
       <id>play</id>
       <dependencies>
-        <dependency>
-          <groupId>org.teavm</groupId>
-          <artifactId>teavm-tooling</artifactId>
-          <version>${teavm.version}</version>
-          <scope>provided</scope>
-        </dependency>
         <dependency>
           <groupId>org.teavm</groupId>
           <artifactId>teavm-classlib</artifactId>
           <version>${teavm.version}</version>
           <scope>provided</scope>
         </dependency>
-        <!-- TeaVM uses it, but does not name it as a dependency. Without it, javac warns -->
-        <dependency>
-          <groupId>org.jetbrains</groupId>
-          <artifactId>annotations</artifactId>
-          <version>26.0.2</version>
-          <scope>provided</scope>
-        </dependency>
       </dependencies>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>play</id>
-                <goals>
-                  <goal>compile</goal>
-                </goals>
-                <configuration>
-                  <compileSourceRoots>${project.basedir}/src/lab/java</compileSourceRoots>
-                  <includes>io/ringleader/lab/play/**</includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
             <version>3.9.0</version>

@@ -5,6 +5,7 @@ set -uo pipefail
 packages=()
 command -v memcached >/dev/null || packages+=(memcached)
 command -v redis-server >/dev/null || packages+=(redis-server)
+command -v strace >/dev/null || packages+=(strace)
 command -v etcd >/dev/null || packages+=(etcd-server)
 [[ ${#packages[@]} == 0 ]] && exit 0
 if [[ $(id -u) != 0 ]] || ! command -v apt-get >/dev/null; then

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Builds ringleader-raft.jar, and compiles and runs the replicated counter with only this jar and java.base. */
+/** Compiles and runs the replicated counter with only ringleader-raft.jar and java.base. */
 class ExampleIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Integer> IDS = List.of(1, 2, 3);
@@ -49,10 +50,7 @@ class ExampleIT {
     @BeforeAll
     static void build() throws IOException {
         built = BUILD.directory();
-        jar = built.resolve("ringleader-raft.jar");
-        assertThat(BUILD.run(List.of("src/lab/bin/library.sh", built.toString()))
-                        .with(0))
-                .doesNotContain("warning");
+        jar = Processes.JAR.toAbsolutePath().resolveSibling("ringleader-raft.jar");
         List<String> arguments = new ArrayList<>(
                 List.of("--limit-modules", "java.base", "-cp", jar.toString(), "-d", built + "/classes"));
         try (Stream<Path> sources = Files.list(Path.of("src/lab/java/io/ringleader/lab/example"))) {
@@ -131,7 +129,7 @@ class ExampleIT {
     }
 
     private static List<String> filesIn(String name) throws IOException {
-        try (JarFile file = new JarFile(built.resolve(name).toFile())) {
+        try (JarFile file = new JarFile(jar.resolveSibling(name).toFile())) {
             return file.stream()
                     .filter(entry -> !entry.isDirectory())
                     .map(JarEntry::getName)
@@ -170,7 +168,7 @@ class ExampleIT {
     }
 
     private void kill(int id) {
-        Processes.kill(running.remove(id));
+        Children.kill(running.remove(id));
     }
 
     private void add(int times) {

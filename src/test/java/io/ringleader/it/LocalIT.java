@@ -3,6 +3,7 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ class LocalIT {
         /** Sends SIGTERM, and returns the exit code. */
         int stop() throws IOException {
             process.toHandle().destroy();
-            return Processes.awaitExit(process);
+            return Children.awaitExit(process);
         }
     }
 
@@ -172,7 +173,7 @@ class LocalIT {
         run.awaitBanner();
         List<Long> nodes = List.of(run.pid(1), run.pid(2), run.pid(3));
         assertThat(nodes).allMatch(Processes::isRunning);
-        Processes.kill(run.process);
+        Children.kill(run.process);
         Await.until("the nodes are gone", READY, () -> nodes.stream().noneMatch(Processes::isRunning));
     }
 

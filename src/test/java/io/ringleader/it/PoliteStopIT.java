@@ -2,6 +2,7 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.util.Map;
@@ -45,7 +46,7 @@ class PoliteStopIT {
             String many = "incr counter0 1\r\n".repeat(500);
             client.send(many);
             assertThat(client.line()).isEqualTo("1");
-            Processes.signal(node.handle(), "TERM", "TERM", "INT");
+            Children.signal(node.handle(), "TERM", "TERM", "INT");
             long last = client.rest().lines().mapToLong(Long::parseLong).max().orElse(1);
             // The JVM starts a thread for each signal, and the fastest thread decides the exit code.
             assertThat(node.awaitExit()).isIn(ENDED_BY_TERM, ENDED_BY_INT);

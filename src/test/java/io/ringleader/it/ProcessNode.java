@@ -3,6 +3,7 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
@@ -156,7 +157,7 @@ final class ProcessNode {
 
     /** Sends SIGKILL, and waits for the end. */
     void kill() {
-        Processes.kill(process);
+        Children.kill(process);
     }
 
     /** Sends SIGKILL, and does not wait for the end. */
@@ -166,23 +167,19 @@ final class ProcessNode {
 
     /** Sends SIGTERM, waits for the end, and returns the exit code. */
     int stop() {
-        process.destroy();
-        return Processes.awaitExit(process);
+        return Children.stop(process, Children.PATIENCE);
     }
 
     int awaitExit() {
-        return Processes.awaitExit(process);
+        return Children.awaitExit(process);
     }
 
-    /** Sends SIGSTOP, and waits until all threads have stopped. On a busy machine, a thread may run for a while. */
     void pause() throws IOException {
-        Processes.signal(process.toHandle(), "STOP");
-        Await.until("node " + id + " has stopped", Duration.ofSeconds(30), () -> Processes.isStopped(process.pid()));
+        Children.pause(process);
     }
 
-    /** Sends SIGCONT. */
     void resume() throws IOException {
-        Processes.signal(process.toHandle(), "CONT");
+        Children.resume(process);
     }
 
     ProcessHandle handle() {

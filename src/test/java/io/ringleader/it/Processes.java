@@ -2,17 +2,15 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.common.Children;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -25,18 +23,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 final class Processes implements AfterEachCallback, AfterAllCallback {
     private static final int LOG_TAIL_LINES = 60;
-    private static final long EXIT_SECONDS = 120;
     /** The capacity of a pipe in Linux. */
     private static final int PIPE_BYTES = 64 << 10;
     /** The jar of this build. */
     static final Path JAR = Path.of(System.getProperty("ringleader.jar", "target/ringleader.jar"));
-
-    private static final Set<Process> ALIVE = ConcurrentHashMap.newKeySet();
-
-    static {
-        // no process may stay behind when the test run itself is killed
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> ALIVE.forEach(Processes::killWithChildren)));
-    }
 
     private final boolean perClass;
     private final List<Process> started = new ArrayList<>();
@@ -93,10 +83,7 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
         if (!logs.contains(log)) {
             logs.add(log);
         }
-        return started(new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start());
+        return started(Children.start(command, Map.of(), log));
     }
 
     /** Starts a process whose output is a pipe that is already full. */
@@ -104,7 +91,7 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
         List<String> all =
                 new ArrayList<>(List.of("sh", "-c", "head -c " + PIPE_BYTES + " /dev/zero; exec \"$@\"", "sh"));
         all.addAll(command);
-        return started(new ProcessBuilder(all).redirectErrorStream(true).start());
+        return started(Children.start(new ProcessBuilder(all)));
     }
 
     /** The exit code and the output of a process. */
@@ -119,7 +106,7 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
     /** Runs a command to its end. */
     Ended run(List<String> command) throws IOException {
         Path log = directory().resolve("command.log");
-        return new Ended(awaitExit(start(command, log)), Files.readString(log));
+        return new Ended(Children.awaitExit(start(command, log)), Files.readString(log));
     }
 
     /** Runs a command of Ringleader to its end. */
@@ -128,39 +115,9 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
     }
 
     private Process started(Process process) {
-        ALIVE.add(process);
+
         started.add(process);
         return process;
-    }
-
-    /** Sends SIGKILL, and waits for the end. */
-    static void kill(Process process) {
-        process.destroyForcibly();
-        awaitExit(process);
-    }
-
-    /** @return the exit code */
-    static int awaitExit(Process process) {
-        try {
-            if (!process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new AssertionError("Process " + process.pid() + " is still there after " + EXIT_SECONDS + " s.");
-            }
-        } catch (InterruptedException e) {
-            throw new AssertionError("Interrupted while process " + process.pid() + " was to end.", e);
-        }
-        ALIVE.remove(process);
-        return process.exitValue();
-    }
-
-    /** Sends signals by their names, such as {@code STOP}. The process may end before the later signals are sent. */
-    static void signal(ProcessHandle process, String first, String... later) throws IOException {
-        StringBuilder script = new StringBuilder("kill -" + first + " $0 || exit 1;");
-        for (String name : later) {
-            script.append(" kill -").append(name).append(" $0 || exit 0;");
-        }
-        if (awaitExit(new ProcessBuilder("bash", "-c", script.toString(), Long.toString(process.pid())).start()) != 0) {
-            throw new IOException("SIG" + first + " could not be sent to process " + process.pid() + ".");
-        }
     }
 
     /** Whether the process runs. A dead process stays in the table of processes until its parent asks for it. */
@@ -168,25 +125,6 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().command())
                 .isPresent();
-    }
-
-    /** Whether SIGSTOP has stopped all threads of the process. */
-    static boolean isStopped(long pid) throws IOException {
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
-            for (Path thread : threads) {
-                String stat = Files.readString(thread.resolve("stat"));
-                if (stat.charAt(stat.lastIndexOf(')') + 2) != 'T') { // the name of the thread is in parentheses
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    private static void killWithChildren(Process process) {
-        List<ProcessHandle> children = process.descendants().toList();
-        process.destroyForcibly();
-        children.forEach(ProcessHandle::destroyForcibly);
     }
 
     @Override
@@ -219,8 +157,8 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
     }
 
     private void end() throws IOException {
-        started.forEach(Processes::killWithChildren);
-        started.forEach(Processes::awaitExit);
+        started.forEach(Children::killWithDescendants);
+        started.forEach(Children::awaitExit);
         started.clear();
         if (!failed) {
             for (Path directory : directories) {

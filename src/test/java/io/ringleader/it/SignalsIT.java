@@ -3,6 +3,7 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ class SignalsIT {
     final Processes processes = Processes.untilEndOfTest();
 
     private static void hangUp(ProcessNode node, String logged) throws IOException {
-        Processes.signal(node.handle(), "HUP");
+        Children.signal(node.handle(), "HUP");
         node.awaitLog(logged);
     }
 
@@ -51,7 +52,7 @@ class SignalsIT {
             assertThat(before.set("a", "1")).isEqualTo("STORED");
         }
 
-        Processes.signal(node.handle(), "TERM");
+        Children.signal(node.handle(), "TERM");
         assertThat(node.awaitExit()).isEqualTo(143);
         assertThat(node.log().lines().toList()).last().asString().endsWith("Stopped by SIGTERM.");
     }

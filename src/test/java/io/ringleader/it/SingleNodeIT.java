@@ -3,6 +3,7 @@ package io.ringleader.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ class SingleNodeIT {
                 .endsWith("Deleted 100 keys.\n");
         writeFileOfThreeNodes(
                 processes.run(withoutAFile(first.clientPort, "--print-config")).with(0));
-        Processes.kill(alone);
+        Children.kill(alone);
 
         for (ProcessNode node : nodes) {
             node.start();

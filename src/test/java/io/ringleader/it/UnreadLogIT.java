@@ -2,6 +2,7 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.util.Map;
@@ -27,7 +28,7 @@ class UnreadLogIT {
         }
 
         // stop() would also close the pipe
-        Processes.signal(node.handle(), "TERM");
+        Children.signal(node.handle(), "TERM");
         assertThat(node.awaitExit()).isEqualTo(ENDED_BY_SIGTERM);
     }
 }

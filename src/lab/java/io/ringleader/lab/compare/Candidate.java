@@ -2,6 +2,7 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.ClusterSetup;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,13 +37,20 @@ abstract class Candidate {
     final String name;
     final Protocol protocol;
     final List<InetSocketAddress> servers = new ArrayList<>();
+
+    Delays delays = Delays.none();
+
     private final List<Process> processes = new ArrayList<>();
     private final List<String> commands = new ArrayList<>();
 
     Candidate(String name, Protocol protocol) {
         this.name = name;
         this.protocol = protocol;
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> processes.forEach(Process::destroyForcibly)));
+    }
+
+    /** Called before the start. See {@link Delays}. */
+    void delay(long linkNanos, long syncNanos) {
+        delays = new Delays(linkNanos, syncNanos);
     }
 
     /** Where an acknowledged write is, in a few words. */
@@ -113,10 +121,7 @@ abstract class Candidate {
                 .map(word -> word.isEmpty() || word.contains(" ") ? "'" + word + "'" : word)
                 .toArray(String[]::new);
         commands.add(String.join(" ", quoted).replace(log.getParent().toString(), "DIR"));
-        processes.add(new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start());
+        processes.add(Children.start(delays.withSlowSyncs(List.of(command)), Map.of(), log));
     }
 
     /** Starts a node of Ringleader. Its log is beside the file. */
@@ -144,6 +149,7 @@ abstract class Candidate {
         }
         processes.clear();
         servers.clear();
+        delays.closeLinks();
     }
 
     /** Kills all processes at once, like {@code kill -9}. The addresses of the servers stay the same. */
@@ -162,7 +168,7 @@ abstract class Candidate {
 
     /** Kills one process, like {@code kill -9}. The first process that was started has the place 0. */
     void kill(int place) throws InterruptedException {
-        processes.remove(place).destroyForcibly().waitFor();
+        Children.kill(processes.remove(place));
     }
 
     interface Condition {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -73,6 +74,7 @@ final class Comparison implements Callable<Integer> {
         }
         List<Row> rows;
         List<Candidate> systems;
+        List<String> oldPrograms = new ArrayList<>();
         try {
             require(rounds >= 1, "ROUNDS is " + rounds + ", but must be at least 1.");
             require(seconds > 0, "SECONDS is " + seconds + ", but must be more than 0.");
@@ -80,13 +82,30 @@ final class Comparison implements Callable<Integer> {
                     !headline || (old == null && only.isEmpty() && regex.isEmpty()),
                     "The headline has fixed rows and systems. Use \"make bench\" with ROWS, OLD or --only.");
             rows = headline ? Summary.ROWS : Rows.matching(regex);
-            systems = headline ? Summary.systems() : ReadModes.ROWS.containsAll(rows) ? List.of() : systems(rows);
+            for (String path : old == null ? new String[0] : old.split(",", -1)) {
+                oldPrograms.add(EarlierBuild.copy(path, work.resolve("old" + (oldPrograms.size() + 1))));
+            }
+            boolean haveOwnTables =
+                    rows.stream().allMatch(row -> ReadModes.ROWS.contains(row) || Zones.ROWS.contains(row));
+            systems = headline ? Summary.systems() : haveOwnTables ? List.of() : systems(rows, oldPrograms);
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
+        if (!Collections.disjoint(rows, Zones.ROWS)) {
+            measureZones(rows, oldPrograms);
+        }
         new ReadModes(rows, rounds, seconds, work).run();
         return systems.isEmpty() || compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
+        Zones zones = new Zones(rows, oldPrograms, seconds);
+        boolean isComplete = zones.run(rounds, work) && rows.containsAll(Zones.ROWS) && old == null;
+        if (isComplete && rounds >= ROUNDS_MIN && seconds >= SECONDS_MIN) {
+            ManualPage.write(readme, "zones", zones.summary(command()));
+            Rounds.say("Written: " + readme);
+        }
     }
 
     private int measureMemoryAndFailOver() throws InterruptedException {
@@ -104,11 +123,7 @@ final class Comparison implements Callable<Integer> {
     }
 
     /** Returns the systems to measure. */
-    private List<Candidate> systems(List<Row> rows) throws IOException {
-        List<String> oldPrograms = new ArrayList<>();
-        for (String path : old == null ? new String[0] : old.split(",", -1)) {
-            oldPrograms.add(EarlierBuild.copy(path, work.resolve("old" + (oldPrograms.size() + 1))));
-        }
+    private List<Candidate> systems(List<Row> rows, List<String> oldPrograms) {
         List<Candidate> all = all(oldPrograms);
         List<Candidate> named = all.stream()
                 .filter(system -> only.isEmpty()

@@ -8,6 +8,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.StringJoiner;
 
 /** A cluster of three nodes. */
@@ -35,9 +37,12 @@ final class Etcd extends Candidate implements FailOver.Elects {
 
     @Override
     void start(Path directory) throws IOException {
+        List<String> advertised = new ArrayList<>();
         StringJoiner cluster = new StringJoiner(",");
         for (int i = 1; i <= NODES; i++) {
-            cluster.add("n" + i + "=http://127.0.0.1:" + (PEER_PORT + i));
+            advertised.add(
+                    "http://127.0.0.1:" + delays.fromAfar(local(PEER_PORT + i)).getPort());
+            cluster.add("n" + i + "=" + advertised.get(i - 1));
             servers.add(local(CLIENT_PORT + i));
         }
         for (int i = 1; i <= NODES; i++) {
@@ -57,7 +62,7 @@ final class Etcd extends Candidate implements FailOver.Elects {
                     "--listen-peer-urls",
                     peer,
                     "--initial-advertise-peer-urls",
-                    peer,
+                    advertised.get(i - 1),
                     "--initial-cluster",
                     cluster.toString(),
                     // etcd keeps all versions of a key, which may need more than the usual 2 GiB

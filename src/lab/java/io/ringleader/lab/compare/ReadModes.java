@@ -104,8 +104,8 @@ final class ReadModes {
     }
 
     private void measure(long delayNanos) throws IOException, InterruptedException, BenchException, ExecutionException {
-        List<ZonedCluster> clusters =
-                List.of(new ZonedCluster(Mode.INDEX, delayNanos), new ZonedCluster(Mode.LOCAL, delayNanos));
+        List<ZonedCluster> clusters = List.of(new ZonedCluster(Mode.INDEX), new ZonedCluster(Mode.LOCAL));
+        clusters.forEach(cluster -> cluster.delay(delayNanos, 0));
         List<Candidate> systems = new ArrayList<>(clusters);
         systems.add(Memcached.atPort(MEMCACHED_PORT));
         systems.removeIf(system -> system.version() == null);
@@ -189,7 +189,7 @@ final class ReadModes {
                 .seconds(0.5, seconds);
     }
 
-    private static BenchResult load(BenchOptions options) throws BenchException, InterruptedException, IOException {
+    static BenchResult load(BenchOptions options) throws BenchException, InterruptedException, IOException {
         BenchResult result = new LoadGenerator(options, new LoadGenerator.Observer() {}).run();
         if (result.errors() > 0) {
             throw new IOException(result.errors() + " commands have failed, such as " + result.texts());

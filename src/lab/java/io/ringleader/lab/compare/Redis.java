@@ -2,9 +2,11 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchOptions.Protocol;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -83,6 +85,10 @@ final class Redis extends Candidate {
             await("it answers", () -> !ask(local(port), "PING", "+PONG").isEmpty());
             return;
         }
+        InetSocketAddress primary = delays.fromAfar(local(port));
+        if (primary.getPort() != port) {
+            servers.addAll(Collections.nCopies(REPLICAS, primary)); // for the clients in the zones of the replicas
+        }
         for (int i = 0; i <= REPLICAS; i++) {
             Path data = Files.createDirectories(directory.resolve("redis" + i));
             List<String> command = new ArrayList<>(List.of(
@@ -100,7 +106,7 @@ final class Redis extends Candidate {
                     "--save",
                     ""));
             if (i > 0) {
-                command.addAll(List.of("--replicaof", "127.0.0.1 " + port));
+                command.addAll(List.of("--replicaof", "127.0.0.1 " + primary.getPort()));
             }
             launch(directory.resolve("redis" + i + ".log"), command.toArray(String[]::new));
             int own = port + i;

@@ -75,7 +75,8 @@ final class Rows {
                     Stream.of(SYNC, SYNC_OF_THREE),
                     LOADS.stream().flatMap(load -> load.rows().stream()),
                     ScaleOut.ROWS.stream(),
-                    ReadModes.ROWS.stream())
+                    ReadModes.ROWS.stream(),
+                    Zones.ROWS.stream())
             .flatMap(rows -> rows)
             .toList();
 

@@ -70,13 +70,18 @@ final class Summary {
 
     /** Returns the lines below the table, which say how it was measured. */
     static String origin(Figures figures, List<Candidate> systems, String command, String machine) {
-        String versions = systems.stream()
+        String versions = versions(systems.stream()
                 .filter(system -> figures.has(Rows.SYNC, system.name))
+                .toList());
+        return "R=3 is three nodes with spread leaders. `%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
+                .formatted(command, machine, figures.median(Rows.SYNC, systems.get(0).name), versions);
+    }
+
+    static String versions(List<Candidate> systems) {
+        return systems.stream()
                 .map(system -> system.name.split("[ ,]", -1)[0] + " " + number(system.version()))
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return "R=3 is three nodes with spread leaders. `%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
-                .formatted(command, machine, figures.median(Rows.SYNC, systems.get(0).name), versions);
     }
 
     private static String number(String version) {

@@ -6,7 +6,6 @@ import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,17 +19,22 @@ final class ZonedCluster extends Candidate {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final int FIRST_PORT = 21_500;
-    private static final int PORTS_PER_MODE = 10;
+    private static final int PORTS_PER_CLUSTER = 10;
 
     private final ReadPolicy.Mode reads;
-    private final long delayNanos;
-    private DelayedLinks links;
+    private final String program;
+    private final int clientPort;
 
-    /** @param delayNanos how long each message between two nodes is delayed */
-    ZonedCluster(ReadPolicy.Mode reads, long delayNanos) {
-        super(reads.word(), Protocol.MEMCACHED);
+    ZonedCluster(ReadPolicy.Mode reads) {
+        this(reads.word(), reads, Ringleader.PROGRAM, reads.ordinal());
+    }
+
+    /** @param place clusters that run at the same time need different places, so that they get different ports */
+    ZonedCluster(String name, ReadPolicy.Mode reads, String program, int place) {
+        super(name, Protocol.MEMCACHED);
         this.reads = reads;
-        this.delayNanos = delayNanos;
+        this.program = program;
+        clientPort = FIRST_PORT + PORTS_PER_CLUSTER * place;
     }
 
     @Override
@@ -40,28 +44,22 @@ final class ZonedCluster extends Candidate {
 
     @Override
     String version() {
-        return firstLine(output(Ringleader.PROGRAM, "version"));
+        return firstLine(output(program, "version"));
     }
 
     /** Starts the processes. They serve after {@link #awaitLeaders}. */
     @Override
     void start(Path directory) throws IOException {
-        links = new DelayedLinks(delayNanos);
-        int client = FIRST_PORT + PORTS_PER_MODE * reads.ordinal();
-        int peer = client + 1;
-        int listen = delayNanos == 0 ? peer : client + 2;
         ClusterSetup setup = new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
         for (int id = 1; id <= NODES; id++) {
-            setup.node(id, local(id, client), local(id, peer), Path.of("node" + id))
-                    .and("peer_listen", local(id, listen));
-            servers.add(local(id, client));
-            if (listen != peer) {
-                links.add(local(id, peer), local(id, listen));
-            }
+            InetSocketAddress peer = local(id, clientPort + 1);
+            setup.node(id, local(id, clientPort), delays.fromAfar(peer), Path.of("node" + id))
+                    .and("peer_listen", peer);
+            servers.add(local(id, clientPort));
         }
         Path file = setup.write(directory.resolve("cluster.toml"));
         for (int id = 1; id <= NODES; id++) {
-            launchNode(List.of(Ringleader.PROGRAM), file, id);
+            launchNode(List.of(program), file, id);
         }
     }
 
@@ -81,7 +79,7 @@ final class ZonedCluster extends Candidate {
 
     /** Kills the node with the highest id. Only with delayed links. */
     void killNode() throws IOException, InterruptedException {
-        links.refuseLast();
+        delays.refuseLast();
         killLast();
     }
 
@@ -97,18 +95,6 @@ final class ZonedCluster extends Candidate {
     static Map<String, String> stats(InetSocketAddress server, String argument) throws IOException {
         try (SocketClient client = new SocketClient(server, PATIENCE)) {
             return client.stats(argument);
-        }
-    }
-
-    @Override
-    void stop() throws InterruptedException {
-        super.stop();
-        try {
-            if (links != null) {
-                links.close();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

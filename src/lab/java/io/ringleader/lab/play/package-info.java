@@ -1,2 +1,2 @@
-/** Builds the page of {@code make play} with TeaVM. Only Maven's profile "play" compiles this package. */
+/** Builds the page of {@code make play} with TeaVM.  */
 package io.ringleader.lab.play;

@@ -36,9 +36,9 @@ class RowsTest {
 
     @Test
     void aPatternWithoutARowIsRefusedWithAListOfTheRows() {
-        assertThatThrownBy(() -> Rows.matching("sets"))
+        assertThatThrownBy(() -> Rows.matching("puts"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("No row matches ROWS=\"sets\". The rows are:\n")
+                .hasMessageStartingWith("No row matches ROWS=\"puts\". The rows are:\n")
                 .hasMessageContaining("\n  set, 50 connections, p99\n");
     }
 

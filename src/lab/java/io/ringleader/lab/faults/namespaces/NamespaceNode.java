@@ -1,19 +1,17 @@
 package io.ringleader.lab.faults.namespaces;
 
-import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One node of a {@link NamespaceCluster}: a process of the packaged jar, with the flags of {@code bin/ringleader}. One
@@ -24,11 +22,10 @@ public final class NamespaceNode {
     static final int PEER_PORT = 11212;
     private static final int PORTS_PER_ADDRESS = 10;
     private static final int PORTS_PER_NODE = 1_000;
-    /** The limit for the effect of a signal. After SIGTERM, a node needs time to stop in good order. */
-    private static final Duration SIGNAL_PATIENCE = Duration.ofSeconds(20);
+    /** After SIGTERM, a node needs time to stop in good order. */
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration STATS_PATIENCE = Duration.ofSeconds(5);
-    private static final char STOPPED = 'T';
 
     private final int id;
     private final String namespace;
@@ -96,7 +93,7 @@ public final class NamespaceNode {
 
     /** Whether the process exists, but was stopped by SIGSTOP. */
     public boolean isPaused() {
-        return isAlive() && state() == STOPPED;
+        return isAlive() && Children.isPaused(process);
     }
 
     /** @throws IllegalStateException if it was never started */
@@ -121,11 +118,7 @@ public final class NamespaceNode {
         // ip replaces itself by the node, so the node has the process id of ip
         List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
         command.addAll(ClusterSetup.serve(program(), RingFiles.of(directory, id), id));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        builder.environment().put("RINGLEADER_JAVA_OPTS", "-Xmx" + heapMiB + "m");
-        process = builder.start();
+        process = Children.start(command, Map.of("RINGLEADER_JAVA_OPTS", "-Xmx" + heapMiB + "m"), log());
     }
 
     private List<String> program() {
@@ -144,56 +137,20 @@ public final class NamespaceNode {
                 "io.ringleader.cli.Main");
     }
 
-    /** Sends SIGKILL, and waits for the end. */
-    void kill() throws IOException {
-        process.destroyForcibly();
-        awaitExit();
+    void kill() {
+        Children.kill(process);
     }
 
-    /** Sends SIGTERM, and waits for the end. */
-    void stop() throws IOException {
-        // not process.destroy(), which would also close the pipes of the process
-        process.toHandle().destroy();
-        awaitExit();
+    void stop() {
+        Children.stop(process, STOP_PATIENCE);
     }
 
     void pause() throws IOException {
-        signal("STOP");
-        Await.until(this + " stands still", SIGNAL_PATIENCE, () -> state() == STOPPED);
+        Children.pause(process);
     }
 
     void resume() throws IOException {
-        signal("CONT");
-        Await.until(this + " goes on", SIGNAL_PATIENCE, () -> state() != STOPPED);
-    }
-
-    private void signal(String name) throws IOException {
-        Commands.run("bash", "-c", "kill -" + name + " " + process.pid());
-    }
-
-    private void awaitExit() throws IOException {
-        try {
-            if (!process.waitFor(SIGNAL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(this + " did not end within " + SIGNAL_PATIENCE.toSeconds() + " s.");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while " + this + " was to end.", e);
-        }
-        if (Files.exists(Path.of("/proc/" + process.pid()))) {
-            throw new IOException(this + " has ended, but process " + process.pid() + " is there.");
-        }
-    }
-
-    /** The state of the process as a letter of the kernel, or a blank if there is no process. */
-    private char state() {
-        try {
-            String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-            // the state follows the name of the program, which is in brackets and may contain brackets itself
-            return stat.charAt(stat.lastIndexOf(')') + 2);
-        } catch (IOException e) {
-            return ' ';
-        }
+        Children.resume(process);
     }
 
     @Override

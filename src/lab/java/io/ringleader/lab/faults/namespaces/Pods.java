@@ -1,6 +1,7 @@
 package io.ringleader.lab.faults.namespaces;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -164,13 +165,16 @@ public final class Pods implements AutoCloseable {
         hosts.put(namespace, names);
         Files.writeString(names, "");
         String command = found("args: \\[\"(.*?)\"]\n").replace("/etc/ringleader", own.toString());
-        ProcessBuilder builder = new ProcessBuilder("ip", "netns", "exec", namespace, "sh", "-c", command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(ordinal).toFile()));
-        builder.environment().put("HOSTNAME", "ringleader-" + ordinal);
-        builder.environment().put("PATH", Path.of("bin").toAbsolutePath() + ":" + System.getenv("PATH"));
-        builder.environment().put("RINGLEADER_JAVA_OPTS", "-Xmx300m");
-        pods.put(ordinal, new Pod(ordinal, number, builder.start()));
+        Map<String, String> environment = Map.of(
+                "HOSTNAME",
+                "ringleader-" + ordinal,
+                "PATH",
+                Path.of("bin").toAbsolutePath() + ":" + System.getenv("PATH"),
+                "RINGLEADER_JAVA_OPTS",
+                "-Xmx300m");
+        Process process = Children.start(
+                List.of("ip", "netns", "exec", namespace, "sh", "-c", command), environment, log(ordinal));
+        pods.put(ordinal, new Pod(ordinal, number, process));
         publishNames();
     }
 

@@ -1,7 +1,7 @@
 package io.ringleader.lab.compare;
 
-import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -11,12 +11,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
- * Passes connections on to other addresses, and delays all bytes in both directions. So nodes on one machine seem to be
- * in different availability zones, and the measurement needs no root.
+ * Makes processes on one machine seem to be in different availability zones, with the disks of a cloud. A proxy delays all
+ * bytes in both directions, and strace delays each sync. Both work for any program, and need no root.
  */
-final class DelayedLinks implements Closeable {
+final class Delays {
+    /** The port of a proxy is this much higher than the port of its server. */
+    private static final int PORT_SHIFT = 2_000;
+
     private static final int READ_BYTES = 64 << 10;
     private static final int PIECES_MAX = 1_024;
 
@@ -28,13 +32,43 @@ final class DelayedLinks implements Closeable {
     }
 
     private final long delayNanos;
+    private final long syncNanos;
     private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
 
-    DelayedLinks(long delayNanos) {
+    /** @param delayNanos of each link, each way */
+    Delays(long delayNanos, long syncNanos) {
         this.delayNanos = delayNanos;
+        this.syncNanos = syncNanos;
     }
 
-    void add(InetSocketAddress from, InetSocketAddress to) throws IOException {
+    static Delays none() {
+        return new Delays(0, 0);
+    }
+
+    /** Returns a command that runs this command as the same process, but with delayed syncs. */
+    List<String> withSlowSyncs(List<String> command) {
+        // strace stops a thread at every system call until the thread makes a traced call. So two calls are traced that
+        // the
+        // threads of C, Java and Go make at their start.
+        String strace =
+                "strace -D -f --seccomp-bpf -qq -o /dev/null -e trace=fsync,fdatasync,set_robust_list,sigaltstack"
+                        + " -e inject=fsync,fdatasync:delay_exit=" + syncNanos / 1_000;
+        return syncNanos == 0
+                ? command
+                : Stream.concat(Stream.of(strace.split(" ")), command.stream()).toList();
+    }
+
+    /** Returns the address at which other zones reach the server. */
+    InetSocketAddress fromAfar(InetSocketAddress server) throws IOException {
+        if (delayNanos == 0) {
+            return server;
+        }
+        InetSocketAddress proxy = new InetSocketAddress(server.getAddress(), server.getPort() + PORT_SHIFT);
+        add(proxy, server);
+        return proxy;
+    }
+
+    private void add(InetSocketAddress from, InetSocketAddress to) throws IOException {
         ServerSocket listener = new ServerSocket();
         listeners.add(listener);
         listener.setReuseAddress(true);
@@ -101,11 +135,15 @@ final class DelayedLinks implements Closeable {
         listeners.get(listeners.size() - 1).close();
     }
 
-    /** Accepts no more connections. Open connections end when their nodes end. */
-    @Override
-    public void close() throws IOException {
+    /** Accepts no more connections. Open connections end when their servers end. */
+    void closeLinks() {
         for (ServerSocket listener : listeners) {
-            listener.close();
+            try {
+                listener.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
+        listeners.clear();
     }
 }

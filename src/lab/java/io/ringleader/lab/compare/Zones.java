@@ -1,0 +1,180 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.bench.BenchException;
+import io.ringleader.bench.BenchOptions;
+import io.ringleader.bench.BenchResult;
+import io.ringleader.config.ReadPolicy.Mode;
+import io.ringleader.lab.common.ManualPage;
+import io.ringleader.lab.compare.Figures.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Measures Ringleader beside etcd and Valkey, or beside earlier builds, as they run in a cloud: with a server and a third
+ * of the clients in each of three zones. The systems run at the same time, and get each load in turn. These rows have a
+ * table of their own.
+ */
+final class Zones {
+    private static final String PREFIX = "zones: ";
+    private static final long LINK_NANOS = 500_000;
+
+    /** With the work of strace and of a local SSD, a sync then takes about 1 ms. */
+    private static final long SYNC_NANOS = 700_000;
+
+    private static final int CLIENTS = 48;
+
+    /** All systems keep up with this rate even on two processors, so their latencies can be compared. */
+    private static final int RATE = 1_000;
+
+    private static final int KEYS = 10_000;
+    private static final double GET_RATIO = 0.9;
+    private static final double WARM_SECONDS = 6;
+
+    /** @param rate 0 if each client sends its next command when it has its answer */
+    private record Traffic(double getRatio, int rate) {}
+
+    private record Line(Row row, Traffic traffic, ToDoubleFunction<BenchResult> figure) {}
+
+    private static final Traffic SETS = new Traffic(0, RATE);
+    private static final Traffic MIX = new Traffic(GET_RATIO, RATE);
+    private static final List<Line> LINES = List.of(
+            millis("sets, median", SETS, result -> result.sets().p50Nanos()),
+            millis("sets, p99", SETS, result -> result.sets().p99Nanos()),
+            millis("9:1, median of gets", MIX, result -> result.gets().p50Nanos()),
+            millis("9:1, p99 of gets", MIX, result -> result.gets().p99Nanos()),
+            millis("9:1, median of sets", MIX, result -> result.sets().p50Nanos()),
+            millis("9:1, p99 of sets", MIX, result -> result.sets().p99Nanos()),
+            new Line(
+                    new Row(PREFIX + "sets of waiting clients", "per second", true),
+                    new Traffic(0, 0),
+                    BenchResult::perSecond));
+
+    static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
+
+    private final Figures figures = new Figures();
+    private final List<Candidate> systems = new ArrayList<>();
+    private final List<Line> lines;
+    private final boolean comparesBuilds;
+    private final double seconds;
+
+    /**
+     * @param selected the rows that the user wants, of which this class measures its own
+     * @param oldPrograms the scripts that start earlier builds, which take the place of the other systems
+     */
+    Zones(List<Row> selected, List<String> oldPrograms, double seconds) {
+        this.seconds = seconds;
+        lines = LINES.stream().filter(line -> selected.contains(line.row)).toList();
+        comparesBuilds = !oldPrograms.isEmpty();
+        systems.add(new ZonedCluster("Ringleader", Mode.INDEX, Ringleader.PROGRAM, 0));
+        for (String program : oldPrograms) {
+            systems.add(new ZonedCluster("old " + systems.size(), Mode.INDEX, program, systems.size()));
+        }
+        if (!comparesBuilds) {
+            systems.add(new ZonedCluster("Ringleader, read leases", Mode.LOCAL, Ringleader.PROGRAM, 1));
+            systems.addAll(List.of(new Etcd(), Redis.valkey(true)));
+        }
+    }
+
+    private static Line millis(String title, Traffic traffic, ToDoubleFunction<BenchResult> nanos) {
+        return new Line(new Row(PREFIX + title, "ms", false), traffic, result -> nanos.applyAsDouble(result) / 1e6);
+    }
+
+    /** Measures the rows, prints their table, and writes it to a file. Returns whether all systems were installed. */
+    boolean run(int rounds, Path work) throws IOException, InterruptedException {
+        if (Candidate.output("strace", "-V") == null) {
+            throw new IOException("The rows of zones need strace, which delays the syncs. Please install it.");
+        }
+        List<Candidate> missing =
+                systems.stream().filter(system -> system.version() == null).toList();
+        missing.forEach(system -> Rounds.say(system.name + ": not on the PATH, so it is left out."));
+        systems.removeAll(missing);
+        try {
+            start(work);
+            for (int round = 1; round <= rounds; round++) {
+                for (Traffic traffic :
+                        lines.stream().map(Line::traffic).distinct().toList()) {
+                    for (Candidate system : Rounds.inTurn(systems, round)) {
+                        measure(system, traffic, round);
+                    }
+                }
+            }
+        } catch (BenchException e) {
+            throw new IOException("The rows of zones could not be measured: " + e.getMessage(), e);
+        } finally {
+            for (Candidate system : systems) {
+                system.stop();
+            }
+        }
+        Rounds.say("\n" + table(true) + "Written: " + Files.writeString(work.resolve("zones.md"), table(true)));
+        return missing.isEmpty();
+    }
+
+    private void start(Path work) throws IOException, InterruptedException, BenchException {
+        for (Candidate system : systems) {
+            system.delay(LINK_NANOS, SYNC_NANOS);
+            system.start(Candidate.emptied(work.resolve("zones" + systems.indexOf(system)))
+                    .toAbsolutePath());
+        }
+        for (Candidate system : systems) {
+            Rounds.say(system.name + ": warming up");
+            double warmSeconds = system instanceof ZonedCluster ? WARM_SECONDS : 1;
+            if (system instanceof ZonedCluster cluster) {
+                cluster.awaitLeaders();
+            }
+            ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
+            ReadModes.load(options(system, new Traffic(0.5, 0), 2 * warmSeconds));
+            ReadModes.load(options(system, new Traffic(0.5, 2 * RATE), warmSeconds));
+        }
+    }
+
+    private void measure(Candidate system, Traffic traffic, int round)
+            throws IOException, InterruptedException, BenchException {
+        BenchResult result = ReadModes.load(options(system, traffic, seconds));
+        for (Line line : lines) {
+            if (line.traffic.equals(traffic)) {
+                double figure = line.figure.applyAsDouble(result);
+                Rounds.say(
+                        system.name + ": " + line.row.title() + ": " + Figures.number(figure) + " " + line.row.unit());
+                figures.add(line.row, system.name, round, figure);
+            }
+        }
+    }
+
+    private static BenchOptions options(Candidate system, Traffic traffic, double forSeconds) {
+        return new BenchOptions.Builder(system.protocol, system.servers)
+                .connections(CLIENTS, 1)
+                .keys(KEYS)
+                .valueBytes(Load.VALUE_BYTES, Load.VALUE_BYTES)
+                .getRatio(traffic.getRatio)
+                .ratePerSecond(traffic.rate)
+                .seconds(0.5, forSeconds)
+                .build();
+    }
+
+    private String table(boolean hasSpread) {
+        List<Table.Column> columns = new ArrayList<>();
+        columns.add(new Table.Column("", false, row -> row.title().substring(PREFIX.length()) + ", " + row.unit()));
+        for (Candidate system : systems) {
+            columns.add(new Table.Column(
+                    system.name,
+                    true,
+                    row -> hasSpread ? figures.cell(row, system.name) : figures.median(row, system.name)));
+        }
+        for (Candidate old : comparesBuilds ? systems.subList(1, systems.size()) : List.<Candidate>of()) {
+            columns.add(new Table.Column(
+                    "times better than " + old.name, true, row -> figures.better(row, systems.get(0).name, old.name)));
+        }
+        return Table.render(figures.rows(), columns);
+    }
+
+    /** Returns the table of the README, and the lines below it. */
+    String summary(String command) throws IOException {
+        return table(false)
+                + "\n`%s` measured this on %s:\n%s.\n"
+                        .formatted(command, ManualPage.machine(), Summary.versions(systems));
+    }
+}
