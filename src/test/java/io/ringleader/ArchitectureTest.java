@@ -325,7 +325,6 @@ class ArchitectureTest {
                 .that(notAllowed(
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.net.SelectorLoop",
-                        
                         "io.ringleader.net.HostNames",
                         "io.ringleader.storage.GradualDeletion",
                         "io.ringleader.bench.",
@@ -344,7 +343,6 @@ class ArchitectureTest {
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.loop.TaskQueue",
                         "io.ringleader.net.SelectorLoop",
-                        
                         "io.ringleader.net.Acceptor",
                         "io.ringleader.bench.",
                         "io.ringleader.driver.",

@@ -24,5 +24,4 @@ public interface Loop {
      * log, and then the hook syncs the log once.
      */
     void atEndOfBurst(Runnable hook);
-
 }

@@ -1,6 +1,5 @@
 package io.ringleader.net;
 
-
 /**
  * One open connection, as its {@link ConnectionHandler} sees it. All methods must be called on the loop of the
  * {@link Network}. The loop sends written bytes only after it has run the tasks in its queue, so that many small

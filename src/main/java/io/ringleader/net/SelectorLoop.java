@@ -41,8 +41,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
      */
     private static final int BURSTS_PER_TURN_MAX = 8;
 
-
-
     private static final long CLOSE_GRACE_NANOS = 250_000_000L;
 
     /** Attached to each selection key. */
@@ -84,7 +82,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
     private boolean workLeft;
 
     private long turns;
-
 
     /** @param name the name of the loop and of its thread, for messages */
     public SelectorLoop(String name, LoopFailureHandler failureHandler) throws IOException {
@@ -170,8 +167,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
-
-
 
     private void run() {
         try {

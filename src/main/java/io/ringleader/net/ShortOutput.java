@@ -12,7 +12,6 @@ final class ShortOutput {
     /** This much is a part of the memory of each connection. */
     static final int BYTES = 512;
 
-
     private final byte[] bytes = new byte[BYTES];
 
     /** While this is not 0, the bytes belong to the socket loop. */

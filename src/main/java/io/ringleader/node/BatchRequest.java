@@ -19,11 +19,12 @@ public record BatchRequest(
         this(from, id, partition, write, commandCount, bytes, false);
     }
 
-    /** Whether the batch consists of entries of transactions, such as PREPARE and COMMIT. */
-    public boolean isOfTransactions() {
-        return write
-                && bytes.length >= CommandBatch.HEADER_BYTES
-                && CommandBatch.sessionNode(bytes, 0) >= CommandBatch.TRANSACTION_SESSIONS;
+    /**
+     * Returns the session that a batch of writes names. Returns 0 for reads, and for a malformed batch that is shorter
+     * than its header.
+     */
+    public int session() {
+        return write && bytes.length >= CommandBatch.HEADER_BYTES ? CommandBatch.sessionNode(bytes, 0) : 0;
     }
 
     /**

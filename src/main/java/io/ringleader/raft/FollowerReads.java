@@ -16,9 +16,8 @@ import java.util.List;
  */
 final class FollowerReads {
     /**
-     * The most reads that may wait at this follower. Usually only one waits: the node gathers the reads of its clients
-     * in a batch, and sends the next batch only after the result. Each batch counts as one read here. More reads wait
-     * only if the node has given up earlier batches.
+     * The most reads that may wait at this follower. Usually only a few wait, because the node gathers the reads
+     * of its clients in batches, and each batch counts as one read here.
      */
     static final int MAX_WAITING = 64;
 

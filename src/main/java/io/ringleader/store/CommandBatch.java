@@ -12,11 +12,11 @@ import java.util.Arrays;
  *  9  i64  partitionMaxBytes   stamped by the leader: memory limit of the partition
  * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
  * 21  u8   rules               stamped by the leader: see {@link #RULES}
- * 22  i32  sessionNode         id of the node that sends the batch, plus 65,536 for transactions;
+ * 22  i32  sessionNode         the session of the node that sends the batch, see {@link Sessions};
  *                              0 = the leader has made the batch: a {@link #tick}, a {@link #casGap}, or only
  *                              {@link Op#EVICT}
  * 26  i64  sessionIncarnation  grows with every start of that node
- * 34  i64  sessionSequence     number of the batch, counted separately for each session and partition
+ * 34  i64  sessionSequence     number of the batch, see {@link Sessions}
  * 42  i32  commandCount
  * 46  i64  mostFreeBytes       only in version 2, stamped by the leader: see {@link #mostFreeBytes}
  *     commands, see {@link CommandWriter}
@@ -38,15 +38,11 @@ public final class CommandBatch {
      * get the mark {@link Item#NO_NAME}. A leader stamps a number only if all nodes have a release that knows it.
      */
     public static final byte RULES = 2;
-    /** The largest id of a node. A node sends plain commands in a session whose number is the node's id. */
+    /** The largest id of a node. */
     public static final int MAX_SESSION_NODE = 65_535;
-    /**
-     * A node sends the entries of transactions in a second session, whose number is the node's id plus this constant.
-     * For example, node 3 uses the sessions 3 and 65,539.
-     */
+    /** A node adds this to its id for the {@linkplain Sessions sessions} with the entries of transactions. */
     public static final int TRANSACTION_SESSIONS = MAX_SESSION_NODE + 1;
 
-    static final int MAX_SESSION = TRANSACTION_SESSIONS + MAX_SESSION_NODE;
     /** The largest legal time, about the year 146 million. Adding a time to live to it does not overflow. */
     public static final long MAX_TIME_MILLIS = Long.MAX_VALUE >> 1;
 
@@ -261,7 +257,7 @@ public final class CommandBatch {
         reader.reset(batch, offset + headerBytes, length - headerBytes);
         boolean ofLeader = sessionNode(batch, offset) == 0;
         int found = 0;
-        boolean ofTransactions = sessionNode(batch, offset) >= TRANSACTION_SESSIONS;
+        boolean ofTransactions = Sessions.isOfTransactions(sessionNode(batch, offset));
         while (reader.next()) {
             found++;
             if (ofLeader && reader.op() == Op.RAISE_CAS) {
@@ -301,7 +297,7 @@ public final class CommandBatch {
         int itemMax = itemMaxBytes(batch, offset);
         require(itemMax >= 0 && itemMax <= MAX_ITEM_MAX_BYTES, "item limit", itemMax);
         int node = sessionNode(batch, offset);
-        require(node >= 0 && node <= MAX_SESSION && node != TRANSACTION_SESSIONS, "session node", node);
+        require(node == 0 || Sessions.isLegal(node), "session node", node);
         require(sessionIncarnation(batch, offset) >= 0, "session incarnation", sessionIncarnation(batch, offset));
         require(sessionSequence(batch, offset) >= 0, "session sequence", sessionSequence(batch, offset));
         int count = commandCount(batch, offset);

@@ -78,7 +78,7 @@ final class Items {
     /** Null unless flushed items are left. */
     private CacheFlush cacheFlush;
     /** Whether the state has ever had anything that snapshots of version 5 cannot hold. */
-    private boolean hasCacheState;
+    private boolean needsVersion6;
     /** See {@link CommandBatch#RULES}. */
     private byte rules;
     /** How often a flush has removed all items since this object was created. */
@@ -222,7 +222,7 @@ final class Items {
     /** Marks the draft if it could be taken for the name of a transaction, see {@link Item#NO_NAME}. */
     ItemDraft asPlainValue(ItemDraft draft) {
         if (rules >= 2 && draft.isDone()) {
-            hasCacheState = true;
+            needsVersion6 = true;
             draft.marks |= Item.NO_NAME;
         }
         return draft;
@@ -372,7 +372,7 @@ final class Items {
         boolean isLater = atMillis > timeMillis;
         flushAtMillis = isLater ? atMillis : NO_FLUSH;
         plannedPrefixes = isLater ? prefixes : null;
-        hasCacheState |= prefixes != null;
+        needsVersion6 |= prefixes != null;
         if (!isLater && prefixes == null) {
             flushes++;
             clear();
@@ -427,12 +427,17 @@ final class Items {
 
     /** Returns a copy for a snapshot; null if a snapshot of version 5 can hold the whole state. */
     CacheState cacheState() {
-        return hasCacheState ? new CacheState(plannedPrefixes, cacheFlush == null ? null : cacheFlush.copy()) : null;
+        return needsVersion6 ? new CacheState(plannedPrefixes, cacheFlush == null ? null : cacheFlush.copy()) : null;
+    }
+
+    /** Makes all later snapshots have {@link StoreSnapshot#CACHE_VERSION}. */
+    void requireVersion6() {
+        needsVersion6 = true;
     }
 
     /** Called when all items of a snapshot were {@linkplain #put put}. */
     void restore(CacheState state) {
-        hasCacheState = true;
+        needsVersion6 = true;
         plannedPrefixes = state.planned();
         cacheFlush = state.flush();
     }

@@ -171,7 +171,20 @@ public final class Part {
 
     /** The hash by which {@link KeyLocks} identify the key. */
     public long keyHash() {
-        return Hash64.hash(key, keyOffset, keyLength);
+        return hashOf(key, keyOffset, keyLength);
+    }
+
+    public static long hashOf(byte[] key, int offset, int length) {
+        return Hash64.hash(key, offset, length);
+    }
+
+    public boolean changes() {
+        return (bits & CHANGES) != 0;
+    }
+
+    /** Whether the condition fails if another client stores the key first. */
+    public boolean expectsVersion() {
+        return (bits & (ABSENT | CAS | SAME)) != 0;
     }
 
     /** The key of the part with this index, counted from 0. */

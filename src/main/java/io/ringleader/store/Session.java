@@ -5,8 +5,7 @@ package io.ringleader.store;
  * returns the remembered results and does not apply the batch twice (thesis §6.3). Only the last batch can be repeated,
  * because the node sends the next batch of a session only after it has the results of the last one.
  *
- * @param node the number of the session. For plain commands, this is the node's id. For transactions, it is a higher
- *     number, see {@link CommandBatch#TRANSACTION_SESSIONS}
+ * @param node the number of the session. See {@link Sessions}
  * @param incarnation grows with every start of the node; a session with a higher incarnation replaces this one
  * @param sequence number of the last batch that was applied
  * @param results the results of the last batch; must not be changed

@@ -29,7 +29,10 @@ public final class StoreSnapshot {
     static final long MAGIC = 0x52494E4753544F52L;
     static final short VERSION = 5;
 
-    /** A partition writes this version once it has flushed its cache, or has marked a value as {@link Item#NO_NAME}. */
+    /**
+     * A partition writes this version once it has flushed its cache, has marked a value as {@link Item#NO_NAME}, or has
+     * a {@linkplain Sessions session} of a channel above 0.
+     */
     static final short CACHE_VERSION = 6;
 
     static final int CHUNK_BYTES = 64 << 10;
@@ -118,7 +121,7 @@ public final class StoreSnapshot {
         for (long i = 0; i < count; i++) {
             byte[] header = in.read(SESSION_HEADER_BYTES, "session");
             int node = ByteWriter.getInt(header, 0);
-            in.require(node > previousNode && node <= CommandBatch.MAX_SESSION, "session node", node);
+            in.require(node > previousNode && Sessions.isLegal(node), "session node", node);
             long incarnation = in.notNegative("session incarnation", ByteWriter.getLong(header, 4));
             long sequence = in.notNegative("session sequence", ByteWriter.getLong(header, 12));
             int length = (int) in.notNegative("length of results", ByteWriter.getInt(header, 20));

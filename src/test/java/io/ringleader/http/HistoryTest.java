@@ -6,6 +6,7 @@ import io.ringleader.lab.browser.JsonReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
@@ -46,6 +47,7 @@ class HistoryTest {
                         .doesNotContain("node=" + (double) leader));
     }
 
+    @Tag("long")
     @Test
     void itKeepsTheCommandsOfOneHour() {
         for (int i = 0; i < 400; i++) {

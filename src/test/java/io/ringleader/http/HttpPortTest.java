@@ -243,6 +243,7 @@ class HttpPortTest {
     }
 
     /** There are more clients than the port accepts at the same time, so it must notice when a client leaves. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {

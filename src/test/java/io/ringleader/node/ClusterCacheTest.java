@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,6 +114,7 @@ class ClusterCacheTest {
     }
 
     /** The store hangs at many moments of a write that waits for evictions. */
+    @Tag("long")
     @Test
     void tasksForAHangingStoreDoNotPileUp() {
         partitions = 1;
@@ -213,6 +215,7 @@ class ClusterCacheTest {
         return cluster.client(cluster.leaderOf(0)).ask(TextClient.set(cluster.keyOf(0, 1), 0, "x".repeat(16_000)));
     }
 
+    @Tag("long")
     @Test
     void aWriteGetsRoomFromALeaderThatOnlyASharedFollowerReaches() {
         fillDistantPartition().forEach(node -> cluster.world().cutBetween("node" + node, "node" + cluster.leaderOf(0)));
@@ -231,6 +234,7 @@ class ClusterCacheTest {
                 .isEqualTo("STORED");
     }
 
+    @Tag("long")
     @Test
     void aWriteDoesNotWaitForALeaderThatCanCommitNoEvictions() {
         fillDistantPartition().forEach(node -> cluster.stallDisk(node, 60_000));

@@ -8,6 +8,7 @@ import io.ringleader.node.replica.ReplicaComparison;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.Item;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that replicas compare their states regularly, and that a new replica replaces a replica that differs. */
@@ -65,6 +66,7 @@ class ClusterComparisonTest {
         requireRepair(cluster, cluster.config().ring().replicas(0).get(1), 0);
     }
 
+    @Tag("long")
     @Test
     void aLeaderWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = OneThreadCluster.running(2);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ class ClusterFaultsTest {
      * If the leader pauses, clients must wait for an election. So a node that pauses often should not lead. Each of the
      * two other nodes gives the leadership back after 5 s and after 10 s, and then waits for too long.
      */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(longs = {26, 27, 28})
     void aNodeThatPausesAgainAndAgainDoesNotLeadForLong(long seed) {

@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that lose their data directories, in a simulated cluster. */
@@ -58,6 +59,7 @@ class ClusterRejoinTest {
      * Suppose a node with a new disk dies before the disk has its new incarnation. If the next process used the same
      * incarnation, the partition would take its first write for a repeated one.
      */
+    @Tag("long")
     @Test
     void noTwoProcessesOfANodeHaveTheSameIncarnation() {
         for (int seed = 1; seed <= 20; seed++) {
@@ -78,6 +80,7 @@ class ClusterRejoinTest {
      * Suppose nodes A and B have an acknowledged write, B loses its disk, and only B and C are left: then B must not
      * vote for C.
      */
+    @Tag("long")
     @Test
     void aWipedNodeNeverHelpsToElectAnOutdatedLeader() {
         for (int seed = 1; seed <= 30; seed++) {
@@ -211,6 +214,7 @@ class ClusterRejoinTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aWipedNodeGetsOverACrashAtEveryChangeOfItsDisk() {
         for (int change = 1; change <= 30; change++) {

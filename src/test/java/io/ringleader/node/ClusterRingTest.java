@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that join and leave a simulated cluster. */
@@ -222,6 +223,7 @@ class ClusterRingTest {
     }
 
     /** Node 3 is dead. The ring moves some partitions to nodes 1, 3 and 4, or to 2, 3 and 4, so it still names node 3. */
+    @Tag("long")
     @Test
     void noMoveWaitsForADeadNode() {
         OneThreadCluster cluster = OneThreadCluster.withSpares(11, 1, 32);
@@ -302,6 +304,7 @@ class ClusterRingTest {
     }
 
     /** The disk of the new node 4 hangs, but the node still answers. */
+    @Tag("long")
     @Test
     void aNewNodeThatCannotStoreAnythingDoesNotDelayTheRefillOfALostDisk() {
         OneThreadCluster cluster = OneThreadCluster.withSpares(13, 1, 32);
@@ -418,6 +421,7 @@ class ClusterRingTest {
     }
 
     /** Raft counts a voter as alive for an election timeout after its last answer. */
+    @Tag("long")
     @Test
     void aGroupDoesNotShrinkToVotersWhoseProcessesHaveJustEnded() {
         int tried = 0;

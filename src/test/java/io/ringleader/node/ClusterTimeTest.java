@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -127,6 +128,7 @@ class ClusterTimeTest {
     }
 
     /** No node remembers how much time has passed, so only a stamp in the log can tell. */
+    @Tag("long")
     @Test
     void aCrashOfAllNodesAddsAtMostAMinute() {
         String lock = cluster.keyOf(0, 0);

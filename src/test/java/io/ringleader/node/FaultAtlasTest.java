@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the {@link FaultAtlas} allows only disk faults by which no acknowledged write is lost. */
@@ -19,6 +20,7 @@ class FaultAtlasTest {
     /** In the header of a segment, see docs/formats.md. */
     private static final long PREVIOUS_END_OFFSET = 48;
 
+    @Tag("long")
     @Test
     void acknowledgedWritesSurviveEveryAllowedDiskFault() {
         Map<DiskFault, Integer> hits = new EnumMap<>(DiskFault.class);

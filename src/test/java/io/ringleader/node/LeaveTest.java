@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a node that stops in good order, in a simulated cluster. */
@@ -85,6 +86,7 @@ class LeaveTest {
         return counters;
     }
 
+    @Tag("long")
     @Test
     void clientsHardlyNoticeThatTheLeaderOfEverythingStops() {
         OneThreadCluster cluster = allLedBy(2, STOP_MILLIS);

@@ -213,7 +213,6 @@ class LocalReadsTest {
         assertThat(cluster.isUp(holder)).isFalse();
     }
 
-
     // ---- entries that the holder has not applied
 
     /** Runs the commands at the leader, and at once reads the key at the holder, which knows of no commit yet. */

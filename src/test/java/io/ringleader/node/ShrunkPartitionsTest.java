@@ -3,9 +3,11 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the old snapshots of partitions that have shrunk do not prevent a restart. */
+@Tag("long")
 class ShrunkPartitionsTest {
     private static final int PARTITIONS = 4;
     private static final String VALUE = "v".repeat(50_000);

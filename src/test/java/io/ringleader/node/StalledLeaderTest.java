@@ -4,6 +4,7 @@ import static io.ringleader.node.OneThreadCluster.onePartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader gives up its leadership if its disk stalls (hashicorp/raft 503 and 612, etcd 13527). */
@@ -26,6 +27,7 @@ class StalledLeaderTest {
     /**
      * The other nodes have the entries on their disks. Without a leadership transfer, they would wait for an election.
      */
+    @Tag("long")
     @Test
     void aStalledLeaderTransfersItsLeadership() {
         for (long seed = 1; seed <= 10; seed++) {

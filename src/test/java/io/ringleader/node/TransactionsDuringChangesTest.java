@@ -3,9 +3,11 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests transactions in a simulated cluster while the replicas of their partitions move. */
+@Tag("long")
 class TransactionsDuringChangesTest {
     private static final int CLIENTS_PER_NODE = 2;
     private static final int TRANSFERS = 200;

@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a single node keeps in its trash, and for how long. StoppedClusterTest reads the trash. */
@@ -107,6 +108,7 @@ class TrashTest {
         assertThat(stat("trash_bytes")).isZero();
     }
 
+    @Tag("long")
     @Test
     void flushesWithoutEndNeverFillASmallDisk() {
         disk.faults().setCapacityBytes(stat("disk_wanted_bytes") + (8 << 20));
@@ -119,6 +121,7 @@ class TrashTest {
     }
 
     /** The snapshot loop stands still, so the regular cleaning of the trash cannot help. */
+    @Tag("long")
     @Test
     void theLogTakesTheRoomOfTheTrashIfTheDiskIsSuddenlyFull() {
         for (int i = 0; i < 20; i++) {

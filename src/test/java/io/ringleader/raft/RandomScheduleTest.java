@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * the error names its seed N, and {@code -Draft.seed=N} runs only this cluster again. {@code -Draft.schedules=N} runs N
  * clusters.
  */
+@Tag("long")
 class RandomScheduleTest {
     private static final int EVENTS = 2_000;
     private static final String[] ACTIONS = {

@@ -19,6 +19,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Checks that the log loses no acknowledged record in any crash that {@link MemoryDisk} can simulate. */
 class WriteAheadLogCrashTest {
@@ -122,6 +123,7 @@ class WriteAheadLogCrashTest {
     }
 
     /** Damages the last segment at every byte: shortens the file there, or overwrites the rest with zeros. */
+    @Tag("long")
     @Property(tries = 3, shrinking = ShrinkingMode.OFF)
     void aLastSegmentCutAnywhereLosesOnlyWhatComesAfterTheCut(@ForAll long seed) throws IOException {
         MemoryDisk disk = new MemoryDisk(seed);

@@ -88,7 +88,7 @@ class CodecPropertyTest {
         refuses(batch, 0, 3, "The batch header has an illegal version: 3.");
         refuses(batch, 21, 3, "The batch header has an illegal number of the rules: 3.");
         refuses(batch, 45, 2, "The batch announces 2 commands, but contains 1.");
-        refuses(batch, 23, 2, "The batch header has an illegal session node: 131073.");
+        refuses(batch, 23, 16, "The batch header has an illegal session node: 1048577.");
         refuses(batch, 23, 1, "The command GET is not for session 65537.");
         refuses(batch, 1, -1, "The batch header has an illegal time: -72057594037927936.");
         refuses(batch, 46, 99, "There is an unknown operation 99 at offset 46.");

@@ -10,6 +10,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Checks that a store either refuses damaged bytes with a clear message, or gives them a valid effect. */
 class MalformedInputPropertyTest {
@@ -87,6 +88,7 @@ class MalformedInputPropertyTest {
         }
     }
 
+    @Tag("long")
     @Property(tries = 1000)
     void damagedSnapshotsAreRefusedOrRestored(@ForAll("logs") List<Step> steps, @ForAll long seed) {
         PartitionStore store = new PartitionStore(1);

@@ -232,7 +232,6 @@ public final class NodeProcess implements AutoCloseable {
         return loop;
     }
 
-
     /**
      * Returns the limits for the connections of clients. The input buffer of a connection has room for the largest
      * request. The output buffer has room for {@code connectionOutputMaxBytes} and one more value, because a reply

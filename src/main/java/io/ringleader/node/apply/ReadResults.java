@@ -10,8 +10,8 @@ import java.util.List;
  * for a value of 1 MiB. Without a limit, the store would copy all 48 values before the first one is sent.
  */
 final class ReadResults {
-    /** Each node has at most two batches of reads under way for each partition, so results of this size need no claim. */
-    private static final int SHORT_BYTES = 16 << 10;
+    /** Each node has only a few batches of reads in flight for each partition, so results of this size need no claim. */
+    private static final int SHORT_BYTES = 4 << 10;
 
     private static final long PATIENCE_NANOS = 1_000_000_000L;
 

@@ -278,7 +278,7 @@ public final class StoreHost {
      * How much heap all partitions take, apart from their present items.
      *
      * @param keptBytes old versions of items that only captures still read
-     * @param rememberedBytes the results of the last batch of each node, in case the batch is repeated
+     * @param rememberedBytes the results of the last batch of each session, in case the batch is repeated
      * @param preparedBytes prepared transactions, and the old versions of items that runs save
      */
     public record Memory(long keptBytes, long rememberedBytes, long preparedBytes, long preparedLimitBytes) {
@@ -360,10 +360,10 @@ public final class StoreHost {
             }
             compare(partition, slot.store, committed);
             peaks.onSize(partition, slot.store.itemHeapBytes());
+            waiters.look(); // the next entry may lock the same key again
         }
         itemSum += slot.store.itemCount() - itemsBefore;
         byteSum += slot.store.usedBytes() - bytesBefore;
-        waiters.look();
         if (slot.store.hasUnsettled()) {
             transactions.start();
         }

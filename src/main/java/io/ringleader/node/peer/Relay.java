@@ -20,7 +20,7 @@ import java.util.Map;
  *
  * <p>This class remembers which requests it has passed on, so that it can return the results. A router repeats a request
  * that gets no result, and accepts the result of any attempt. Suppose a write takes longer than an attempt: only late
- * results ever arrive. So this class remembers the last few requests of each queue of each router.
+ * results ever arrive. So this class remembers the last few requests of each session of each router, and of its reads.
  */
 public final class Relay implements Router.Sender {
     /**
@@ -37,7 +37,7 @@ public final class Relay implements Router.Sender {
 
     private static final int ATTEMPTS_MAX = 16;
 
-    private record Source(int origin, int partition, boolean write, boolean ofTransactions) {}
+    private record Source(int origin, int partition, int session) {}
 
     private record Passed(Source source, int from, long requestId, int target, int next) {}
 
@@ -84,7 +84,7 @@ public final class Relay implements Router.Sender {
         boolean isFirst = request.id() >= 0;
         int origin = isFirst ? request.from() : (int) (request.id() >>> ORIGIN_SHIFT) & Ring.MAX_NODE_ID;
         long relays = 1 + (isFirst ? 0 : (request.id() >>> RELAYS_SHIFT) & RELAYS_MAX);
-        Source source = new Source(origin, request.partition(), request.write(), request.isOfTransactions());
+        Source source = new Source(origin, request.partition(), request.session());
         if (attempts.containsKey(source)) {
             onFailure(passed.get(attempts.get(source).getLast()));
         }

@@ -37,8 +37,6 @@ final class GroupCommit {
         appends.add(append);
     }
 
-
-
     /** Returns what the log loop has last reported. */
     DiskSpace space() {
         return space;

@@ -77,8 +77,8 @@ final class LeaderPolicy {
      *
      * @param storedIndex the last entry that is committed, and on the disk of this leader
      * @param othersHaveDisks whether the other voters with working disks are a majority. Otherwise no other leader could commit
-     * @param fastIndex the last entry that a majority of other voters with fast disks has, or could have without this
-     *     leader filling their logs; negative if they are no majority
+     * @param fastIndex the last entry that a quorum of other voters with fast disks has; negative if they are no quorum. A
+     *     voter whose log this leader is not filling counts as having all entries
      */
     record Commits(
             long commitIndex,
@@ -156,7 +156,10 @@ final class LeaderPolicy {
         awaitedSinceNanos = nowNanos;
     }
 
-    /** Suppose disks are slow, and a voter supported the next election at once: each election would end before its votes arrive. */
+    /**
+     * Until this vote is on disk, the replica neither begins nor supports an election. Suppose disks are slow: otherwise
+     * each election would end before its votes arrive.
+     */
     void onVote() {
         unwrittenVotes++;
     }
@@ -190,7 +193,7 @@ final class LeaderPolicy {
 
     /** @param mayProve false if the node has just begun the transfer of another partition */
     Decision decide(Commits commits, Successors successors, boolean mayProve, long nowNanos) {
-        if (isStuck(commits, nowNanos)) {
+        if (checkStuck(commits, nowNanos)) {
             stepDowns++;
             pauseEndNanos = nowNanos + FAST_COMMIT_TIMEOUTS * timeoutNanos;
             return Decision.of(Action.STEP_DOWN);
@@ -213,10 +216,10 @@ final class LeaderPolicy {
     }
 
     /**
-     * Returns whether an entry has waited for too long, whatever the reason is. The heartbeats of this leader keep the other
+     * Notes the progress, and returns whether an entry has waited for too long. The heartbeats of this leader keep the other
      * voters from electing a better leader. If their disks cannot elect anybody, this leader stays, and still answers reads.
      */
-    private boolean isStuck(Commits facts, long nowNanos) {
+    private boolean checkStuck(Commits facts, long nowNanos) {
         diskWorkedNanos = facts.ownDiskHangs ? diskWorkedNanos : nowNanos;
         stepDowns = facts.commitIndex == stuckIndex ? stepDowns : 0;
         stuckIndex = facts.commitIndex;

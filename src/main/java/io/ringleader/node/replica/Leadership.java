@@ -16,7 +16,7 @@ import io.ringleader.raft.Role;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** Collects the facts for the {@link LeaderPolicy} of one replica, and carries out its decisions. It decides nothing. */
+/** Collects the facts for the {@link LeaderPolicy} of one replica, carries out its decisions, and times urgent elections. */
 final class Leadership {
     /** When the process of a leader has ended, each voter campaigns this much later than the voter before it. */
     private static final long TURN_NANOS = 20 * Clock.NANOS_PER_MILLI;
@@ -55,7 +55,7 @@ final class Leadership {
             }
             case PROVE -> {
                 // If this entry is refused, the log has an uncommitted entry anyway.
-                group.proposals.tick(null, group.proposals.timeMillis());
+                group.proposals.appendTimeStamp(null, group.proposals.timeMillis());
                 policy.onProofAppended(raft.lastIndex());
             }
             case TRANSFER -> raft.transferLeadership(group.voterOn(decision.successor()), nowNanos);
@@ -139,11 +139,11 @@ final class Leadership {
         if (voter == raft.id() || !health.of(Servers.nodeOf(voter), nowNanos).hasFastDisk()) {
             return -1;
         }
-        boolean isFilled = raft.matchIndex(voter) < raft.lastIndex()
+        boolean isBeingFilled = raft.matchIndex(voter) < raft.lastIndex()
                 && health.isConnected(Servers.nodeOf(voter))
                 && raft.followers().stream()
                         .anyMatch(follower -> follower.server() == voter && follower.sync() != Progress.State.PROBE);
-        return isFilled ? raft.matchIndex(voter) : raft.lastIndex();
+        return isBeingFilled ? raft.matchIndex(voter) : raft.lastIndex();
     }
 
     private LeaderPolicy.Successors successors(long nowNanos) {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class MovePlanner {
     /** What the leader knows of a voter. Voters that have to leave are removed from the end of the list. */
-    enum Health {
+    enum VoterState {
         LEADS,
         STORES,
         /** The voter does not store entries at this moment, but did so not long ago. */
@@ -39,7 +39,7 @@ final class MovePlanner {
     }
 
     /** @param differs whether the state of the voter differs from the state of a majority, see {@link ReplicaDigests} */
-    record Voter(long server, Health health, boolean differs) {}
+    record Voter(long server, VoterState health, boolean differs) {}
 
     /**
      * A replica that could become a voter. If a voter is on the same node, the node has lost that voter, for example
@@ -67,7 +67,7 @@ final class MovePlanner {
                 .filter(learner -> wanted.contains(Servers.nodeOf(learner.server())))
                 .toList();
         List<Voter> alive = voters.stream()
-                .filter(voter -> voter.health() != Health.DEAD)
+                .filter(voter -> voter.health() != VoterState.DEAD)
                 .filter(voter -> learners.stream().noneMatch(learner -> isSameNode(learner.server(), voter.server())))
                 .toList();
         List<Voter> trusted = voters.stream().filter(voter -> !voter.differs()).toList();
@@ -124,7 +124,7 @@ final class MovePlanner {
                 .filter(voter -> !hasNode(next, voter.server()))
                 .sorted(Comparator.comparing((Voter voter) -> !alive.contains(voter))
                         .thenComparing(voter -> isTaken.test(zones.get(Servers.nodeOf(voter.server()))))
-                        .thenComparing(voter -> alive.contains(voter) ? voter.health() : Health.DEAD)
+                        .thenComparing(voter -> alive.contains(voter) ? voter.health() : VoterState.DEAD)
                         .thenComparing(voter -> !wanted.contains(Servers.nodeOf(voter.server()))))
                 .limit(size - next.size())
                 .toList();

@@ -127,8 +127,7 @@ final class Proposals {
      * request, if there is one. This is the new request if the node has no room for it. Otherwise it is an older
      * request of the same sender, which the new request replaces.
      *
-     * <p>A sender waits for only one batch of writes and one batch of reads at a time. So when it sends the next batch,
-     * it does not need the result of the older one. Suppose the disks of the followers hang for a minute, and senders
+     * <p>Suppose the disks of the followers hang for a minute, and senders
      * repeat their batches every few seconds: without this rule, the leader would keep all copies.
      */
     Optional<BatchRequest> keepEarly(BatchRequest request) {
@@ -136,20 +135,9 @@ final class Proposals {
             return Optional.of(request);
         }
         // Reads belong to no session, so their key is the negative id of the node, which is not the id of any session.
-        BatchRequest older = early.put(request.write() ? sessionOf(request) : -request.from(), request);
+        BatchRequest older = early.put(request.write() ? request.session() : -request.from(), request);
         countUncommitted();
         return Optional.ofNullable(older);
-    }
-
-    /**
-     * Returns the session that the batch names. The node that sent the batch does not identify the session, because it
-     * may have passed the batch on for another node.
-     */
-    private static int sessionOf(BatchRequest write) {
-        // A malformed batch may be shorter than its header, for example 3 bytes long. Such a batch is refused later, by
-        // propose().
-        boolean hasHeader = write.bytes().length >= CommandBatch.HEADER_BYTES;
-        return hasHeader ? CommandBatch.sessionNode(write.bytes(), 0) : 0;
     }
 
     /** Returns the size of the requests that wait until this leader {@linkplain #knowsTime knows the time}. */
@@ -190,7 +178,7 @@ final class Proposals {
      * @param read a read to serve once the time of the partition has reached {@code timeMillis}; may be null. If the
      *     proposal is refused, the caller must answer the read
      */
-    Proposed tick(ReadWork read, long timeMillis) {
+    Proposed appendTimeStamp(ReadWork read, long timeMillis) {
         if (!knowsTime()) {
             return Proposed.NOT_LEADER;
         }
@@ -230,7 +218,7 @@ final class Proposals {
         return knowsTime() && propose(victims.payload(timeMillis), timeMillis, null, 0) == Proposed.ACCEPTED;
     }
 
-    /** If more than {@code max} reads wait for {@linkplain #tick time stamps}, removes and returns the oldest read. */
+    /** If more than {@code max} reads wait for {@linkplain #appendTimeStamp time stamps}, removes and returns the oldest read. */
     Optional<BatchRequest> takeExcessRead(int max) {
         Proposal oldest = null;
         int count = 0;

@@ -26,7 +26,7 @@ record ReplicaTrash(RaftLinks links, GroupCommit groupCommit, Loop loop) {
         }
         int partition = group.partition;
         long commitIndex = group.raft.commitIndex();
-        
+
         groupCommit.whenDurable(
                 groupCommit.token(),
                 () -> links.log().run(writer -> {

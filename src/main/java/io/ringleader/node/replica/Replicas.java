@@ -1,10 +1,10 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.node.Servers;
-import io.ringleader.node.replica.MovePlanner.Health;
 import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Step;
 import io.ringleader.node.replica.MovePlanner.Voter;
+import io.ringleader.node.replica.MovePlanner.VoterState;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.ReplicaStatus;
@@ -222,12 +222,12 @@ public final class Replicas {
                 groups.ring().zones());
     }
 
-    private static Health health(Raft raft, long voter, Seen here, long nowNanos) {
+    private static VoterState health(Raft raft, long voter, Seen here, long nowNanos) {
         if (raft.storesEntries(voter, nowNanos)) {
-            return voter == raft.id() ? Health.LEADS : Health.STORES;
+            return voter == raft.id() ? VoterState.LEADS : VoterState.STORES;
         }
         long sinceNanos = here.silentSinceNanos().computeIfAbsent(voter, first -> nowNanos);
-        return nowNanos - sinceNanos >= DEAD_NANOS ? Health.DEAD : Health.SILENT;
+        return nowNanos - sinceNanos >= DEAD_NANOS ? VoterState.DEAD : VoterState.SILENT;
     }
 
     /**

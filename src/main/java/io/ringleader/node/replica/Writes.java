@@ -92,7 +92,7 @@ final class Writes {
 
     /**
      * Refuses a write if the disks of too many voters are full, because then nothing can be committed. Also refuses a
-     * write if the log of this node waits for space, but enough other voters have groupCommit.space(). Then one of these voters will
+     * write if the log of this node waits for space, but enough other voters have space. Then one of these voters will
      * soon lead, and the sender can repeat the write there. Returns whether the write was refused.
      */
     private boolean refuseForFullDisks(PartitionGroup group, BatchRequest request) {
@@ -121,10 +121,10 @@ final class Writes {
         if (group == null) {
             return; // the router will send the read to another node
         }
-        Proposed proposed = group.proposals.tick(read, nowMillis);
+        Proposed proposed = group.proposals.appendTimeStamp(read, nowMillis);
         if (proposed == Proposed.ACCEPTED) {
-            // Each node waits for at most one batch of reads of a partition. If more batches wait here, some are older
-            // copies, so refuse the oldest batch. Suppose the disks of the other voters hang: nothing is committed, and
+            // If more batches wait here than there are nodes, refuse the oldest batch, which is probably an old copy.
+            // Suppose the disks of the other voters hang: nothing is committed, and
             // each node sends its reads again about once a second.
             group.proposals.takeExcessRead(groups.ring().nodes().size()).ifPresent(this::refuseAsBusy);
             groups.touch(group);

@@ -6,7 +6,9 @@ import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.CommandReader;
 import io.ringleader.store.Encodable;
+import io.ringleader.store.Sessions;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -15,11 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Gathers the commands of one kind that this node sends to one partition. The kinds are plain writes, reads, and
- * entries of transactions. Only one batch of a queue is under way at a time. Until its result arrives, new commands
- * gather in the next batch. So under load the batches are large, and without load a command is sent immediately.
- *
- * <p>Because only one batch is under way, the commands keep their order. Each batch of writes has a number, by which
- * the state machine recognises a repeated batch.
+ * entries of transactions. Without load, a command is sent at once. While batches are in flight, new commands gather
+ * in the next batch, which is sent when it {@linkplain #mayJoin may join them}.
  *
  * <p>The replica of this node may <em>defer</em> single reads, for example the read of an item that is due to expire.
  * These reads continue in a queue of their own, so the reads of other clients do not wait for them.
@@ -36,6 +35,12 @@ final class PartitionQueue {
      * of 1 MiB. But each of them moves the whole value, so this batch would stop the store thread for seconds.
      */
     private static final int MAX_COMMANDS = 1_024;
+
+    /** A batch joins the batches in flight only if it has at least 1 / PACE of their commands. */
+    private static final int PACE = 4;
+
+    /** A batch with more commands is sent alone, because a busy queue gains more from large batches. */
+    private static final int JOINING_MAX_COMMANDS = 64;
 
     final int partition;
     final boolean write;
@@ -66,15 +71,19 @@ final class PartitionQueue {
     /** Only in the usual queue of reads: the queue for the reads that were deferred. Otherwise null. */
     PartitionQueue deferred;
 
-    Batch inFlight;
+    /** In the order in which they were first sent. */
+    final List<Batch> inFlight = new ArrayList<>(2);
+
+    /** Whether a batch of writes has failed with an unknown outcome, and no later batch has fenced it off. */
+    private boolean needsFence;
     /**
-     * Batches that get no more commands and wait until {@link #inFlight} was answered, in the order in which they will
+     * Batches that get no more commands and wait for the batches in flight, in the order in which they will
      * be sent.
      */
     final ArrayDeque<Batch> sealed = new ArrayDeque<>();
 
     private final ByteWriter commands;
-    private Batch gathering = new Batch();
+    private Batch gathering = new Batch(this);
     private long resultMaxBytes;
 
     PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes) {
@@ -87,7 +96,7 @@ final class PartitionQueue {
 
     /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
     void number(Batch batch, int node, long incarnation, long wallMillis) {
-        int session = ofTransactions ? CommandBatch.TRANSACTION_SESSIONS + node : node;
+        int session = Sessions.number(node, ofTransactions, batch.channel);
         sequence++;
         long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
         CommandBatch.session(batch.bytes, session, used, sequence, batch.commandCount());
@@ -104,10 +113,88 @@ final class PartitionQueue {
      */
     void keepIncarnation(long old) {
         if (ofTransactions) {
-            Stream.concat(Stream.of(inFlight, isGathering() ? gathering : null), sealed.stream())
-                    .filter(batch -> batch != null && batch.keptIncarnation == 0)
+            Stream.concat(inFlight.stream(), waiting())
+                    .filter(batch -> batch.keptIncarnation == 0)
                     .forEach(batch -> batch.keptIncarnation = old);
         }
+    }
+
+    /** Returns the batches that have commands and are not in flight. */
+    private Stream<Batch> waiting() {
+        return Stream.concat(sealed.stream(), Stream.of(gathering).filter(batch -> isGathering()));
+    }
+
+    /**
+     * Removes and returns the next batch if it may be sent now; otherwise returns null.
+     *
+     * @param joiningMaxBytes the largest batch that may join others; 0 if no batch may
+     */
+    Batch takeNext(long joiningMaxBytes) {
+        Batch next = sealed.isEmpty() ? gathering : sealed.peek();
+        if ((next == gathering && !isGathering()) || !(inFlight.isEmpty() || mayJoin(next, joiningMaxBytes))) {
+            return null;
+        }
+        if (needsFence) {
+            sequence += Sessions.FENCE;
+            needsFence = false;
+        }
+        int used = 0;
+        for (Batch batch : inFlight) {
+            used |= 1 << batch.channel;
+        }
+        next.channel = Integer.numberOfTrailingZeros(~used);
+        return next == gathering ? seal() : sealed.poll();
+    }
+
+    /**
+     * Returns whether the batch may be sent while other batches are in flight. Then its commands need not wait for the
+     * round trips of other clients. All of this must hold:
+     *
+     * <ul>
+     * <li>The batch is small, because each channel keeps the results of its last batch in the replicas.
+     * <li>The batch has its share of the commands. Suppose 30 clients use one key: otherwise the first commands would take
+     *     all channels, and the remaining commands would wait for a whole round trip.
+     * <li>The partition answers as usual. Otherwise more batches would only have to be repeated.
+     * <li>No command must wait for a command in flight, because batches may overtake each other.
+     * </ul>
+     */
+    private boolean mayJoin(Batch next, long maxBytes) {
+        boolean isSmall = next.mostBytes < maxBytes && next.commandCount() <= JOINING_MAX_COMMANDS;
+        if (!isSmall || needsFence || inFlight.size() == Sessions.CHANNELS) {
+            return false;
+        }
+        int commandsInFlight = 0;
+        for (Batch batch : inFlight) {
+            commandsInFlight += batch.commandCount();
+        }
+        if (PACE * next.commandCount() < commandsInFlight) {
+            return false;
+        }
+        for (Batch batch : inFlight) {
+            if (!batch.isOnSchedule() || !next.isIndependentOf(batch)) {
+                return false;
+            }
+        }
+        Marks.reached("a batch joins other batches in flight");
+        return true;
+    }
+
+    /**
+     * Called when a batch has failed. If it may still arrive, the next batch fences it off. Suppose a set times out, and
+     * the client then sets another value: the first set must not take effect after the second set.
+     */
+    void onFailed(Batch batch) {
+        needsFence |= write && batch.uncertain;
+    }
+
+    /** Returns whether a command for this key is in flight, or in the batch that is being filled. */
+    boolean hasKey(long keyHash) {
+        for (Batch batch : inFlight) {
+            if (batch.hasKey(keyHash)) {
+                return true;
+            }
+        }
+        return gathering.hasKey(keyHash);
     }
 
     private void beginBatch() {
@@ -140,8 +227,9 @@ final class PartitionQueue {
         // tried it together with other commands: then its time limit counts from that first try.
         gathering.deadlineNanos =
                 gathering.commandCount() == 0 ? deadlineNanos : Math.min(gathering.deadlineNanos, deadlineNanos);
-        gathering.add(handler, slot, nowNanos);
+        gathering.add(handler, slot, nowNanos, command.keyHash());
         resultMaxBytes += mostResultBytes(commands.length() - before, resultBytes);
+        gathering.mostBytes = Math.max(commands.length(), resultMaxBytes);
     }
 
     /**
@@ -203,27 +291,27 @@ final class PartitionQueue {
      *
      * @param rest the batch in flight, after the partition has answered a part of it
      * @param client the client that has had its turn
-     * @return whether the whole batch has moved, so that no batch is in flight any more
+     * @return whether the whole batch has moved, so that it is not in flight any more
      */
     boolean letOthersPass(Batch rest, ResultHandler client, CommandReader cursor) {
         int own = write ? 0 : Collections.frequency(rest.waitingHandlers(), client);
         boolean isWhole = own == rest.commandCount();
-        if (own == 0 || (isWhole && sealed.isEmpty() && !isGathering()) || hasClientOf(List.of(client), null)) {
+        if (own == 0 || (isWhole && sealed.isEmpty() && !isGathering()) || hasClientOf(List.of(client), waiting())) {
             return false;
         }
         if (isGathering()) {
             sealed.add(seal());
         }
         sealed.add(isWhole ? rest : rest.takeOut(each -> each == client, cursor, 0));
-        inFlight = isWhole ? null : rest;
+        if (isWhole) {
+            inFlight.remove(rest);
+        }
         return isWhole;
     }
 
-    /** Returns whether one of the clients has a command that waits in this queue, or is in {@code other}. */
-    private boolean hasClientOf(List<ResultHandler> handlers, Batch other) {
+    private static boolean hasClientOf(List<ResultHandler> handlers, Stream<Batch> batches) {
         Set<ResultHandler> clients = new HashSet<>(handlers);
-        return Stream.concat(Stream.of(other, gathering), sealed.stream())
-                .anyMatch(each -> each != null && !Collections.disjoint(clients, each.waitingHandlers()));
+        return batches.anyMatch(each -> !Collections.disjoint(clients, each.waitingHandlers()));
     }
 
     /**
@@ -233,12 +321,15 @@ final class PartitionQueue {
      */
     boolean holdsBack(Batch batch, boolean isForThisNode) {
         boolean waits = deferred != null
-                && (deferred.inFlight != null || deferred.isGathering() || !deferred.sealed.isEmpty())
-                && (!isForThisNode || deferred.hasClientOf(batch.waitingHandlers(), deferred.inFlight));
+                && (!deferred.inFlight.isEmpty() || deferred.isGathering() || !deferred.sealed.isEmpty())
+                && (!isForThisNode
+                        || hasClientOf(
+                                batch.waitingHandlers(),
+                                Stream.concat(deferred.inFlight.stream(), deferred.waiting())));
         if (waits) {
             Marks.reached("reads wait for deferred reads");
             sealed.addFirst(batch);
-            inFlight = null;
+            inFlight.remove(batch);
         }
         return waits;
     }
@@ -260,7 +351,7 @@ final class PartitionQueue {
     Batch seal() {
         Batch full = gathering;
         full.bytes = commands.take();
-        gathering = new Batch();
+        gathering = new Batch(this);
         beginBatch();
         return full;
     }

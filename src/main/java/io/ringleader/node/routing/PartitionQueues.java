@@ -65,7 +65,7 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         }
     }
 
-    /** Called when the batch that was under way has ended. Reads may have waited for a batch of deferred reads. */
+    /** Called when a batch in flight has ended. Reads may have waited for a batch of deferred reads. */
     void onFinished(PartitionQueue queue) {
         touch(queue);
         PartitionQueue reads = of(queue.partition, false);

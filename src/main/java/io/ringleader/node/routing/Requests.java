@@ -10,22 +10,22 @@ import java.util.Map;
  * seconds: the router repeats the batch after one second, and the result of the first request comes first.
  */
 final class Requests {
-    private final Map<Long, PartitionQueue> queues = new HashMap<>();
+    private final Map<Long, Batch> batches = new HashMap<>();
     private long nextId;
 
     Requests(long incarnation) {
         nextId = BatchRequest.firstId(incarnation);
     }
 
-    /** Gives the batch, which is under way in this queue, the id of its next request. */
-    void begin(PartitionQueue queue, Batch batch) {
+    /** Gives the batch the id of its next request. */
+    void begin(Batch batch) {
         batch.requestId = nextId++;
-        queues.put(batch.requestId, queue);
+        batches.put(batch.requestId, batch);
     }
 
-    /** Returns the queue whose batch is answered; null if the batch has ended. */
-    PartitionQueue answered(long id) {
-        return queues.remove(id);
+    /** Returns the batch that is answered; null if it has ended. */
+    Batch answered(long id) {
+        return batches.remove(id);
     }
 
     /** Prepares another request for the batch. The partition may have applied the batch, or may still apply it. */
@@ -38,13 +38,13 @@ final class Requests {
 
     /** From now on, no result of a request with the present bytes of the batch counts. */
     void end(Batch batch) {
-        queues.remove(batch.requestId);
+        batches.remove(batch.requestId);
         batch.requestId = 0;
-        batch.earlierIds.forEach(queues::remove);
+        batch.earlierIds.forEach(batches::remove);
         batch.earlierIds.clear();
     }
 
     int size() {
-        return queues.size();
+        return batches.size();
     }
 }

@@ -1,6 +1,5 @@
 package io.ringleader.node.routing;
 
-
 /**
  * Receives the results of commands that were sent through a {@link Router}. Called on the client loop. For example, the
  * session of each client is a handler.
@@ -39,6 +38,14 @@ public interface ResultHandler {
      * {@link Router#gaveUp}.
      */
     default boolean hasGivenUp() {
+        return false;
+    }
+
+    /**
+     * Returns whether the writes of this handler may overtake the writes of other such handlers, and be overtaken by
+     * them. The commands of one handler always keep their order.
+     */
+    default boolean isIndependent() {
         return false;
     }
 }

@@ -39,7 +39,6 @@ final class Answers {
         claim = services.memory().answers.claim(waiter);
     }
 
-
     private long neededBytes() {
         return queue.answerBytes() + Math.max(0, unreadBytes.getAsLong() - FIRST_BUFFER_BYTES);
     }

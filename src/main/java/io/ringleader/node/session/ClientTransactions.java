@@ -110,6 +110,11 @@ public final class ClientTransactions {
         return mayRun.getAsBoolean();
     }
 
+    /** Returns whether another connection of this node is about to change the key. */
+    boolean isContended(int partition, long keyHash) {
+        return coordinator.isChanging(keyHash) || router.isWriting(partition, keyHash);
+    }
+
     boolean admitsRun(TransactionPlan plan) {
         return coordinator.admitsRun(plan);
     }

@@ -58,7 +58,9 @@ final class Runs implements Coordinator.RunClient {
 
     /** Begins a run as the next step. Returns false if a run is impossible now or not worth its cost. */
     boolean begin(long nowNanos) {
-        end = queue.size() >= WRITE_STEPS_MIN && services.transactions().mayRun() ? endOfRun() : queue.head();
+        boolean isWorthIt =
+                queue.size() >= WRITE_STEPS_MIN && services.transactions().mayRun() && endOfRun(false) > queue.head();
+        end = isWorthIt ? endOfRun(true) : queue.head(); // most pipelines need no run, and so no search for contention
         if (end == queue.head()) {
             return false;
         }
@@ -69,7 +71,7 @@ final class Runs implements Coordinator.RunClient {
             if (next.type == Command.Type.PLAIN) {
                 long resultBytes =
                         next.isWrite() ? Command.OVERHEAD_BYTES + next.expectedBytes : RunExecutor.RESULTS_MAX_BYTES;
-                plan.addToRun(next.partition, next, resultBytes);
+                plan.addToRun(next.partition, next, next.isWrite(), resultBytes);
                 if (!next.isWrite() || next.expectedBytes > 0) {
                     returningValues.set(next.partition);
                 }
@@ -89,8 +91,11 @@ final class Runs implements Coordinator.RunClient {
     /**
      * Returns the end of the next run, or the head of the queue if there is none. A run begins and ends with a write,
      * because reads need not go through the log. So a run never divides a get of several keys.
+     *
+     * @param avoidsContention whether the run ends before a key that another connection is about to change. Suppose all
+     *     pipelines increment one counter: each run would lock it for a round trip, but plain commands share their entries
      */
-    private long endOfRun() {
+    private long endOfRun(boolean avoidsContention) {
         Command first = queue.get(queue.head());
         if (first.type != Command.Type.PLAIN || !first.isWrite()) {
             return queue.head();
@@ -105,7 +110,7 @@ final class Runs implements Coordinator.RunClient {
             if (next.type == Command.Type.LINE) {
                 continue;
             }
-            if (next.type != Command.Type.PLAIN || next.showsAccesses) {
+            if (next.type != Command.Type.PLAIN || next.showsAccesses || (avoidsContention && isContended(next))) {
                 break;
             }
             // A step also ends when the results of its gats could fill the output buffer and the room for results.
@@ -119,7 +124,11 @@ final class Runs implements Coordinator.RunClient {
             commands++;
             endOfWrites = next.isWrite() ? number + 1 : endOfWrites;
         }
-        return writeSteps >= WRITE_STEPS_MIN ? endOfWrites : queue.head();
+        return writeSteps >= (avoidsContention ? 2 : WRITE_STEPS_MIN) ? endOfWrites : queue.head();
+    }
+
+    private boolean isContended(Command command) {
+        return services.transactions().isContended(command.partition, command.keyHash());
     }
 
     private long sinceNanos(long nowNanos) {

@@ -14,6 +14,7 @@ import io.ringleader.store.TransactionCommands;
 import io.ringleader.store.TransactionId;
 import io.ringleader.store.Vote;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +35,8 @@ import java.util.stream.Stream;
  * Coordinates the transactions of this node's clients. The partitions that have some of the keys are the
  * <em>participants</em>. The coordinator usually sends a PREPARE to all participants at once. If all of them vote YES,
  * the transaction is committed: the client gets its reply, and the coordinator sends the outcome to the participants.
- * If another transaction holds a key, the coordinator tries again under a new number.
+ * If another transaction holds a key, the coordinator tries again under a new number. The transactions
+ * of one node avoid such conflicts by taking turns, see {@link KeyQueues}.
  */
 public final class Coordinator implements TransactionAttempt.Coordinator {
     /** Receives the outcome of a transaction. Exactly one of the methods is called, once. */
@@ -102,6 +104,17 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     private static final int MAX_BACKOFF_SHIFT = 6;
     private static final int OLDEST_BACKOFF_SHIFT = 2;
+
+    /** The average pause of the oldest loser between two attempts. */
+    private static final long RETRY_NANOS = 3 * Clock.NANOS_PER_MILLI;
+
+    /** After this time, a transaction tries more often than the transactions of nodes that have just had their turn. */
+    private static final long OVERDUE_NANOS = 3 * KeyQueues.STREAK_NANOS;
+
+    private static final long OVERDUE_JITTER_NANOS = Clock.NANOS_PER_MILLI / 4;
+
+    /** A transaction stays in the {@link KeyQueues} for at most 1 / QUEUING_SHARE of its time. */
+    private static final int QUEUING_SHARE = 4;
     /**
      * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
      * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
@@ -117,6 +130,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         final long beganNanos;
         /** Null once the client has its reply. */
         Client client;
+
+        /** Null until the transaction has its memory. */
+        KeyQueues.Place place;
+
+        /** The partitions in which an attempt has met a lock. */
+        final BitSet contended = new BitSet(0);
 
         TransactionAttempt attempt;
         int attempts;
@@ -137,7 +156,22 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
         @Override
         public void onGranted() {
-            attempt(this);
+            if (client != null) {
+                place = queues.join(plan, plan.isRun() ? () -> attempt(this) : () -> attemptIfInTime(this));
+                leaveQueuesIfStuck(clock.monotonicNanos());
+                place.beginIfDue();
+            }
+        }
+
+        /**
+         * Suppose a partition of this transaction has no quorum: later transactions that only share a key with this
+         * transaction must not wait for that partition.
+         */
+        void leaveQueuesIfStuck(long nowNanos) {
+            boolean isSlow = nowNanos - beganNanos >= settings.timeoutNanos / QUEUING_SHARE;
+            if (place != null && (isSlow || Arrays.stream(plan.partitions()).anyMatch(router::isSilent))) {
+                place.leave();
+            }
         }
 
         @Override
@@ -174,6 +208,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     /** Partitions that still remember finished transactions of this node. */
     private final SortedSet<Integer> remembering = new TreeSet<>();
 
+    private final KeyQueues queues = new KeyQueues();
     private long lastNumber;
     public final Budget budget;
     /** The transactions of all unfinished attempts, by the number of the attempt. */
@@ -234,7 +269,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         transactions.add(transaction);
         int lane = slowest(plan);
         if (transaction.claim.grow(plan.bytes() + OWN_BYTES, lane)) {
-            attempt(transaction);
+            transaction.onGranted();
         } else if (lane != Budget.ANY && router.isSilent(lane)) {
             transaction.onOverdue();
         }
@@ -264,6 +299,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 && haveRoom(plan, 2)
                 && TransactionAttempt.entryBytes(plan.bytes(), plan.partitions()) <= settings.entryMaxBytes
                 && Arrays.stream(plan.partitions()).noneMatch(router::isSilent);
+    }
+
+    /** Returns whether a transaction or run of this node is about to change the key. */
+    public boolean isChanging(long keyHash) {
+        return queues.has(keyHash);
     }
 
     private boolean isFull() {
@@ -309,7 +349,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      * Returns the participants in the order in which they are asked, one after the other; empty if all are asked at
      * once. First comes the participant that stores the transaction's name, because its vote can end the transaction
      * immediately. Next come the participants that do not answer now. If they came last, the keys of all other
-     * participants would stay locked while the coordinator waits.
+     * participants would stay locked while the coordinator waits. For the same reason, the participants with contended
+     * keys follow.
      */
     private int[] order(Transaction transaction) {
         int[] partitions = transaction.plan.partitions();
@@ -319,7 +360,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
         IntStream name =
                 IntStream.of(transaction.plan.nameIn()).filter(partition -> partition != TransactionPlan.NO_NAME);
-        return IntStream.concat(IntStream.concat(name, Arrays.stream(silent)), Arrays.stream(partitions))
+        return Stream.of(name, Arrays.stream(silent), transaction.contended.stream(), Arrays.stream(partitions))
+                .flatMapToInt(each -> each)
                 .distinct()
                 .toArray();
     }
@@ -452,23 +494,32 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
     }
 
-    /**
-     * Begins another attempt after a short pause, unless the time is nearly up by then, for example because of a
-     * SIGSTOP. An attempt that is still under way when the time is up would have an unknown outcome.
-     */
+    /** Begins another attempt after a short pause. */
     private void tryAgain(Transaction transaction) {
+        transaction.attempt.busy().forEach(transaction.contended::set);
         transaction.attempt = null;
-        // The oldest loser pauses only briefly. Otherwise new transactions, which try at once, could starve it.
-        boolean isOldest = transactions.stream()
-                .filter(each -> each.attempts >= ORDERLY_FROM)
-                .findFirst()
-                .equals(Optional.of(transaction));
-        long mostMillis = 1L << Math.min(isOldest ? OLDEST_BACKOFF_SHIFT : MAX_BACKOFF_SHIFT, transaction.attempts);
-        loop.schedule(Clock.NANOS_PER_MILLI + random.nextLong(mostMillis * Clock.NANOS_PER_MILLI), () -> {
-            if (!transaction.isLate(clock.monotonicNanos() + settings.timeoutNanos / 10)) {
-                attempt(transaction);
-            }
-        });
+        transaction.place.onBusy();
+        // The oldest loser pauses only briefly. Otherwise new transactions, which try at once, could starve it. So does
+        // a transaction for which others wait.
+        boolean isUrgent = transaction.place.isAwaited()
+                || transactions.stream()
+                        .filter(each -> each.attempts >= ORDERLY_FROM)
+                        .findFirst()
+                        .equals(Optional.of(transaction));
+        long mostMillis = 1L << Math.min(isUrgent ? OLDEST_BACKOFF_SHIFT : MAX_BACKOFF_SHIFT, transaction.attempts);
+        boolean isOverdue = isUrgent && clock.monotonicNanos() - transaction.beganNanos > OVERDUE_NANOS;
+        long backoffNanos = random.nextLong(isOverdue ? OVERDUE_JITTER_NANOS : mostMillis * Clock.NANOS_PER_MILLI);
+        loop.schedule(Clock.NANOS_PER_MILLI + backoffNanos, () -> attemptIfInTime(transaction));
+    }
+
+    /**
+     * Begins an attempt, unless the time is nearly up, for example because of a SIGSTOP. An attempt that is still in
+     * flight when the time is up would have an unknown outcome.
+     */
+    private void attemptIfInTime(Transaction transaction) {
+        if (!transaction.isLate(clock.monotonicNanos() + settings.timeoutNanos / 10)) {
+            attempt(transaction);
+        }
     }
 
     private void answer(Transaction transaction, Consumer<Client> how) {
@@ -476,7 +527,27 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         transaction.client = null;
         transactions.remove(transaction);
         transaction.releaseIfOver();
+        if (transaction.place != null) {
+            passKeysOn(transaction.place, transaction.attempt);
+        }
         how.accept(client);
+    }
+
+    /**
+     * Begins the next transactions for the same keys. Their PREPAREs follow directly behind the outcome of this attempt,
+     * so they find the keys free. After a streak, first leaves the keys free for as long as another node needs for a try.
+     */
+    private void passKeysOn(KeyQueues.Place place, TransactionAttempt attempt) {
+        long nowNanos = clock.monotonicNanos();
+        if (attempt != null && attempt.outcome() == Outcome.COMMITTED && place.endsStreak(nowNanos)) {
+            Marks.reached("a node leaves a contended key to other nodes");
+            loop.schedule(nowNanos - attempt.beganNanos + RETRY_NANOS, place::leave);
+        } else {
+            if (attempt != null && place.isAwaited()) {
+                Arrays.stream(attempt.partitions()).forEach(router::endTransactionBatch);
+            }
+            place.leave();
+        }
     }
 
     /**
@@ -500,6 +571,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             attempt.loseInterest(nowNanos, settings.patienceNanos);
         }
         for (Transaction transaction : List.copyOf(transactions)) {
+            transaction.leaveQueuesIfStuck(nowNanos);
             boolean isRunning = transaction.plan.isRun() && transaction.attempt != null;
             if (isRunning && nowNanos - transaction.beganNanos >= 2 * settings.patienceNanos) {
                 concludeRun(transaction, true);

@@ -17,8 +17,18 @@ import java.util.TreeMap;
 public final class TransactionPlan {
     static final int NO_NAME = -1;
 
+    /** Of a long run, only so many keys count as {@link #changed}, because each costs processor time and memory. */
+    private static final int RUN_KEYS_MAX = 64;
+
     private final Map<Integer, ByteWriter> parts = new TreeMap<>();
     private final Set<Long> keyHashes = new HashSet<>();
+
+    /** The hashes of the keys that the transaction or run changes. */
+    final Set<Long> changed = new HashSet<>();
+
+    /** The hashes of the keys whose parts {@linkplain Part#expectsVersion expect a version}. */
+    final Set<Long> versioned = new HashSet<>();
+
     /** Used only for a {@linkplain RunExecutor run}. By partition: the largest size that the results can have. */
     private final Map<Integer, Long> resultBytes = new TreeMap<>();
 
@@ -35,7 +45,14 @@ public final class TransactionPlan {
         int before = here.length();
         part.writeTo(here);
         bytes += here.length() - before;
-        keyHashes.add(part.keyHash());
+        Long hash = part.keyHash();
+        keyHashes.add(hash);
+        if (part.changes()) {
+            changed.add(hash);
+        }
+        if (part.expectsVersion()) {
+            versioned.add(hash);
+        }
         nameIn = isName ? partition : nameIn;
     }
 
@@ -44,7 +61,10 @@ public final class TransactionPlan {
      *
      * @param commandResultBytes the largest size that the command's result can have
      */
-    public void addToRun(int partition, Encodable command, long commandResultBytes) {
+    public void addToRun(int partition, Encodable command, boolean write, long commandResultBytes) {
+        if (write && changed.size() < RUN_KEYS_MAX) {
+            changed.add(command.keyHash());
+        }
         resultBytes.merge(partition, commandResultBytes, Long::sum);
         ByteWriter here = partsFor(partition);
         int before = here.length();

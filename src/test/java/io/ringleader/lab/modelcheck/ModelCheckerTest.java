@@ -14,16 +14,17 @@ import org.slf4j.LoggerFactory;
 class ModelCheckerTest {
     private static final Logger log = LoggerFactory.getLogger(ModelCheckerTest.class);
     private static final int MAX_STATES = 40_000_000;
+    private static final String SMALL_WORLDS = "REPLICATION|CHANGE_OF_ONE";
 
     @ParameterizedTest
-    @EnumSource(mode = Mode.MATCH_NONE, names = "LARGE_.*")
+    @EnumSource(mode = Mode.MATCH_ANY, names = SMALL_WORLDS)
     void noStateBreaksAProperty(World world) {
         explore(world);
     }
 
     @Tag("long")
     @ParameterizedTest
-    @EnumSource(mode = Mode.MATCH_ANY, names = "LARGE_.*")
+    @EnumSource(mode = Mode.MATCH_NONE, names = SMALL_WORLDS)
     void noStateOfALargerWorldBreaksAProperty(World world) {
         explore(world);
     }

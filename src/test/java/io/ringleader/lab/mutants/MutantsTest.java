@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class MutantsTest {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("faults")
     void theTestsOfAFaultNoticeIt(Mutant fault) throws IOException {

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /** Simulates whole clusters with a fixed set of seeds. {@code make sim SEED=n} repeats a single seed. */
 class SimulationTest {
-    private static final int SEEDS_OF_SHORT_TEST = 24;
-    private static final int SEEDS = 120;
+    private static final int SEEDS_OF_SHORT_TEST = 6;
+    private static final int SEEDS = 138;
     private static final int SEEDS_RUN_TWICE = 5;
     /** Each change of the product changes what the seeds do, so a few rare situations may be missing by chance. */
     private static final int SEEN_PERCENT = 95;
@@ -43,6 +43,7 @@ class SimulationTest {
                 .isLessThan(sum.count(MixedWorkload.KEYS_JUDGED));
     }
 
+    @Tag("long")
     @Test
     void aSeedDoesTheSameEachTime() {
         LongStream.rangeClosed(1, SEEDS_RUN_TWICE).parallel().forEach(seed -> {
@@ -53,6 +54,7 @@ class SimulationTest {
         });
     }
 
+    @Tag("long")
     @Test
     void anotherSeedDoesSomethingElse() {
         assertThat(Simulation.run(1).eventHash()).isNotEqualTo(Simulation.run(2).eventHash());

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -277,11 +278,13 @@ class ClusterBootstrapTest {
         return states.size();
     }
 
+    @Tag("long")
     @Test
     void lostMessagesNeverMakeTwoClusters() {
         assertThat(explore(0, 1)).isGreaterThan(1_000);
     }
 
+    @Tag("long")
     @Test
     void oneLostDiskNeverMakesASecondCluster() {
         assertThat(explore(1, 0)).isGreaterThan(1_000);

@@ -3,9 +3,9 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.Servers;
-import io.ringleader.node.replica.MovePlanner.Health;
 import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Voter;
+import io.ringleader.node.replica.MovePlanner.VoterState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,21 +26,21 @@ class MovePlannerTest {
     private static final int NODES = 6;
 
     /** What a node can be for a group. The planner ignores the learners of nodes that are not wanted. */
-    private record Part(Health voter, boolean isWanted, boolean hasLearner) {}
+    private record Part(VoterState voter, boolean isWanted, boolean hasLearner) {}
 
     private static final List<Part> PARTS = List.of(
             new Part(null, false, false),
             new Part(null, false, true),
             new Part(null, true, false),
             new Part(null, true, true),
-            new Part(Health.STORES, false, false),
-            new Part(Health.STORES, true, false),
-            new Part(Health.SILENT, false, false),
-            new Part(Health.SILENT, true, false),
-            new Part(Health.SILENT, true, true),
-            new Part(Health.DEAD, false, false),
-            new Part(Health.DEAD, true, false),
-            new Part(Health.DEAD, true, true));
+            new Part(VoterState.STORES, false, false),
+            new Part(VoterState.STORES, true, false),
+            new Part(VoterState.SILENT, false, false),
+            new Part(VoterState.SILENT, true, false),
+            new Part(VoterState.SILENT, true, true),
+            new Part(VoterState.DEAD, false, false),
+            new Part(VoterState.DEAD, true, false),
+            new Part(VoterState.DEAD, true, true));
 
     private record State(List<Voter> voters, List<Learner> learners, List<Integer> wanted, Map<Integer, String> zones) {
         State(List<Voter> voters, List<Learner> learners, List<Integer> wanted) {
@@ -69,8 +69,8 @@ class MovePlannerTest {
 
         List<Long> alive() {
             return voters.stream()
-                    .filter(voter ->
-                            voter.health() != Health.DEAD && !usableLearners().contains(voter.server() + NEW))
+                    .filter(voter -> voter.health() != VoterState.DEAD
+                            && !usableLearners().contains(voter.server() + NEW))
                     .map(Voter::server)
                     .toList();
         }
@@ -84,7 +84,7 @@ class MovePlannerTest {
             List<Long> next = next();
             List<Voter> then = new ArrayList<>(voters);
             then.removeIf(voter -> !next.contains(voter.server()));
-            added().forEach(server -> then.add(new Voter(server, Health.STORES, false)));
+            added().forEach(server -> then.add(new Voter(server, VoterState.STORES, false)));
             return new State(
                     then,
                     learners.stream()
@@ -102,7 +102,7 @@ class MovePlannerTest {
     private static void inAllStates(Consumer<State> check) {
         List<List<Part>> all = new ArrayList<>();
         for (boolean isWanted : new boolean[] {false, true}) {
-            choose(List.of(new Part(Health.LEADS, isWanted, false)), 0, all);
+            choose(List.of(new Part(VoterState.LEADS, isWanted, false)), 0, all);
         }
         assertThat(all).hasSize(8_736);
         for (List<Part> parts : all) {
@@ -225,8 +225,9 @@ class MovePlannerTest {
                         return true;
                     }
                     List<Voter> silent = state.voters().stream()
-                            .map(voter ->
-                                    voter.health() == Health.STORES ? voter(voter.server(), Health.SILENT) : voter)
+                            .map(voter -> voter.health() == VoterState.STORES
+                                    ? voter(voter.server(), VoterState.SILENT)
+                                    : voter)
                             .toList();
                     List<Learner> all = state.learners().stream()
                             .map(each -> new Learner(each.server(), each == first))
@@ -244,7 +245,7 @@ class MovePlannerTest {
             zones.put(node, "zone" + node % 3);
         }
         return new State(
-                from.stream().map(node -> voter(node, Health.STORES)).toList(),
+                from.stream().map(node -> voter(node, VoterState.STORES)).toList(),
                 to.stream()
                         .filter(node -> !from.contains(node))
                         .map(node -> new Learner(node + NEW, false))
@@ -293,7 +294,7 @@ class MovePlannerTest {
     @Test
     void aDeadVoterIsNotReplacedByASecondVoterOfAnotherZone() {
         Map<Integer, String> zones = Map.of(1, "a", 2, "b", 3, "c", 4, "a", 5, "b");
-        List<Voter> voters = voters(Health.LEADS, Health.DEAD, Health.STORES);
+        List<Voter> voters = voters(VoterState.LEADS, VoterState.DEAD, VoterState.STORES);
         assertThat(new State(voters, learners(4), List.of(4, 5, 3), zones).next())
                 .containsExactly(1L, 2L, 3L);
         assertThat(new State(voters, learners(4, 5), List.of(4, 5, 3), zones).next())
@@ -304,14 +305,14 @@ class MovePlannerTest {
     @Test
     void noZoneGetsHalfOfTheVotersOnTheWayToARingThatGivesItFewer() {
         Map<Integer, String> zones = Map.of(1, "a", 2, "b", 3, "c", 4, "a", 5, "b", 6, "c");
-        List<Voter> voters = voters(Health.LEADS, Health.STORES, Health.STORES, Health.STORES);
+        List<Voter> voters = voters(VoterState.LEADS, VoterState.STORES, VoterState.STORES, VoterState.STORES);
         assertThat(new State(voters, learners(6, 5), List.of(6, 5, 2, 1), zones).next())
                 .containsExactly(1L, 2L, 5 + NEW, 6 + NEW);
     }
 
     @Test
     void aGroupDoesNotShrinkToAZoneThatHasLeftTheRing() {
-        List<Voter> voters = voters(Health.LEADS, Health.STORES, Health.STORES);
+        List<Voter> voters = voters(VoterState.LEADS, VoterState.STORES, VoterState.STORES);
         assertThat(new State(voters, learners(), List.of(4), Map.of(4, "a")).next())
                 .containsExactly(1L, 2L, 3L);
         assertThat(new State(voters, learners(4), List.of(4), Map.of(4, "a")).next())
@@ -323,12 +324,12 @@ class MovePlannerTest {
         assertThat(inZones(List.of(1, 2, 3), List.of(5, 6, 4), 0).next()).containsExactly(1L, 3L, 5 + NEW);
     }
 
-    private static Voter voter(long server, Health health) {
+    private static Voter voter(long server, VoterState health) {
         return new Voter(server, health, false);
     }
 
     /** Returns voters on the nodes 1, 2 and so on. */
-    private static List<Voter> voters(Health... health) {
+    private static List<Voter> voters(VoterState... health) {
         return IntStream.range(0, health.length)
                 .mapToObj(i -> voter(i + 1, health[i]))
                 .toList();
@@ -342,7 +343,8 @@ class MovePlannerTest {
 
     @Test
     void aDeadVoterIsReplacedEvenIfTheRingNamesItsNode() {
-        State state = new State(voters(Health.DEAD, Health.LEADS, Health.STORES), learners(4, 5), List.of(1, 4, 5));
+        State state = new State(
+                voters(VoterState.DEAD, VoterState.LEADS, VoterState.STORES), learners(4, 5), List.of(1, 4, 5));
         assertThat(MovePlanner.next(state.voters(), state.learners(), state.wanted(), Map.of()))
                 .isEqualTo(new MovePlanner.Step(List.of(2L, 3L, 4 + NEW), true));
         assertThat(state.afterStep().next()).containsExactly(2L, 4 + NEW, 5 + NEW);
@@ -350,25 +352,33 @@ class MovePlannerTest {
 
     @Test
     void aNodeThatHasLostItsVoterIsFilledFirst() {
-        State state = new State(voters(Health.LEADS, Health.STORES, Health.SILENT), learners(4, 3), List.of(1, 4, 3));
+        State state = new State(
+                voters(VoterState.LEADS, VoterState.STORES, VoterState.SILENT), learners(4, 3), List.of(1, 4, 3));
         assertThat(state.next()).containsExactly(1L, 2L, 3 + NEW);
     }
 
     @Test
     void aSilentVoterLeavesFirstAndTheLeaderLast() {
-        State state = new State(voters(Health.SILENT, Health.STORES, Health.LEADS), learners(4, 5), List.of(4, 5, 6));
+        State state = new State(
+                voters(VoterState.SILENT, VoterState.STORES, VoterState.LEADS), learners(4, 5), List.of(4, 5, 6));
         assertThat(state.next()).containsExactly(2L, 3L, 4 + NEW);
         assertThat(state.afterStep().next()).containsExactly(3L, 4 + NEW, 5 + NEW);
     }
 
     @Test
     void aVoterThatDiffersLeavesUnlessTheGroupNeedsIt() {
-        Voter differs = new Voter(3, Health.STORES, true);
+        Voter differs = new Voter(3, VoterState.STORES, true);
         List<Integer> wanted = List.of(1, 2, 3);
-        assertThat(new State(List.of(voter(1, Health.LEADS), voter(2, Health.STORES), differs), learners(), wanted)
+        assertThat(new State(
+                                List.of(voter(1, VoterState.LEADS), voter(2, VoterState.STORES), differs),
+                                learners(),
+                                wanted)
                         .next())
                 .containsExactly(1L, 2L);
-        assertThat(new State(List.of(voter(1, Health.LEADS), voter(2, Health.DEAD), differs), learners(), wanted)
+        assertThat(new State(
+                                List.of(voter(1, VoterState.LEADS), voter(2, VoterState.DEAD), differs),
+                                learners(),
+                                wanted)
                         .next())
                 .containsExactly(1L, 2L, 3L);
     }

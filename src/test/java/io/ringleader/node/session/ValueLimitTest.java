@@ -64,6 +64,23 @@ class ValueLimitTest extends SessionHarness {
     }
 
     @Test
+    void aGatWhoseLargestValuesExceedABatchKeepsItsLimitBeforeAWrite() {
+        client.says("gat 0 " + key + " " + key + "\r\ndelete " + key + "\r\n");
+        Asked limited = side.next();
+        assertThat(first(limited).valueLimit()).isLessThan(ValueLimit.NONE);
+        assertThat(limited.request().commandCount()).isEqualTo(2);
+    }
+
+    @Test
+    void aKeyThatWouldNeedABatchOfItsOwnBehindAWriteGetsALimitInTheNextStep() {
+        client.says("delete " + key + "\r\ngat 0 " + key + " " + key + "\r\n");
+        Asked shared = side.next();
+        assertThat(shared.request().commandCount()).isEqualTo(2);
+        side.respond(BatchResult.ok(shared.request().id(), 2, new byte[] {Result.NOT_FOUND, Result.MISS}));
+        assertThat(first(side.next()).valueLimit()).isLessThan(ValueLimit.NONE);
+    }
+
+    @Test
     void aGatThatSharesItsBatchWithALaterWriteHasNoLimit() {
         client.says(gat + "delete " + key + "\r\n");
         assertThat(first(side.next()).valueLimit()).isEqualTo(ValueLimit.NONE);

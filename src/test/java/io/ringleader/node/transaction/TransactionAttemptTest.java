@@ -193,7 +193,7 @@ class TransactionAttemptTest {
     void aRunThatWaitsForMemoryIsRefusedInTheEnd() {
         ClientSide.exhaust(side.coordinator.budget);
         TransactionPlan plan = new TransactionPlan();
-        plan.addToRun(0, out -> CommandWriter.flushAll(out, 0), 0);
+        plan.addToRun(0, out -> CommandWriter.flushAll(out, 0), true, 0);
         List<String> failures = new ArrayList<>();
         side.coordinator.begin(plan, new Coordinator.Client() {
             @Override

@@ -35,17 +35,19 @@ final class Backlog {
      */
     long workOf(String command, int silent, boolean isPipelined) {
         // With little memory, the room for the results ends a batch first.
-        long batchBytes = Math.min(
-                cluster.config().limits().batchMaxBytes(),
-                RouterSettings.of(cluster.config()).resultMaxBytes());
+        long resultMaxBytes = RouterSettings.of(cluster.config()).resultMaxBytes();
+        long batchBytes = Math.min(cluster.config().limits().batchMaxBytes(), resultMaxBytes);
         boolean isRead = command.startsWith("g") || command.startsWith("mg");
         long keys = command.startsWith("g")
                 ? command.chars().filter(each -> each == ' ').count()
                 : 1;
-        // If another write may share the batch of a gat, a node reserves room for the largest value.
-        boolean claimsLargest = TOUCHES.matcher(command).lookingAt() && (isPipelined || silent > 0);
-        long valueBytes = claimsLargest ? cluster.config().limits().itemMaxBytes() : isRead ? load.valueMaxBytes() : 0;
-        long bytes = command.length() + keys * valueBytes;
+        // If another write shares the batch of a gat, a node reserves room for the largest values, but at most one
+        // batch.
+        long itemMaxBytes = cluster.config().limits().itemMaxBytes();
+        boolean claimsLargest =
+                TOUCHES.matcher(command).lookingAt() && (isPipelined || silent > 0) && itemMaxBytes < resultMaxBytes;
+        long claimedBytes = claimsLargest ? Math.min(keys * itemMaxBytes, batchBytes) : 0;
+        long bytes = command.length() + Math.max(claimedBytes, isRead ? keys * load.valueMaxBytes() : 0);
         boolean mayLock = silent > 0 || isPipelined || (command.startsWith("gat") && keys > 2);
         int perBatch =
                 Math.min(Marks.size("commands of a batch", 4, 1_024), mayLock ? LOCKING_PER_COMMIT : Integer.MAX_VALUE);

@@ -1,0 +1,69 @@
+package io.ringleader.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.store.PartitionStore.Outcome;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** Node 3 has several batches in flight, which reach the partition in any order. */
+class SessionsTest {
+    private static final byte[] KEY = {'k'};
+
+    private PartitionStore store = new PartitionStore(0);
+
+    private Outcome apply(int channel, long incarnation, long sequence) {
+        ByteWriter writer = new ByteWriter();
+        CommandBatch.begin(writer);
+        CommandWriter.delete(writer, KEY, 0, 1);
+        byte[] batch = writer.toByteArray();
+        CommandBatch.session(batch, Sessions.number(3, false, channel), incarnation, sequence, 1);
+        return store.apply(store.appliedIndex() + 1, CommandBatch.payload(batch, 1, 1 << 20, 100), new ByteWriter());
+    }
+
+    @Test
+    void aBatchMayOvertakeABatchOfAnotherChannel() {
+        apply(1, 5, 2);
+        assertThat(apply(0, 5, 1)).isEqualTo(Outcome.APPLIED);
+    }
+
+    @Test
+    void eachChannelRecognisesItsRepeatedBatch() {
+        apply(0, 5, 1);
+        apply(7, 5, 2);
+        assertThat(apply(0, 5, 1)).isEqualTo(Outcome.REPEATED);
+        assertThat(apply(7, 5, 2)).isEqualTo(Outcome.REPEATED);
+    }
+
+    @Test
+    void anOlderBatchOfTheSameChannelIsStale() {
+        apply(1, 5, 4);
+        assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
+    }
+
+    @Test
+    void aNewProcessFencesOffAllChannelsOfTheOldProcess() {
+        apply(0, 6, 1);
+        assertThat(apply(1, 5, 9)).isEqualTo(Outcome.STALE);
+    }
+
+    @Test
+    void skippedNumbersFenceOffAllChannels() {
+        apply(0, 5, 3 + Sessions.FENCE);
+        assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
+    }
+
+    @Test
+    void aSnapshotKeepsTheChannelsAndTheFence() throws IOException {
+        apply(0, 5, 1);
+        apply(2, 5, 3 + Sessions.FENCE);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        store.beginCapture().encoder().writePiece(Long.MAX_VALUE, bytes::write);
+        assertThat(bytes.toByteArray()[9]).as("the version").isEqualTo((byte) 6);
+        store = StoreSnapshot.restore(0, 1, new ByteArrayInputStream(bytes.toByteArray())::read);
+        assertThat(apply(2, 5, 3 + Sessions.FENCE)).isEqualTo(Outcome.REPEATED);
+        assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
+    }
+}
