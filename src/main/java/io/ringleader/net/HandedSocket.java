@@ -47,6 +47,7 @@ final class HandedSocket implements Runnable, SelectorLoop.Pollable {
     private final Runnable write = this::write;
     private final Runnable onWritten = this::onWritten;
     private final Runnable writeShort = this::writeShort;
+    private final Runnable pollInput = () -> poll(SelectionKey.OP_READ, true);
 
     // The last read and the last write.
     private long readPosition;
@@ -95,7 +96,7 @@ final class HandedSocket implements Runnable, SelectorLoop.Pollable {
         } else if (input && !isReading) {
             isReading = true;
             if (PERMIT.getAndSet(this, GIVEN) == MISSED) {
-                socketLoop.toSockets.add(() -> poll(SelectionKey.OP_READ, true));
+                socketLoop.toSockets.add(pollInput);
             }
         }
         if (output && !isWatchingOutput && lent == null) {

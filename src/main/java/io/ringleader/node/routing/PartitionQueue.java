@@ -113,10 +113,12 @@ final class PartitionQueue {
      */
     void keepIncarnation(long old) {
         if (ofTransactions) {
-            Stream.concat(inFlight.stream(), waiting())
-                    .filter(batch -> batch.keptIncarnation == 0)
-                    .forEach(batch -> batch.keptIncarnation = old);
+            unanswered().filter(batch -> batch.keptIncarnation == 0).forEach(batch -> batch.keptIncarnation = old);
         }
+    }
+
+    private Stream<Batch> unanswered() {
+        return Stream.concat(inFlight.stream(), waiting());
     }
 
     /** Returns the batches that have commands and are not in flight. */
@@ -322,10 +324,7 @@ final class PartitionQueue {
     boolean holdsBack(Batch batch, boolean isForThisNode) {
         boolean waits = deferred != null
                 && (!deferred.inFlight.isEmpty() || deferred.isGathering() || !deferred.sealed.isEmpty())
-                && (!isForThisNode
-                        || hasClientOf(
-                                batch.waitingHandlers(),
-                                Stream.concat(deferred.inFlight.stream(), deferred.waiting())));
+                && (!isForThisNode || hasClientOf(batch.waitingHandlers(), deferred.unanswered()));
         if (waits) {
             Marks.reached("reads wait for deferred reads");
             sealed.addFirst(batch);
