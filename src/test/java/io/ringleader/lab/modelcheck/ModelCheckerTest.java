@@ -1,6 +1,7 @@
 package io.ringleader.lab.modelcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,9 @@ class ModelCheckerTest {
     @ParameterizedTest
     @EnumSource(mode = Mode.MATCH_NONE, names = SMALL_WORLDS)
     void noStateOfALargerWorldBreaksAProperty(World world) {
+        assumeFalse(
+                world.name().startsWith("LARGE_") && System.getenv("LARGE_WORLDS_ARE_CHECKED") != null,
+                ".ci/run has found that this world has passed with the same sources");
         explore(world);
     }
 
