@@ -185,6 +185,7 @@ final class Machine {
     void revert(MachineSnapshot snapshot) {
         reverted.addAll(everStarted);
         soleVoterLog = snapshot.hasSoleVoter() ? snapshot.log() : 0;
+        newlySetAside(); // the snapshot may have files that the node set aside before it was taken
     }
 
     /** Ends the checks of the running replicas. From now on, {@link #rafts} also has reverted replicas. */
