@@ -3,8 +3,10 @@ package io.ringleader.node;
 import static io.ringleader.node.OneThreadCluster.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -67,13 +69,19 @@ class ClusterTransactionsTest {
 
     /** Five nodes, two of which are dead. So one partition has lost its majority, and other partitions have not. */
     private static final class HalfDead {
-        final OneThreadCluster cluster = OneThreadCluster.running(7, options -> options.nodes = 5);
+        final OneThreadCluster cluster;
         final String stuck;
         final String free;
         final int coordinator;
         final TextClient client;
 
         HalfDead() {
+            this(options -> {});
+        }
+
+        HalfDead(Consumer<ClusterOptions> change) {
+            cluster = running(7, change.andThen(options -> options.nodes = 5));
+
             int partitions = cluster.config().partitions();
             List<Integer> dead = cluster.config().ring().replicas(0).subList(1, 3);
             int other = IntStream.range(1, partitions)
@@ -130,6 +138,14 @@ class ClusterTransactionsTest {
         assertThat(half.cluster.world().monotonicNanos() - beganNanos).isLessThan(100_000_000L);
         half.cluster.runUntil(() -> answer[0] != null, 3_000, "the transaction is answered");
         assertThat(answer[0]).startsWith("SERVER_ERROR not applied: partition");
+    }
+
+    @Test
+    void aCoordinatorReleasesKeysBeforeCommandsFailEvenWithTheShortestTimeout() {
+        HalfDead half = new HalfDead(options -> options.commandTimeoutMillis = 4 * options.electionTimeoutMillis);
+        half.cluster.client(half.coordinator).send(half.transaction(), any -> {});
+        half.cluster.runMillis(half.cluster.options().commandTimeoutMillis / 2 + 5);
+        assertThat(half.client.ask(TextClient.set(half.free, 0, "newer"))).isEqualTo("STORED");
     }
 
     @Test

@@ -227,10 +227,15 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private long cutRuns;
 
     public static Coordinator of(ClusterConfig config, int self, Environment env, Router router) {
+        long timeoutMillis = config.timeouts().commandTimeoutMillis();
+        // The coordinator waits for one election of a silent participant. But it must release the other keys before
+        // plain
+        // commands for these keys fail, which they do after half of the timeout.
+        long patienceMillis = Math.min(config.timeouts().electionTimeoutMaxMillis(), timeoutMillis / 4);
         Settings settings = new Settings(
                 self,
-                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                config.timeouts().electionTimeoutMaxMillis() * Clock.NANOS_PER_MILLI,
+                timeoutMillis * Clock.NANOS_PER_MILLI,
+                patienceMillis * Clock.NANOS_PER_MILLI,
                 config.limits().batchMaxBytes(),
                 config.limits().budgets().commits());
         RandomGenerator pauses = new SplittableRandom(env.random().nextLong());
