@@ -21,10 +21,18 @@ record Rest(SimCluster cluster) {
                 .flatMap(node -> cluster.rafts(node).values().stream())
                 .mapToLong(raft -> raft.lastIndex() - raft.lastApplied())
                 .sum();
+        // After a flush of the caches, a leader may need one entry for each item, and replicas differ until the last
+        // entry.
+        long items = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .mapToLong(node -> cluster.node(node).storeHost.items())
+                .max()
+                .orElse(0);
+        long workNanos = unapplied * cluster.options().diskDelayNanos + items * cluster.options().storeDelayNanos;
         await(
                 "The replicas stay different: ",
                 new Replicas(cluster)::difference,
-                20_000 + cluster.options().slowWorkMillis() + unapplied * cluster.options().diskDelayNanos / 1_000_000);
+                20_000 + cluster.options().slowWorkMillis() + workNanos / 1_000_000);
     }
 
     /** This may take long: a transaction ends only when all participants are connected and know its outcome. */

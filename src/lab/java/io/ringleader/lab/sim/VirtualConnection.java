@@ -170,10 +170,10 @@ final class VirtualConnection implements Connection, Keeper {
      */
     private void arrive(Runnable what) {
         long now = world.monotonicNanos();
-        long arrival = now + Math.max(world.latencyNanos(), world.clogNanos(process, other.process));
+        long arrival = now + world.latencyNanos();
         lastArrivalNanos = lastArrivalNanos == 0 || arrival - lastArrivalNanos > 0 ? arrival : lastArrivalNanos;
         world.at(lastArrivalNanos - now, null, () -> {
-            if (lostPacket || !stuck.isEmpty() || world.isCut(process, other.process)) {
+            if (lostPacket || !stuck.isEmpty() || world.holdsBack(process, other.process)) {
                 stuck.add(what);
                 world.addStuck(this);
             } else {
@@ -184,7 +184,7 @@ final class VirtualConnection implements Connection, Keeper {
 
     /** Called when the link may work again. Delivers the waiting packets. Returns whether no packet waits any more. */
     boolean release() {
-        while (!lostPacket && !stuck.isEmpty() && !world.isCut(process, other.process)) {
+        while (!lostPacket && !stuck.isEmpty() && !world.holdsBack(process, other.process)) {
             stuck.poll().run();
         }
         return stuck.isEmpty();

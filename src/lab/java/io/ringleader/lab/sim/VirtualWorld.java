@@ -306,14 +306,15 @@ public final class VirtualWorld implements Clock, World {
         }
     }
 
-    /** Delays all packets from the first host to the second host for this time. */
+    /** Holds back all packets from the first host to the second host for this time. A time of 0 ends an earlier clog. */
     public void clogLink(String from, String to, long millis) {
         links.clog(from, to, elapsedNanos + millis * MILLI);
+        at(millis * MILLI, null, this::releaseStuck);
     }
 
-    /** Returns the shortest time from now until a packet can arrive; 0 or less if the link is not clogged. */
-    long clogNanos(VirtualProcess from, VirtualProcess to) {
-        return links.of(from.host(), to.host()).clogUntilNanos - elapsedNanos;
+    /** Returns whether packets must wait, because the link is cut or clogged. */
+    boolean holdsBack(VirtualProcess from, VirtualProcess to) {
+        return isCut(from, to) || links.of(from.host(), to.host()).clogUntilNanos > elapsedNanos;
     }
 
     void addStuck(VirtualConnection connection) {

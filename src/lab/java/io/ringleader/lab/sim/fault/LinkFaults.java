@@ -73,9 +73,11 @@ final class LinkFaults {
 
     /** The link accepts packets but delivers none for a while, and then delivers all of them at once. */
     private static void clog(Hit hit, int other) {
-        long millis = Math.min(hit.millis(), CLOGGED_MAX_MILLIS);
-        hit.cluster().world().clogLink(SimCluster.host(hit.node()), SimCluster.host(other), millis);
-        hit.lasts("clogged", hit.node(), other, () -> {});
+        VirtualWorld world = hit.cluster().world();
+        String from = SimCluster.host(hit.node());
+        String to = SimCluster.host(other);
+        world.clogLink(from, to, Math.min(hit.millis(), CLOGGED_MAX_MILLIS));
+        hit.lasts("clogged", hit.node(), other, () -> world.clogLink(from, to, 0));
     }
 
     /** Bytes in flight are lost, so a message may arrive only in part. */
