@@ -252,6 +252,17 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
+    /** Long unit tests run with a low priority, so the tests with real nodes may take the processors for minutes. */
+    @Test
+    void aLongUnitTestWaitsForNoProcessAndHasNoTimeout() {
+        assertThat(sources("test"))
+                .filteredOn(
+                        file -> read(file).stream().anyMatch(line -> line.trim().equals("@Tag(\"long\")")))
+                .isNotEmpty()
+                .noneMatch(file -> read(file).stream()
+                        .anyMatch(line -> line.matches(".*(@Timeout|ProcessBuilder|new Socket|Await\\.).*")));
+    }
+
     @Test
     void theLabHasItsOwnPackages() {
         assertThat(sources("lab/java")).allMatch(file -> file.startsWith("src/lab/java/io/ringleader/lab"));

@@ -20,7 +20,6 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +79,6 @@ class LauncherScriptTest {
     }
 
     /** Java refuses a heap whose initial size is larger than its maximum. */
-    @Tag("long")
     @Test
     void theSmallestHeapOfANodeFitsIntoTheLargest() throws Exception {
         for (String plenty : List.of("-Xmx256g", "-Xmx1024m -Dx=y", "-Xmx300m", "-XX:MaxRAM=1g")) {

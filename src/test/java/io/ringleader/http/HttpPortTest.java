@@ -27,7 +27,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,7 +186,6 @@ class HttpPortTest {
 
     /** The clock stands still, so no connection is closed because of its age. */
     @Test
-    @Tag("long")
     void aNewConnectionDisplacesTheOldestSilentOne() throws IOException {
         frozenNanos = SystemClock.INSTANCE.monotonicNanos();
         List<Socket> silent = new ArrayList<>();
@@ -205,7 +203,6 @@ class HttpPortTest {
     }
 
     @Test
-    @Tag("long")
     void aSilentConnectionIsClosed() throws IOException {
         try (Socket silent = begin("");
                 Socket slow = begin("GET /")) {
@@ -243,7 +240,6 @@ class HttpPortTest {
     }
 
     /** There are more clients than the port accepts at the same time, so it must notice when a client leaves. */
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {

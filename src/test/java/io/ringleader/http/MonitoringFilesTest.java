@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
@@ -69,7 +68,6 @@ class MonitoringFilesTest {
         }
     }
 
-    @Tag("long")
     @Test
     void eachAlertFiresWhenItShould() throws Exception {
         String tests = Files.readString(TESTS);
