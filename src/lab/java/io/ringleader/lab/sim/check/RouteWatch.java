@@ -18,16 +18,20 @@ import java.util.Set;
 /**
  * Observes since when the route from each node to each partition has worked. A route works if the node reaches the
  * leader, the leader reaches a quorum that is up to date, none of these nodes and links has a trouble, and no
- * transaction is stuck in the partition. A broken route works again when the node has also finished its old batches. So a fault excuses only the routes that it hits, and only until they work again.
+ * transaction is stuck in the partition. A broken route works again when the node has also finished its old batches. So
+ * a fault excuses only the routes that it hits, and only until they work again.
  */
 final class RouteWatch {
     private static final long LOOK_MILLIS = 5;
     /** A replica that lacks more entries than this is catching up. */
     private static final int LAG_MAX = 32;
 
+        private static final long NOT_YET = Long.MAX_VALUE;
+
     private record Route(int node, int partition) {}
 
-    private record Working(long term, long sinceMillis) {}
+    /** A route has been intact since one time, and has worked since a later time; {@link #NOT_YET} while old batches remain. */
+    private record Working(long term, long intactMillis, long sinceMillis) {}
 
     private final Scene scene;
     private final SimCluster cluster;
@@ -83,17 +87,25 @@ final class RouteWatch {
                         && reachesItsZone(node, partition, healthy)
                         && !lags(cluster.rafts(node).get(partition), raft)) {
                     Route route = new Route(node, partition);
-                    Working before = working.get(route);
-                    if (before != null && before.term == raft.term()) {
-                        now.put(route, before);
-                    } else if (!cluster.node(node).hasOldBatch(partition, stuckMillis)) {
-                        now.put(route, new Working(raft.term(), lookedMillis));
-                    }
+                    now.put(route, stateOfIntact(route, raft.term()));
                 }
             }
         }
         working = now;
         cluster.nodes().stream().filter(cluster::isUp).forEach(node -> processes.put(node, cluster.starts(node)));
+    }
+
+        /** A batch that was sent before the route was intact may be lost, and the router repeats it only after a timeout. */
+    private Working stateOfIntact(Route route, long term) {
+        Working before = working.get(route);
+        boolean wasIntact = before != null && before.term == term;
+        if (wasIntact && before.sinceMillis != NOT_YET) {
+            return before;
+        }
+        long intactMillis = wasIntact ? before.intactMillis : lookedMillis;
+        long oldMillis = Math.min(stuckMillis, lookedMillis - intactMillis);
+        boolean waits = cluster.node(route.node).hasOldBatch(route.partition, oldMillis);
+        return new Working(term, intactMillis, waits ? NOT_YET : lookedMillis);
     }
 
     private boolean isHealthy(int node) {
