@@ -33,6 +33,7 @@ public final class Answers {
     static final Pattern TRANSACTION = Pattern.compile("append ringleader:transaction|commit");
     private static final Pattern NEEDS_LOCKS = Pattern.compile("(?m)^(append ringleader:transaction|commit|flush_all)");
 
+    private static final Pattern HOLD = Pattern.compile("backup hold \\d+ (\\d{1,9})\r\n");
     private static final Pattern PARTITION = Pattern.compile("partition (\\d+) (\\(replicas|is behind)");
     private static final Pattern SINGLE_KEY =
             Pattern.compile("(?:set|add|delete|incr|touch|m[gsda]|gets?(?= \\S+\r\n$)) ([\\w:]+)[ \r]");
@@ -154,6 +155,10 @@ public final class Answers {
         public void sent(String text, boolean isAnswered) {
             silent += (int) SILENT.matcher(text).results().count();
             mayBeClosed |= silent > 0;
+            Matcher hold = HOLD.matcher(text);
+            if (hold.lookingAt()) {
+                excuses.onHoldAsked(Long.parseLong(hold.group(1)));
+            }
             hasBegunTransaction |= text.startsWith("begin");
             beginMillis = text.startsWith("begin") ? Math.min(beginMillis, cluster.nowMillis()) : beginMillis;
             sentMillis = waiting.isEmpty() ? cluster.nowMillis() : sentMillis;

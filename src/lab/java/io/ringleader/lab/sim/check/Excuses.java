@@ -44,6 +44,8 @@ final class Excuses {
     private final Map<Integer, Long> evictionsMillis = new HashMap<>();
     /** When a leader last refused new transactions. */
     private long heldMillis = Long.MIN_VALUE;
+    /** Until when clients have asked for holds. */
+    private long askedHoldMillis = Long.MIN_VALUE;
 
     /** These nodes must serve all partitions whatever troubles last, see {@link Progress}. */
     private Set<Integer> promised = Set.of();
@@ -107,10 +109,16 @@ final class Excuses {
         return evictionsMillis.getOrDefault(partition, Long.MIN_VALUE) >= millis;
     }
 
+    void onHoldAsked(long millis) {
+        askedHoldMillis = Math.max(askedHoldMillis, cluster.nowMillis() + millis);
+    }
+
     /** Returns whether a hold was really in force since this time, because a client has asked for it or a fault has kept it. */
     boolean wasHeldSince(long sentMillis) {
         return heldMillis >= sentMillis - LOOK_MILLIS
-                && (scene.mayBeHeld.getAsBoolean() || !troubles(sentMillis).isEmpty());
+                && (askedHoldMillis >= sentMillis
+                        || scene.mayBeHeld.getAsBoolean()
+                        || !troubles(sentMillis).isEmpty());
     }
 
     /** Returns whether a budget of the node has been short since the last call. */

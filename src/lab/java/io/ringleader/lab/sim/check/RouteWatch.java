@@ -26,7 +26,7 @@ final class RouteWatch {
     /** A replica that lacks more entries than this is catching up. */
     private static final int LAG_MAX = 32;
 
-        private static final long NOT_YET = Long.MAX_VALUE;
+    private static final long NOT_YET = Long.MAX_VALUE;
 
     private record Route(int node, int partition) {}
 
@@ -95,7 +95,7 @@ final class RouteWatch {
         cluster.nodes().stream().filter(cluster::isUp).forEach(node -> processes.put(node, cluster.starts(node)));
     }
 
-        /** A batch that was sent before the route was intact may be lost, and the router repeats it only after a timeout. */
+    /** A batch that was sent before the route was intact may be lost, and the router repeats it only after a timeout. */
     private Working stateOfIntact(Route route, long term) {
         Working before = working.get(route);
         boolean wasIntact = before != null && before.term == term;
