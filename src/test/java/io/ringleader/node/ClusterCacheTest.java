@@ -13,6 +13,7 @@ import io.ringleader.ring.Ring;
 import io.ringleader.storage.ClusterFile;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -189,6 +190,28 @@ class ClusterCacheTest {
         cluster.heal();
         cluster.runMillis(3_000);
         assertThat(cluster.client(1).ask(set)).isEqualTo("STORED");
+    }
+
+    /** Node 2 replaces node 1, and has an empty replica of the partition with all pages until this partition moves. */
+    @Test
+    void aWriteGetsRoomFromAPartitionThatWaitsForItsMove() {
+        cluster = running(options -> {
+            options.nodes = 2;
+            options.replicas = 1;
+            options.partitions = 32;
+            options.memoryBytes = MEMORY_BYTES;
+            options.cachePrefixes = List.of("");
+        });
+        cluster.runMillis(2_000);
+        int withPages = Collections.max(cluster.ledBy(1));
+        String set = TextClient.set(cluster.keyOf(cluster.ledBy(2).get(0), 1), 0, "x".repeat(16_000));
+        store(1, 150, i -> cluster.keyOf(withPages, i));
+        cluster.syncDelay(2, 200);
+        cluster.apply(1, 2);
+        cluster.runMillis(6_000);
+        assertThat(cluster.rafts(2).get(withPages).lastIndex()).isZero();
+
+        assertThat(cluster.client(2).ask(set)).isEqualTo("STORED");
     }
 
     /** Fills a partition that shares only one of five nodes with partition 0. Returns its other two nodes. */
