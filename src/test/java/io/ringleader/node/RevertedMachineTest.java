@@ -235,6 +235,37 @@ class RevertedMachineTest {
         assertThat(cluster.askRaw(1, "lru_crawler metadump all\r\n", "END\r\n")).doesNotContain("key=");
     }
 
+    /** Node 3 is new, so it has no mark for its handshake with node 1. It gets the mark later from node 2. */
+    @Test
+    void aNewNodePassesOnTheMarkThatRevealsAFormerSingleNode() {
+        cluster = OneThreadCluster.running(13, options -> {
+            options.nodes = 1;
+            options.replicas = 1;
+            options.spares = 2;
+        });
+        snapshot = cluster.disk(1).copy(1);
+        cluster.apply(2, 1, 2);
+        cluster.awaitPlacement();
+        cluster.runMillis(2_000);
+        cluster.kill(1);
+        cluster.replaceDisk(1, snapshot);
+        cluster.isolate(2);
+        cluster.start(1);
+        RingRecord three = cluster.ring()
+                .withVersion(3)
+                .withNodes(3, List.of(cluster.member(1), cluster.member(2), cluster.member(3)));
+        cluster.use(3, cluster.file(three));
+        cluster.world().cutBetween("node2", "node3");
+        cluster.start(3);
+        cluster.runUntil(() -> cluster.node(3).reaches(1), 3_000, "node 3 has met node 1");
+
+        cluster.world().mendLink("node2", "node3");
+        cluster.world().mendLink("node3", "node2");
+        cluster.runMillis(3_000);
+
+        assertThat(isReverted(1)).isTrue();
+    }
+
     @Test
     void aFormerSingleNodeThatIsCutOffWaitsEvenIfTheRingHasOneReplicaAgain() {
         cluster = OneThreadCluster.running(12, options -> {

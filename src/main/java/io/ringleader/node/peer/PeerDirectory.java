@@ -426,10 +426,18 @@ public final class PeerDirectory {
         });
     }
 
-    /** A mark from a third node may be old, so it counts only if this node has none, for example with a new disk. */
+    /**
+     * Remembers a mark of another node's log. A mark from a third node may be old, so this node keeps it only if it has
+     * none, for example with a new disk. But it passes the mark on to the owner of the log. Suppose this node is new, and
+     * the owner was put back to a snapshot and reaches no other node: otherwise this node would use its old data.
+     */
     void onLogMark(int from, LogMark mark) {
-        if (mark.node() != self) {
-            isNews |= book.remember(mark, mark.node() == from);
+        if (mark.node() == self) {
+            return;
+        }
+        isNews |= book.remember(mark, mark.node() == from);
+        if (mark.node() != from) {
+            outbox.send(mark.node(), mark);
         }
     }
 
@@ -470,7 +478,7 @@ public final class PeerDirectory {
         outbox.sendMark(node);
         lookAtVersions();
         book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
-        book.marks().stream().filter(mark -> mark.node() != node).forEach(mark -> outbox.send(node, mark));
+        book.marks().forEach(mark -> outbox.send(node, mark));
         outbox.sendSmall(node, this::describeMachine);
         replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * that a server never forgets its votes and entries (Figure 2). Suppose nodes 1 and 3 have stored a write, and node 3
  * is then put back to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
  *
- * <p>So this node sends a {@link LogMark} to the other nodes, which return it in each handshake. If the log lacks the
+ * <p>So this node sends a {@link LogMark} to the other nodes, which return it on each new connection. If the log lacks the
  * mark, the node believes nothing in its directory. It takes the ring of another node, and all its replicas are
  * <em>reverted</em>: they neither vote nor answer clients. A reverted replica may still be the best copy that is left,
  * so it stays until one of these things happens:
