@@ -48,8 +48,7 @@ final class Delays {
     /** Returns a command that runs this command as the same process, but with delayed syncs. */
     List<String> withSlowSyncs(List<String> command) {
         // strace stops a thread at every system call until the thread makes a traced call. So two calls are traced that
-        // the
-        // threads of C, Java and Go make at their start.
+        // the threads of C, Java and Go make at their start.
         String strace =
                 "strace -D -f --seccomp-bpf -qq -o /dev/null -e trace=fsync,fdatasync,set_robust_list,sigaltstack"
                         + " -e inject=fsync,fdatasync:delay_exit=" + syncNanos / 1_000;

@@ -156,8 +156,8 @@ public final class Evictions implements StoreCache.Listener {
     public void onUsage(Usage usage) {
         ofLeaders.put(usage.partition(), usage);
         // The report counts only if the evictions would make room on this node, too. Suppose the report has come
-        // through
-        // another node: then they do not reach the replica here. That does no harm if the replica is still empty.
+        // through another node: then the evictions do not reach the replica here. That does no harm if the replica is
+        // still empty.
         PartitionGroup group = groups.get(usage.partition());
         if (group == null || group.leader() != Servers.NO_NODE || group.raft.lastIndex() == 0) {
             reportedSecond.put(usage.partition(), seconds);

@@ -229,8 +229,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     public static Coordinator of(ClusterConfig config, int self, Environment env, Router router) {
         long timeoutMillis = config.timeouts().commandTimeoutMillis();
         // The coordinator waits for one election of a silent participant. But it must release the other keys before
-        // plain
-        // commands for these keys fail, which they do after half of the timeout.
+        // plain commands for these keys fail, which they do after half of the timeout.
         long patienceMillis = Math.min(config.timeouts().electionTimeoutMaxMillis(), timeoutMillis / 4);
         Settings settings = new Settings(
                 self,
