@@ -190,14 +190,18 @@ class RevertedMachineTest {
         cluster.set(1, key, "new");
     }
 
-    /** Node 1 is put back to the time when it was the only node, and elects itself before the other nodes start. */
-    private void revertToSingleNode(long seed) {
+    private void startSingleNode(long seed, int partitions) {
         cluster = OneThreadCluster.running(seed, options -> {
             options.nodes = 1;
             options.replicas = 1;
             options.spares = 2;
-            options.partitions = 2;
+            options.partitions = partitions;
         });
+    }
+
+    /** Node 1 is put back to the time when it was the only node, and elects itself before the other nodes start. */
+    private void revertToSingleNode(long seed) {
+        startSingleNode(seed, 2);
         cluster.set(1, "old", "old");
         snapshot = cluster.disk(1).copy(1);
         cluster.apply(3, 1, 2, 3);
@@ -238,11 +242,7 @@ class RevertedMachineTest {
     /** Node 3 is new, so it has no mark for its handshake with node 1. It gets the mark later from node 2. */
     @Test
     void aNewNodePassesOnTheMarkThatRevealsAFormerSingleNode() {
-        cluster = OneThreadCluster.running(13, options -> {
-            options.nodes = 1;
-            options.replicas = 1;
-            options.spares = 2;
-        });
+        startSingleNode(13, 4);
         snapshot = cluster.disk(1).copy(1);
         cluster.apply(2, 1, 2);
         cluster.awaitPlacement();
@@ -258,6 +258,7 @@ class RevertedMachineTest {
         cluster.world().cutBetween("node2", "node3");
         cluster.start(3);
         cluster.runUntil(() -> cluster.node(3).reaches(1), 3_000, "node 3 has met node 1");
+        assertThat(isReverted(1)).isFalse();
 
         cluster.world().mendLink("node2", "node3");
         cluster.world().mendLink("node3", "node2");
@@ -268,12 +269,7 @@ class RevertedMachineTest {
 
     @Test
     void aFormerSingleNodeThatIsCutOffWaitsEvenIfTheRingHasOneReplicaAgain() {
-        cluster = OneThreadCluster.running(12, options -> {
-            options.nodes = 1;
-            options.replicas = 1;
-            options.spares = 2;
-            options.partitions = 8;
-        });
+        startSingleNode(12, 8);
         snapshot = cluster.disk(1).copy(1);
         cluster.apply(3, 1, 2, 3);
         cluster.awaitPlacement();

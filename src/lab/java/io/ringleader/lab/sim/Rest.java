@@ -21,8 +21,7 @@ record Rest(SimCluster cluster) {
                 .flatMap(node -> cluster.rafts(node).values().stream())
                 .mapToLong(raft -> raft.lastIndex() - raft.lastApplied())
                 .sum();
-        // After a flush of the caches, a leader may need one entry for each item, and replicas differ until the last
-        // entry.
+        // The sweep of a flushed cache may take one entry for each item. Replicas differ until the sweep ends.
         long items = cluster.nodes().stream()
                 .filter(cluster::isUp)
                 .mapToLong(node -> cluster.node(node).storeHost.items())

@@ -30,7 +30,10 @@ final class RouteWatch {
 
     private record Route(int node, int partition) {}
 
-    /** A route has been intact since one time, and has worked since a later time; {@link #NOT_YET} while old batches remain. */
+    /**
+     * @param intactMillis since when the nodes and links of the route have had no trouble
+     * @param sinceMillis since when the route has also had no older batch in flight; {@link #NOT_YET} until then
+     */
     private record Working(long term, long intactMillis, long sinceMillis) {}
 
     private final Scene scene;
