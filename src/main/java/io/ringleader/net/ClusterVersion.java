@@ -11,7 +11,7 @@ public final class ClusterVersion {
     /** The oldest version that this release speaks. */
     public static final int OLDEST = 7;
     /** The version of this release. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     /** From this version on, nodes replicate the settings of the cluster. */
     public static final int SETTINGS_SINCE = 10;
@@ -44,6 +44,7 @@ public final class ClusterVersion {
             case 8 -> "release 0.3.0";
             case 9 -> "release 0.4.0";
             case 10 -> "release 0.5.0";
+            case 11 -> "release 0.6.0";
             default -> "a release with version " + version + " of the peer protocol";
         };
     }

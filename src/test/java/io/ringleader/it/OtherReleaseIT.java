@@ -59,7 +59,7 @@ class OtherReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2", "52385c93"})
+    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2", "52385c93", "f324e32c"})
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
         ProcessCluster cluster =

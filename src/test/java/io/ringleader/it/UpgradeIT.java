@@ -18,8 +18,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "52385c93";
-    private static final String RELEASE_BEFORE_LAST = "6a22e7f2";
+    private static final String LAST_RELEASE = "f324e32c";
+    private static final String RELEASE_0_4 = "52385c93";
+    private static final String RELEASE_0_3 = "6a22e7f2";
     /** The oldest release that can be upgraded node by node. */
     private static final String OLDEST_RELEASE = "fabe4457";
 
@@ -119,8 +120,8 @@ class UpgradeIT {
     @Timeout(600)
     void locksHoldWhenLeadersOfSeveralReleasesTakeTurns() throws Exception {
         Path before = EarlierRelease.jar(OLDEST_RELEASE);
-        Path beforeLast = EarlierRelease.jar(RELEASE_BEFORE_LAST);
-        Path last = EarlierRelease.jar(LAST_RELEASE);
+        Path release03 = EarlierRelease.jar(RELEASE_0_3);
+        Path release04 = EarlierRelease.jar(RELEASE_0_4);
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
@@ -139,8 +140,8 @@ class UpgradeIT {
         requireLocked("new", "old");
 
         startLoads(load("mixed", 4));
-        install(cluster.node(2), beforeLast);
-        install(cluster.node(3), last);
+        install(cluster.node(2), release03);
+        install(cluster.node(3), release04);
         upgrade(cluster.node(2));
         cluster.node(2).awaitLog("All nodes run release 0.4.0 or later");
         upgrade(cluster.node(3));
@@ -152,14 +153,14 @@ class UpgradeIT {
     /** The old release must refuse the data of node 3. With an empty directory, the other nodes must refuse it. */
     private void requireNoWayBack(Path oldJar) throws IOException {
         ProcessNode node = cluster.node(3);
-        node.awaitLog("All nodes run release 0.5.0 or later");
+        node.awaitLog("All nodes run release 0.6.0 or later");
         node.stop();
         node.withJar(oldJar).start();
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.log()).contains("was written by another release of Ringleader");
         Files.move(node.data, node.data.resolveSibling("upgraded"));
         node.start();
-        node.awaitLog("Install release 0.5.0 on that node");
+        node.awaitLog("Install release 0.6.0 on that node");
     }
 
     /** Stores more cached items than the memory holds. */
