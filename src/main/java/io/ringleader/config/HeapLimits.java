@@ -21,7 +21,7 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     private static final int OWN_SHARE = 5;
 
     private static final long LOG_MIN_BYTES = 64 << 10;
-    private static final long WAL_USUAL_BYTES = 1_024 * MIB;
+    private static final long WAL_MIN_BYTES = 64 * MIB;
 
     /** Percentage of the heap that stays free for the garbage collector and its young generation. */
     private static final int COLLECTOR_PERCENT = 8;
@@ -174,10 +174,12 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     /**
      * Returns the default size of the log on disk. There is room for the entries since the last snapshot of each
      * partition. In addition, there are {@code memoryBytes} for older entries. So if a node was down for a while, it
-     * can get the entries that it has missed, and needs no snapshots.
+     * can get the entries that it has missed, and needs no snapshots. But a small node may have a small disk, so the log
+     * gets at most one and a half times {@code memoryBytes}.
      */
     private static long walMaxBytes(Limits written, long partitions, long memoryBytes) {
-        return Math.max(WAL_USUAL_BYTES, walLeastBytes(written, partitions) + memoryBytes);
+        long bytes = memoryBytes + Math.min(walLeastBytes(written, partitions), memoryBytes / 2);
+        return Math.max(bytes, Math.max(WAL_MIN_BYTES, 4 * written.frameMaxBytes()));
     }
 
     /**

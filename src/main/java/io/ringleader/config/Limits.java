@@ -20,6 +20,7 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         INFLIGHT_MESSAGES,
         LOG_MEMORY,
         SNAPSHOT_CHUNK,
+        WAL_SEGMENT,
         FRAME,
         PEER_BACKLOG,
         ITEM_HEAP,
@@ -213,9 +214,17 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         return settings.get(Schema.WAL_MAX);
     }
 
-    /** One file of the write-ahead log. Every message fits into one file. */
+    /** One file of the write-ahead log. Every entry fits into one file. */
     public long walSegmentBytes() {
-        return Math.max(Math.min(64 * MIB, walMaxBytes() / 16), 2 * frameMaxBytes());
+        return size(Size.WAL_SEGMENT, Math.max(Math.min(64 * MIB, walMaxBytes() / 16), 2 * batchMaxBytes()));
+    }
+
+    /**
+     * The room on disk that a full node needs: for its snapshots, for a new snapshot even if one partition has all items,
+     * for the log, and for the log's next files.
+     */
+    public long diskBytes() {
+        return 2 * memoryBytes() + walMaxBytes() + 2 * walSegmentBytes();
     }
 
     public Budgets budgets() {

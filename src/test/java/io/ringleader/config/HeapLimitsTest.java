@@ -118,6 +118,17 @@ class HeapLimitsTest {
     }
 
     @Test
+    void aDiskOfFourTimesTheMemoryIsEnoughFrom64MebibytesOn() throws ConfigException {
+        for (long memoryBytes = 64 * MIB; memoryBytes < 100_000 * MIB; memoryBytes += memoryBytes / 4) {
+            for (int partitions : new int[] {1, PARTITIONS, 1_024}) {
+                Limits inForce =
+                        fit(written("memory_bytes = " + memoryBytes + "\n"), partitions, PEERS, 16 * memoryBytes);
+                assertThat(inForce.diskBytes()).isBetween(3 * memoryBytes, 4 * memoryBytes);
+            }
+        }
+    }
+
+    @Test
     void settingsInTheFileAreUpperBounds() throws ConfigException {
         Limits little =
                 written("memory_bytes = 50_000_000\nsnapshot_log_bytes = 1_000_000\nwal_max_bytes = 300_000_000\n");

@@ -52,7 +52,7 @@ class LimitsTest {
         long carried = Math.max(limits.maxAppendBytes(), limits.snapshotChunkBytes());
         assertThat(limits.frameMaxBytes()).isBetween(carried + Limits.FRAME_OVERHEAD_BYTES, 1L << 29);
         assertThat(limits.peerBacklogMaxBytes()).isGreaterThan(limits.frameMaxBytes());
-        assertThat(limits.walSegmentBytes()).isBetween(2 * limits.frameMaxBytes(), 1L << 30);
+        assertThat(limits.walSegmentBytes()).isBetween(2 * limits.batchMaxBytes(), 1L << 30);
     }
 
     @Property

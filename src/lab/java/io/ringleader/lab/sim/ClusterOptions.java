@@ -270,11 +270,13 @@ public final class ClusterOptions implements Cloneable {
             return cachePrefixes.isEmpty() ? realLimits : realLimitsOfCache;
         }
         long entriesMaxBytes = Math.max(entriesMinBytes, batchMaxBytes);
+        long walMaxBytes = partitions * (snapshotLogBytes + logMemoryBytes) + 4 * frameMaxBytes;
         return Limits.usual(memoryBytes, itemMaxBytes, maxConnections)
                 .with(Schema.CLIENT_BUFFERS, 32 * batchMaxBytes)
                 .with(Schema.UNCOMMITTED, 16 * entriesMaxBytes)
                 .with(Schema.SNAPSHOT_LOG, snapshotLogBytes)
-                .with(Schema.WAL_MAX, partitions * (snapshotLogBytes + logMemoryBytes) + 4 * frameMaxBytes)
+                .with(Schema.WAL_MAX, walMaxBytes)
+                .with(Size.WAL_SEGMENT, Math.max(walMaxBytes / 16, 2 * frameMaxBytes))
                 .with(Size.CONNECTION_OUTPUT, connectionOutputMaxBytes)
                 .with(Size.BATCH, batchMaxBytes)
                 .with(Size.APPEND, maxAppendBytes)
