@@ -26,7 +26,8 @@ public final class Reason {
 
     private static String missing(FileSystemException failure) {
         if (failure instanceof AccessDeniedException) {
-            return "permission denied to user " + System.getProperty("user.name");
+            String user = System.getProperty("user.name"); // "?" for an id without a name, as in many containers
+            return user.equals("?") ? "permission denied" : "permission denied to user " + user;
         }
         if (failure instanceof NoSuchFileException) {
             return "there is no such file or directory";

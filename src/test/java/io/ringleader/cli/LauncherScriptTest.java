@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs {@code bin/ringleader} with a fake Java, which prints its arguments. Only questions about the heap go to the
@@ -151,6 +153,24 @@ class LauncherScriptTest {
         Result result = run(script, Map.of("JAVA_HOME", "/nonexistent"));
         assertThat(result.code).isEqualTo(1);
         assertThat(result.output).contains("JAVA_HOME is /nonexistent, but there is no /nonexistent/bin/java.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.8.0_452, true", "11.0.27, true", "16, true", ", true", "17.0.15, false", "25, false"})
+    void aPackageUsesItsOwnJavaUnlessJavaHomeIsNewEnough(String version, boolean usesOwn) throws Exception {
+        Path own = Files.createDirectories(directory.resolve("runtime/bin")).resolve("java");
+        assertThat(Files.writeString(own, "#!/bin/sh\nexit 43\n").toFile().setExecutable(true))
+                .isTrue();
+        if (version != null) { // some builds of Java 8 lack the file
+            Files.writeString(Path.of(home, "release"), "JAVA_VERSION=\"" + version + "\"\n");
+        }
+        assertThat(run(script, Map.of("JAVA_HOME", home), "version").code).isEqualTo(usesOwn ? 43 : 42);
+    }
+
+    @Test
+    void aLinkCalledMemcachedStartsANodeEvenWithoutFlags() throws Exception {
+        Path link = Files.createSymbolicLink(directory.resolve("memcached"), script);
+        assertThat(run(link, Map.of("JAVA_HOME", home)).output).endsWith("ringleader.jar><memcached>\n");
     }
 
     private Path fakeJavaHome() throws IOException {

@@ -92,6 +92,19 @@ class SingleNodeIT {
     }
 
     @Test
+    void itDoesNotServeWithoutALoginIfAVariableAsksForAPassword() throws IOException {
+        List<String> command = withoutAFile(Ports.free());
+        command.addAll(0, List.of("env", "MEMCACHED_PASSWORD=apple"));
+        assertThat(processes.run(command).with(2)).contains("MEMCACHED_PASSWORD", "-Y FILE");
+    }
+
+    @Test
+    void ifItsDirectoryIsUnusableItNamesTheOption() throws IOException {
+        Files.createFile(directory.resolve("data1"));
+        assertThat(processes.run(withoutAFile(Ports.free())).with(1)).contains("cannot be created", "--data DIR");
+    }
+
+    @Test
     void itGrowsIntoAClusterWithItsData() throws IOException {
         for (int id = 1; id <= 3; id++) {
             nodes.add(new ProcessNode(id, directory, file, processes));

@@ -15,9 +15,11 @@ import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.storage.ClusterFile;
+import io.ringleader.storage.DataDirectoryException;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.FirstFormats;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,10 +96,18 @@ public final class ServeCommand extends Subcommand {
                 .orElseThrow(() -> new CommandFailedException(file + " has no node " + id + "; its nodes are "
                         + config.nodes().stream().map(NodeConfig::id).toList() + ". If node " + id
                         + " is leaving the cluster, start it with its old file until it may be stopped."));
-        return serve(
-                config,
-                self,
+        List<String> warnings = new ArrayList<>(
                 config.warnings().stream().map(ConfigProblem::toString).toList());
+        if (!hasUsers(config)) { // no refusal, because the file decides about logins for the whole cluster
+            for (String name : MemcachedVariables.askingForLogin(System.getenv())) {
+                warnings.add(name + " is set, but clients need no password, because " + file + " has no auth_file.");
+            }
+        }
+        return serve(config, self, warnings);
+    }
+
+    private static boolean hasUsers(ClusterConfig config) {
+        return config.settings().find(Schema.AUTH_FILE).isPresent();
     }
 
     private int serveAlone() throws InterruptedException {
@@ -108,6 +118,7 @@ public final class ServeCommand extends Subcommand {
             config = single.config();
             if (!single.printsConfig) {
                 single.daemon.checkUser().ifPresent(warnings::add);
+                warnings.addAll(MemcachedVariables.check(System.getenv(), hasUsers(config)));
             }
         } catch (IllegalArgumentException e) {
             return refuse(e.getMessage());
@@ -160,7 +171,7 @@ public final class ServeCommand extends Subcommand {
             single.daemon.onServing();
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
-            throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e));
+            throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e) + advice(e));
         }
         if (exitWithParent) {
             Thread watcher = new Thread(ServeCommand::exitAtEndOfInput, "parent-watch");
@@ -169,6 +180,13 @@ public final class ServeCommand extends Subcommand {
         }
         new CountDownLatch(1).await();
         return ExitCode.OK;
+    }
+
+    /** memcached has no data directory, so a user who comes from memcached does not know {@code --data}. */
+    private String advice(IOException failure) {
+        return file == null && (failure instanceof DataDirectoryException || failure instanceof FileSystemException)
+                ? "\nEach node needs its own directory, in which its user may write. --data DIR chooses the directory."
+                : "";
     }
 
     /** Keeps the {@link HeapNote} of the directory up to date. */

@@ -98,6 +98,21 @@ public final class StoreCache {
         stores.values().forEach(this::begin);
     }
 
+    CachePrefixes prefixes() {
+        return prefixes;
+    }
+
+    /** Returns the present size of the items that may be evicted, or {@link CachedItems#UNKNOWN}. */
+    long countedBytes() {
+        return isOn()
+                        && stores.values().stream()
+                                .allMatch(store -> store.cached().isCounted())
+                ? stores.values().stream()
+                        .mapToLong(store -> store.cached().bytes())
+                        .sum()
+                : CachedItems.UNKNOWN;
+    }
+
     boolean isOn() {
         return !prefixes.isEmpty();
     }

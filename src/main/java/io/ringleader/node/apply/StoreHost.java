@@ -425,7 +425,7 @@ public final class StoreHost {
             slot.store.counters().forgetEntries();
         } else if (slot.store.counters().get(Counter.OUT_OF_MEMORY) > refusalsBefore) {
             long maxBytes = CommandBatch.partitionMaxBytes(entry.bytes(), entry.offset());
-            full.refused(partition, slot.store.usedBytes(), maxBytes, byteSum, clock.monotonicNanos());
+            full.refused(partition, slot.store.usedBytes(), maxBytes, byteSum, cache, clock.monotonicNanos());
         }
         slot.appliedTerm = entry.term();
         cache.onApplied(entry);

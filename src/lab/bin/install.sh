@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
+#   src/lab/bin/install.sh memcached chromium
+set -euo pipefail
+(($#)) || set -- memcached promtool chromium ip pymemcache php lintian
+
+has() { command -v "$@" >/dev/null; }
+packages=()
+for name; do
+    case $name in
+        memcached) [[ -n ${MEMCACHED:-} ]] || has memcached || packages+=(memcached) ;;
+        promtool) has promtool || packages+=(prometheus) ;;
+        chromium) [[ -n ${CHROMIUM:-} ]] || has chromium chromium-browser google-chrome || packages+=(chromium fonts-dejavu-core) ;;
+        ip) has ip || packages+=(iproute2) ;;
+        pymemcache) /usr/bin/python3 -c 'import pymemcache' 2>/dev/null || packages+=(python3-pymemcache) ;;
+        php) php --ri memcached &>/dev/null || packages+=(php-cli php-memcached) ;;
+        etcd) has etcd || packages+=(etcd-server) ;;
+        *) has "$name" || packages+=("$name") ;;
+    esac
+done
+((${#packages[@]})) || exit 0
+if ((EUID != 0)) || ! has apt-get; then
+    echo "Some programs are missing. On Debian, run as root: apt-get install ${packages[*]}" >&2
+    exit 1
+fi
+
+# Without this file, the packages would start their servers.
+policy=/usr/sbin/policy-rc.d
+if [[ ! -e $policy ]]; then
+    trap 'rm -f $policy' EXIT
+    printf '#!/bin/sh\nexit 101\n' >$policy
+    chmod +x $policy
+fi
+apt-get update -qq || true # a broken source of other packages does not matter
+DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
