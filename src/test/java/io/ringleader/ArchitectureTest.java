@@ -71,7 +71,7 @@ class ArchitectureTest {
         arrows.put("raft", List.of());
         arrows.put("driver", List.of("raft"));
         arrows.put("mark", List.of());
-        arrows.put("store", List.of("mark", "ring"));
+        arrows.put("store", List.of("mark", "budget", "ring"));
         arrows.put("memcached", List.of("store"));
         arrows.put("storage", List.of("mark", "loop", "raft"));
         arrows.put("net", List.of("loop", "budget"));

@@ -87,6 +87,12 @@ public final class ByteWriter {
         length += count;
     }
 
+    void putBytes(LargeValue value) {
+        reserve(value.length());
+        value.copyTo(array, length);
+        length += value.length();
+    }
+
     /**
      * Returns the array itself, not a copy. Only its first {@link #length()} bytes are valid, and only until the next
      * write.

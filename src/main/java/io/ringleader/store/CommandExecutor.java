@@ -131,16 +131,7 @@ final class CommandExecutor {
     }
 
     static void write(Item item, ByteWriter results) {
-        ResultWriter.value(
-                results,
-                item.data(),
-                item.keyOffset(),
-                item.keyLength(),
-                item.clientFlags(),
-                item.cas(),
-                item.data(),
-                item.valueOffset(),
-                item.valueLength());
+        ResultWriter.value(results, item);
     }
 
     private byte touch(CommandReader c) {
@@ -159,7 +150,7 @@ final class CommandExecutor {
      * {@link Result} that says why not.
      */
     byte compute(CommandReader c, Item old) {
-        if (!numeric.parse(old.data(), old.valueOffset(), old.valueLength())) {
+        if (!numeric.parse(old)) {
             return Result.NON_NUMERIC;
         }
         boolean subtract = c.has(Options.SUBTRACT);

@@ -202,7 +202,7 @@ final class ExpiryIndex {
     }
 
     private Item item(long address) {
-        return new Item(pages.pageOf(address), address);
+        return pages.itemAt(address);
     }
 
     /** Joins block {@code b} and the next block, if both exist and together fill at most half a block. */

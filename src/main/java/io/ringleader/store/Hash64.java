@@ -37,6 +37,45 @@ final class Hash64 {
         return mix(mix(state ^ tail, FINAL), MULTIPLIER);
     }
 
+    /** Returns the same hash as for one array in which the large value follows the bytes. */
+    static long hash(long seed, byte[] bytes, int offset, int length, LargeValue large) {
+        Stream stream = new Stream();
+        stream.state = seed ^ ((length + large.length()) * MULTIPLIER);
+        stream.add(bytes, offset, length);
+        large.readWith(stream::add);
+        return mix(mix(stream.state ^ stream.tail, FINAL), MULTIPLIER);
+    }
+
+    /** Combines every eight bytes with the state, even if they are in two arrays. */
+    private static final class Stream {
+        long state;
+        long tail;
+        int tailBytes;
+
+        void add(byte[] bytes, int offset, int length) {
+            int at = offset;
+            int end = offset + length;
+            while (tailBytes > 0 && at < end) {
+                add(bytes[at++]);
+            }
+            for (; at <= end - Long.BYTES; at += Long.BYTES) {
+                state = mix(state ^ ByteWriter.getLong(bytes, at), MULTIPLIER);
+            }
+            while (at < end) {
+                add(bytes[at++]);
+            }
+        }
+
+        private void add(byte next) {
+            tail = (tail << 8) | (next & 0xff);
+            if (++tailBytes == Long.BYTES) {
+                state = mix(state ^ tail, MULTIPLIER);
+                tail = 0;
+                tailBytes = 0;
+            }
+        }
+    }
+
     private static long mix(long a, long b) {
         return (a * b) ^ Math.multiplyHigh(a, b);
     }

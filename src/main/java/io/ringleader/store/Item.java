@@ -14,6 +14,8 @@ import java.util.Arrays;
  * i64 expiresAtMillis (0 = never)        key        value
  * </pre>
  *
+ * <p>If the value is a {@link LargeValue}, the cell ends after the key.
+ *
  * <p>The two fields about accesses are {@link AccessHints}. The lower two bits of {@code access} count the accesses up
  * to 3, and the upper six bits are the fraction of a second of the last access. The hints are not replicated: each node
  * notes the accesses that it serves itself, and those to {@link CachedItems} that other replicas report.
@@ -73,7 +75,11 @@ public final class Item {
     private final int at;
     private final long address;
 
-    Item(byte[] page, long address) {
+    /** Null if the value is in the cell. */
+    private final LargeValue large;
+
+    Item(byte[] page, long address, LargeValue large) {
+        this.large = large;
         this.page = page;
         this.at = ItemPages.offsetOf(address);
         this.address = address;
@@ -104,6 +110,7 @@ public final class Item {
         return sum;
     }
 
+    /** Returns the length of a cell that contains its value. */
     static int cellBytes(byte[] page, int at) {
         return ItemPages.cellBytes(HEADER_BYTES + (page[at] & 0xff) + ByteWriter.getInt(page, at + VALUE_LENGTH_AT));
     }
@@ -222,8 +229,8 @@ public final class Item {
     }
 
     /**
-     * The array that contains the key at {@link #keyOffset} and the value at {@link #valueOffset}. It also contains
-     * other items. The caller must not change it.
+     * The array that contains the key at {@link #keyOffset}, and the value at {@link #valueOffset} unless the value is
+     * {@link #large}. It also contains other items. The caller must not change it.
      */
     public byte[] data() {
         return page;
@@ -243,6 +250,28 @@ public final class Item {
 
     public int valueLength() {
         return ByteWriter.getInt(page, at + VALUE_LENGTH_AT);
+    }
+
+    /** Returns null if the value is in the cell. */
+    LargeValue large() {
+        return large;
+    }
+
+    void writeValueTo(ByteWriter out) {
+        if (large == null) {
+            out.putBytes(page, valueOffset(), valueLength());
+        } else {
+            out.putBytes(large);
+        }
+    }
+
+    boolean hasValue(byte[] bytes, int offset, int length) {
+        if (length != valueLength()) {
+            return false;
+        }
+        return large == null
+                ? Arrays.equals(page, valueOffset(), valueOffset() + length, bytes, offset, offset + length)
+                : large.isAt(bytes, offset);
     }
 
     public int clientFlags() {

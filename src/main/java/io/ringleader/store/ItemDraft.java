@@ -22,29 +22,47 @@ final class ItemDraft {
     private byte[] key;
     private int keyOffset;
     /** The first part of the value. */
-    private final Piece first = new Piece();
+    private final Source first = new Source();
     /** The second part of the value; usually empty. */
-    private final Piece second = new Piece();
+    private final Source second = new Source();
     /** How many spaces follow the two parts of the value. */
     private int spaces;
     /** Whether the value is longer than the old value, because a command has added bytes to the old value. */
     private boolean isExtended;
 
-    private static final class Piece {
+    /** Bytes of an array, or the first bytes of a large value. */
+    private static final class Source {
         private byte[] bytes;
         private int offset;
         private int length;
+        private LargeValue large;
 
         void set(byte[] newBytes, int newOffset, int newLength) {
             bytes = newBytes;
             offset = newOffset;
             length = newLength;
+            large = null;
+        }
+
+        void setToValueOf(Item item) {
+            set(item.data(), item.valueOffset(), item.valueLength());
+            large = item.large();
+        }
+
+        void copyTo(byte[] page, int at) {
+            if (large != null) {
+                large.copyTo(page, at);
+            } else if (length > 0 && (bytes != page || offset != at)) {
+                System.arraycopy(bytes, offset, page, at, length);
+            }
         }
 
         /** Does nothing if the bytes are already there, for example if a touch keeps a value of 1 MiB. */
-        void copyTo(byte[] page, int at) {
-            if (length > 0 && (bytes != page || offset != at)) {
-                System.arraycopy(bytes, offset, page, at, length);
+        void copyTo(LargeValue target, int at) {
+            if (large == null) {
+                target.write(at, bytes, offset, length);
+            } else if (large != target || at != 0) {
+                large.copyTo(target, at, length);
             }
         }
     }
@@ -130,7 +148,9 @@ final class ItemDraft {
 
     /** Copies the value of the item that this draft replaces. */
     ItemDraft valueOf(Item old) {
-        return value(old.data(), old.valueOffset(), old.valueLength());
+        value(null, 0, 0);
+        first.setToValueOf(old);
+        return this;
     }
 
     /**
@@ -140,7 +160,7 @@ final class ItemDraft {
      */
     ItemDraft joined(Item old, CommandReader c, boolean append) {
         value(null, 0, 0);
-        (append ? first : second).set(old.data(), old.valueOffset(), old.valueLength());
+        (append ? first : second).setToValueOf(old);
         (append ? second : first).set(c.buffer(), c.valueOffset(), c.valueLength());
         isExtended = true;
         return this;
@@ -197,14 +217,23 @@ final class ItemDraft {
         return isExtended;
     }
 
-    /** Writes the item into a cell. This may be the cell of the replaced item, whose value this draft may contain. */
-    void writeTo(byte[] page, int at) {
+    /**
+     * Writes the item into a cell. This may be the cell of the replaced item, whose value this draft may contain.
+     *
+     * @param large receives the value; null if the cell receives it
+     */
+    void writeTo(byte[] page, int at, LargeValue large) {
         Item.writeHeader(page, at, this);
         System.arraycopy(key, keyOffset, page, at + Item.HEADER_BYTES, keyLength);
+        // Suppose a prepend writes into the old item: the old value must move before the first part overwrites it.
+        if (large != null) {
+            second.copyTo(large, first.length);
+            first.copyTo(large, 0);
+            large.fillFrom(first.length + second.length, (byte) ' ');
+            return;
+        }
         int valueAt = at + Item.HEADER_BYTES + keyLength;
         int secondAt = valueAt + first.length;
-        // Suppose a prepend writes into the cell of the old item: the old value must move before the first part
-        // overwrites its beginning.
         second.copyTo(page, secondAt);
         first.copyTo(page, valueAt);
         int end = secondAt + second.length;

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.budget.Regions;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -13,10 +14,11 @@ import java.util.BitSet;
  * the newest page ({@link #nextToMove}, {@link #copy}), and drops the old page. So holes never take much memory,
  * whatever the sizes of the items are.
  *
- * <p>A cell that a {@link SnapshotCapture} reads is not overwritten until {@link CapturePins} allow it. A new cell of
- * more than {@value #LARGE_BYTES} bytes gets its own page, and so does a new cell of more than
- * {@value #GROWING_BYTES} bytes if a client appends to its item. The last cell of a page can grow, see {@link #resize}.
- * The first pages are small, so that a partition with few items takes little memory.
+ * <p>A cell that a {@link SnapshotCapture} reads is not overwritten until {@link CapturePins} allow it. The last cell of
+ * a page can grow, see {@link #resize}. The first pages are small, so that a partition with few items takes little memory.
+ *
+ * <p>An item of more than {@value #LARGE_BYTES} bytes gets a tiny page of its own for its header and key, and a
+ * {@link LargeValue}. So does an item of more than {@value #GROWING_BYTES} bytes if a client appends to it.
  *
  * <p>New cells of {@link CachedItems} go to pages of their own, which have their own pins. So a backup of the durable items
  * keeps no memory for the cached items that are evicted meanwhile. All other pages may have both kinds of items.
@@ -29,16 +31,16 @@ final class ItemPages {
      * {@code bin/ringleader} sets this region size for the garbage collector G1. G1 never copies an array that fills a
      * region, and frees it soon after it becomes unreachable.
      */
-    static final int PAGE_BYTES = (1 << 20) - 16;
+    static final int PAGE_BYTES = Regions.REGION_BYTES - Regions.ARRAY_HEADER_BYTES;
     /**
      * The size of the largest cell that may share a page with other cells. If the next cell does not fit into the rest
      * of a page, the rest stays unused. So at most this many bytes are unused at the end of a page.
      */
-    static final int LARGE_BYTES = PAGE_BYTES / 8;
+    static final int LARGE_BYTES = PAGE_BYTES / 16;
 
     /**
-     * The size of the largest new cell that shares a page with other cells if a client appends to its item. For smaller
-     * cells, free space for appends is not worth an array of their own.
+     * The size of the largest new cell that shares a page with other cells if a client appends to its item. An append to
+     * such a cell usually copies the whole cell.
      */
     private static final int GROWING_BYTES = 32 << 10;
 
@@ -69,6 +71,9 @@ final class ItemPages {
     private final BitSet onlyCached = new BitSet();
 
     private byte[][] pages = new byte[4][];
+    /** By page: the value of its only item; null if the cells of the page contain their values. */
+    private LargeValue[] largeValues = new LargeValue[4];
+
     private int[] filledBytes = new int[4];
     private int[] liveBytes = new int[4];
     /** By page: its generation in {@link #pins}, and in {@link #cachedPins}. Both count all captures, so they agree. */
@@ -88,13 +93,13 @@ final class ItemPages {
     private boolean isBehind;
 
     private long allPageBytes;
-    /** How much more heap the pages take than {@link #allPageBytes}, see {@link HeapRegions}. */
-    private long allRoundingBytes;
+    /** How much more heap the pages take than {@link #allPageBytes}, see {@link #heapBytes}. */
+    private long allExtraBytes;
 
     private long allLiveBytes;
     /**
      * The memory of all holes. The unused ends of pages do not count, because moving items does not always make these
-     * ends smaller. Suppose each cell has 112,000 bytes, and each new page has 213,000 bytes. Then a page has space for
+     * ends smaller. Suppose each cell has 56,000 bytes, and each new page has 106,000 bytes. Then a page has space for
      * only one cell. If the store moves this cell to a new page, the end of the new page is unused again.
      */
     private long allHoleBytes;
@@ -121,19 +126,48 @@ final class ItemPages {
         return pageOf(pages, address);
     }
 
-    /**
-     * Allocates a cell. Its bytes are undefined.
-     *
-     * @param mayGrow whether the cell will probably grow, because a client appends to the item. Then a cell of more
-     *     than {@value #GROWING_BYTES} bytes gets its own page, with free space behind the cell for {@link #resize}
-     */
-    long allocate(int cellBytes, boolean mayGrow, boolean isCached) {
-        int page;
-        if (mayGrow && cellBytes > GROWING_BYTES) {
-            page = add(HeapRegions.longestArray(cellBytes), isCached);
-        } else {
-            page = cellBytes > LARGE_BYTES ? add(cellBytes, isCached) : pageFor(cellBytes, isCached);
+    static Item itemAt(byte[][] pages, LargeValue[] largeValues, long address) {
+        return new Item(pageOf(pages, address), address, largeAt(largeValues, address));
+    }
+
+    Item itemAt(long address) {
+        return itemAt(pages, largeValues, address);
+    }
+
+    /** Only the first cell of a page can have a large value, so most small items save an access to memory. */
+    private static LargeValue largeAt(LargeValue[] largeValues, long address) {
+        return offsetOf(address) == 0 ? largeValues[(int) (address >>> OFFSET_BITS)] : null;
+    }
+
+    /** Allocates room for the item, and returns the address for {@link #write}. */
+    long allocate(ItemDraft draft, boolean isCached) {
+        int cellBytes = draft.cellBytes();
+        return cellBytes > (draft.isExtended() ? GROWING_BYTES : LARGE_BYTES)
+                ? allocateLarge(draft, isCached)
+                : addCell(pageFor(cellBytes, isCached), cellBytes);
+    }
+
+    private long allocateLarge(ItemDraft draft, boolean isCached) {
+        int page = add(cellBytes(Item.HEADER_BYTES + draft.keyLength), isCached);
+        setLargeLength(page, draft.valueLength());
+        return addCell(page, pages[page].length);
+    }
+
+    private void setLargeLength(int page, int length) {
+        allExtraBytes -= heapBytes(page);
+        if (largeValues[page] == null) {
+            largeValues[page] = new LargeValue();
         }
+        largeValues[page].setLength(length);
+        allExtraBytes += heapBytes(page);
+    }
+
+    /** Writes the item for which {@link #allocate} or {@link #resize} has made room. */
+    void write(long address, ItemDraft draft) {
+        draft.writeTo(pageOf(address), offsetOf(address), largeAt(largeValues, address));
+    }
+
+    private long addCell(int page, int cellBytes) {
         int at = filledBytes[page];
         filledBytes[page] += cellBytes;
         liveBytes[page] += cellBytes;
@@ -144,7 +178,9 @@ final class ItemPages {
     /** Marks the cell as a hole. The item in the cell does not change, because a capture may still read it. */
     void free(long address) {
         int page = (int) (address >>> OFFSET_BITS);
-        int cellBytes = Item.cellBytes(pages[page], offsetOf(address));
+        int cellBytes = largeAt(largeValues, address) == null
+                ? Item.cellBytes(pages[page], offsetOf(address))
+                : pages[page].length;
         Item.markDead(pages[page], offsetOf(address));
         liveBytes[page] -= cellBytes;
         allLiveBytes -= cellBytes;
@@ -188,19 +224,30 @@ final class ItemPages {
     }
 
     /**
-     * Prepares the cell for a new item of this size, which then overwrites the old item. The last cell of a page can
-     * grow into the unused end of the page. Suppose a client appends 30,000 times to a value of 1 MiB: if each append
-     * copied the value, one entry of the log could stop the store thread for seconds.
+     * Prepares the cell for a new item, which then overwrites the old item. A large value can grow, and so can the last
+     * cell of a page. Suppose a client appends 30,000 times to a value of 1 MiB: if each append copied the value, one
+     * entry of the log could stop the store thread for seconds.
      *
      * @return false if the new item needs another cell. Then nothing has changed
      */
-    boolean resize(long address, int cellBytes, boolean isCached) {
+    boolean resize(long address, ItemDraft draft, boolean isCached) {
         int page = (int) (address >>> OFFSET_BITS);
+        if ((onlyCached.get(page) && !isCached) || !pinsOf(page).mayChange(madeIn[page])) {
+            return false;
+        }
+        int cellBytes = draft.cellBytes();
+        if (largeAt(largeValues, address) != null) {
+            boolean staysLarge = cellBytes > GROWING_BYTES;
+            if (staysLarge) {
+                setLargeLength(page, draft.valueLength());
+            }
+            return staysLarge;
+        }
         int at = offsetOf(address);
         int oldBytes = Item.cellBytes(pages[page], at);
-        boolean mayGrow = at + oldBytes == filledBytes[page] && at + cellBytes <= pages[page].length;
-        boolean fits = cellBytes == oldBytes || (cellBytes > oldBytes && mayGrow);
-        if (!fits || (onlyCached.get(page) && !isCached) || !pinsOf(page).mayChange(madeIn[page])) {
+        boolean mayGrow =
+                at + oldBytes == filledBytes[page] && cellBytes <= Math.min(LARGE_BYTES, pages[page].length - at);
+        if (cellBytes < oldBytes || (cellBytes > oldBytes && !mayGrow)) {
             return false;
         }
         filledBytes[page] += cellBytes - oldBytes;
@@ -209,12 +256,12 @@ final class ItemPages {
         return true;
     }
 
-    /** Copies the cell to a new cell and returns the new address. The caller then frees the old cell. */
+    /** Copies a cell of {@link #nextToMove}, and returns the new address. The caller then frees the old cell. */
     long copy(long address, boolean isCached) {
         byte[] from = pageOf(address);
         int at = offsetOf(address);
         int cellBytes = Item.cellBytes(from, at);
-        long copy = allocate(cellBytes, false, isCached);
+        long copy = addCell(pageFor(cellBytes, isCached), cellBytes);
         System.arraycopy(from, at, pageOf(copy), offsetOf(copy), cellBytes);
         return copy;
     }
@@ -273,25 +320,27 @@ final class ItemPages {
         return Arrays.copyOf(pages, usedNumbers);
     }
 
-    /** The memory of all pages. */
+    /** Like {@link #share}, for the large values of the pages. */
+    LargeValue[] shareLargeValues() {
+        return Arrays.copyOf(largeValues, usedNumbers);
+    }
+
+    /** The memory of all pages, without their large values. */
     long pageBytes() {
         return allPageBytes;
     }
 
     /**
      * Returns how much memory the pages may need later, even if no item is added. Changed items leave holes, and holes
-     * are closed only when they take more than 1 / HOLES_SHARE of the memory. The result includes the heap that the
-     * garbage collector cannot use because of the sizes of the pages. For example, a value of 600,000 bytes may take a
-     * whole MiB.
+     * are closed only when they take more than 1 / HOLES_SHARE of the memory. The result includes the large values.
      */
     long mostBytes() {
-        return Math.max(allPageBytes, bytesWithUsualHoles()) - surplusBytes() + allRoundingBytes;
+        return Math.max(allPageBytes, bytesWithUsualHoles()) - surplusBytes() + allExtraBytes;
     }
 
     /** Returns by how much a cell of this size raises {@link #mostBytes}. */
     static long mostBytesOf(int cellBytes) {
-        return (cellBytes > LARGE_BYTES ? HeapRegions.arrayBytes(cellBytes) : cellBytes)
-                + cellBytes / (HOLES_SHARE - 1);
+        return cellBytes > LARGE_BYTES ? LargeValue.heapBytes(cellBytes) : cellBytes + cellBytes / (HOLES_SHARE - 1);
     }
 
     private long bytesWithUsualHoles() {
@@ -303,8 +352,10 @@ final class ItemPages {
         return isBehind ? Math.max(0, allPageBytes - bytesWithUsualHoles()) : 0;
     }
 
-    private static long roundingBytes(byte[] page) {
-        return HeapRegions.arrayBytes(page.length) - page.length;
+    /** Returns the heap of the page and its large value, including the part of a region that nothing else can use. */
+    private long heapBytes(int page) {
+        LargeValue large = largeValues[page];
+        return Regions.of(pages[page].length) + (large == null ? 0 : LargeValue.heapBytes(large.length()));
     }
 
     private int pageFor(int cellBytes, boolean isCached) {
@@ -338,6 +389,7 @@ final class ItemPages {
         }
         if (page == pages.length) {
             pages = Arrays.copyOf(pages, 2 * page);
+            largeValues = Arrays.copyOf(largeValues, 2 * page);
             filledBytes = Arrays.copyOf(filledBytes, 2 * page);
             liveBytes = Arrays.copyOf(liveBytes, 2 * page);
             madeIn = Arrays.copyOf(madeIn, 2 * page);
@@ -347,7 +399,7 @@ final class ItemPages {
         madeIn[page] = pins.generation();
         onlyCached.set(page, isCached);
         allPageBytes += pageBytes;
-        allRoundingBytes += roundingBytes(pages[page]);
+        allExtraBytes += heapBytes(page) - pageBytes;
         return page;
     }
 
@@ -355,18 +407,19 @@ final class ItemPages {
     void dropAll() {
         for (int page = 1; page < usedNumbers; page++) {
             if (pages[page] != null) {
-                pinsOf(page).drop(madeIn[page], HeapRegions.arrayBytes(pages[page].length));
+                pinsOf(page).drop(madeIn[page], heapBytes(page));
             }
         }
     }
 
     /** Drops a page without live cells. */
     private void dropPage(int page) {
-        pinsOf(page).drop(madeIn[page], HeapRegions.arrayBytes(pages[page].length));
+        pinsOf(page).drop(madeIn[page], heapBytes(page));
         allPageBytes -= pages[page].length;
-        allRoundingBytes -= roundingBytes(pages[page]);
+        allExtraBytes -= heapBytes(page) - pages[page].length;
         allHoleBytes -= filledBytes[page];
         pages[page] = null;
+        largeValues[page] = null;
         onlyCached.clear(page);
         if (clearing >>> OFFSET_BITS == page) {
             clearing = 0;

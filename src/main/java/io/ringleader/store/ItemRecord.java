@@ -47,7 +47,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         out.putByte((item.has(Item.STALE) ? STALE : 0) | (item.has(Item.NO_NAME) ? NO_NAME : 0));
         out.putInt(item.valueLength());
         out.putBytes(item.data(), item.keyOffset(), item.keyLength());
-        out.putBytes(item.data(), item.valueOffset(), item.valueLength());
+        item.writeValueTo(out);
     }
 
     /** @throws MalformedBytesException if the buffer does not contain a whole record */

@@ -75,7 +75,7 @@ final class ItemTable {
         int mask = shard.length - 1;
         for (int at = tagOf(hash) & mask; shard.length > 0 && shard[at] != 0; at = (at + 1) & mask) {
             long address = addressIn(shard[at]);
-            if (tagIn(shard[at]) == tagOf(hash) && new Item(pages.pageOf(address), address).hash() == hash) {
+            if (tagIn(shard[at]) == tagOf(hash) && pages.itemAt(address).hash() == hash) {
                 return address;
             }
         }

@@ -265,11 +265,10 @@ final class Items {
             forget(itemAt(old), !keepsExpiry);
         }
         draft.isExpiryPending = defersNewExpiries && !keepsExpiry && draft.expiresAtMillis != Item.NEVER;
-        int cellBytes = draft.cellBytes();
         boolean isCached = cached.contains(draft);
-        boolean inPlace = old != 0 && pages.resize(old, cellBytes, isCached);
-        long address = inPlace ? old : pages.allocate(cellBytes, draft.isExtended(), isCached);
-        draft.writeTo(pages.pageOf(address), ItemPages.offsetOf(address));
+        boolean inPlace = old != 0 && pages.resize(old, draft, isCached);
+        long address = inPlace ? old : pages.allocate(draft, isCached);
+        pages.write(address, draft);
         usedBytes += Item.sizeBytes(draft.keyLength, draft.valueLength());
         if (isCached) {
             cached.onChange(itemAt(address), 1);
@@ -535,6 +534,11 @@ final class Items {
         return pages.share();
     }
 
+    /** Like {@link #sharePages}. */
+    LargeValue[] shareLargeValues() {
+        return pages.shareLargeValues();
+    }
+
     /**
      * Protects the arrays that {@link #shareTable} and {@link #sharePages} have returned: the store does not change the
      * items in them until the pin is released.
@@ -589,7 +593,7 @@ final class Items {
 
     /** The item at the address, valid until the items change. */
     Item itemAt(long address) {
-        return new Item(pages.pageOf(address), address);
+        return pages.itemAt(address);
     }
 
     private long afterSeconds(long seconds) {

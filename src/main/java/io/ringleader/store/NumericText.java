@@ -18,9 +18,26 @@ final class NumericText {
 
     private final byte[] digits = new byte[MAX_DIGITS];
     private long number;
+    /** Whether the last text has ended within its number or the white space before it. */
+    private boolean reachedEnd;
 
-    /** Returns whether the text contains a legal number. If so, {@link #number()} returns this number. */
-    boolean parse(byte[] text, int offset, int length) {
+    /** Returns whether the value contains a legal number. If so, {@link #number()} returns this number. */
+    boolean parse(Item item) {
+        LargeValue large = item.large();
+        if (large == null) {
+            return parse(item.data(), item.valueOffset(), item.valueLength());
+        }
+        boolean isLegal = parse(large.firstPiece(), 0, LargeValue.PIECE_BYTES);
+        if (!reachedEnd) {
+            return isLegal;
+        }
+        byte[] whole = new byte[large.length()]; // the value begins with thousands of spaces or zeros
+        large.copyTo(whole, 0);
+        return parse(whole, 0, whole.length);
+    }
+
+    private boolean parse(byte[] text, int offset, int length) {
+        reachedEnd = false;
         int at = offset;
         int end = offset + length;
         while (at < end && isSpace(text[at])) {
@@ -41,7 +58,8 @@ final class NumericText {
             }
             parsed = parsed * 10 + digit;
         }
-        boolean ended = at == end || text[at] == 0 || isSpace(text[at]);
+        reachedEnd = at == end;
+        boolean ended = reachedEnd || text[at] == 0 || isSpace(text[at]);
         if (at == firstDigit || !ended || (negative && -parsed < 0)) {
             return false;
         }

@@ -58,6 +58,8 @@ public final class Part {
     private byte[] value;
     private int valueOffset;
     private int valueLength;
+    /** If not null, the part stores this value instead of {@link #value}. */
+    private LargeValue large;
 
     /** Begins a part for this key, without a condition and without a change. */
     public Part begin(byte[] newKey, int newKeyOffset, int newKeyLength) {
@@ -76,6 +78,7 @@ public final class Part {
     void release() {
         key = null;
         value = null;
+        large = null;
     }
 
     public Part absent() {
@@ -117,6 +120,14 @@ public final class Part {
         value = newValue;
         valueOffset = newValueOffset;
         valueLength = newValueLength;
+        large = null;
+        return this;
+    }
+
+    /** Stores the flags and the value of the item. */
+    Part store(Item item, long newExptime) {
+        store(item.clientFlags(), newExptime, item.data(), item.valueOffset(), item.valueLength());
+        large = item.large();
         return this;
     }
 
@@ -129,7 +140,7 @@ public final class Part {
         bits |= EXACT;
         marks = item.marks();
         newCas = exactCas;
-        return store(item.clientFlags(), expiresAtMillis, item.data(), item.valueOffset(), item.valueLength());
+        return store(item, expiresAtMillis);
     }
 
     public Part remove() {
@@ -155,7 +166,11 @@ public final class Part {
             out.putInt(clientFlags);
             out.putLong(exptime);
             out.putInt(valueLength);
-            out.putBytes(value, valueOffset, valueLength);
+            if (large == null) {
+                out.putBytes(value, valueOffset, valueLength);
+            } else {
+                out.putBytes(large);
+            }
         }
         if ((bits & EXACT) != 0) {
             out.putByte(marks);
@@ -197,7 +212,7 @@ public final class Part {
     }
 
     static boolean isDone(Item item) {
-        return isDone(item.data(), item.valueOffset(), item.valueLength());
+        return item.hasValue(DONE, 0, DONE.length);
     }
 
     static boolean isDone(byte[] value, int from, int length) {
@@ -213,35 +228,24 @@ public final class Part {
 
     /** Returns a digest like {@link #digest(Item)}, but with this expiry instead of the item's own expiry. */
     static long digest(Item item, long expiresAtMillis) {
-        return digest(
-                item.clientFlags(),
-                item.cas(),
-                expiresAtMillis,
-                item.marks(),
-                item.data(),
-                item.valueOffset(),
-                item.valueLength());
+        long seed = hashOfFacts(item.clientFlags(), item.cas(), expiresAtMillis, item.marks());
+        return item.large() == null
+                ? Hash64.hash(seed, item.data(), item.valueOffset(), item.valueLength())
+                : Hash64.hash(seed, item.data(), 0, 0, item.large());
     }
 
     /** The digest of the item that a LOOK has found. */
     static long digest(ResultReader looked) {
-        return digest(
-                looked.clientFlags(),
-                looked.cas(),
-                looked.expiresAtMillis(),
-                looked.marks(),
-                looked.buffer(),
-                looked.valueOffset(),
-                looked.valueLength());
+        long seed = hashOfFacts(looked.clientFlags(), looked.cas(), looked.expiresAtMillis(), looked.marks());
+        return Hash64.hash(seed, looked.buffer(), looked.valueOffset(), looked.valueLength());
     }
 
-    private static long digest(
-            int clientFlags, long cas, long expiresAtMillis, int marks, byte[] value, int valueOffset, int length) {
+    private static long hashOfFacts(int clientFlags, long cas, long expiresAtMillis, int marks) {
         ByteWriter facts = new ByteWriter(32);
         facts.putInt(clientFlags);
         facts.putLong(cas);
         facts.putLong(expiresAtMillis);
         facts.putByte(marks);
-        return Hash64.hash(Hash64.hash(facts.array(), 0, facts.length()), value, valueOffset, length);
+        return Hash64.hash(facts.array(), 0, facts.length());
     }
 }

@@ -81,7 +81,7 @@ public final class ResultWriter {
         w.putLong(item.expiresAtMillis());
         w.putByte(item.marks());
         w.putInt(item.valueLength());
-        w.putBytes(item.data(), item.valueOffset(), item.valueLength());
+        item.writeValueTo(w);
     }
 
     /** @param number unsigned */
@@ -100,6 +100,18 @@ public final class ResultWriter {
             byte[] value,
             int valueOffset,
             int valueLength) {
+        beginValue(w, key, keyOffset, keyLength, clientFlags, cas);
+        w.putInt(valueLength);
+        w.putBytes(value, valueOffset, valueLength);
+    }
+
+    static void value(ByteWriter w, Item item) {
+        beginValue(w, item.data(), item.keyOffset(), item.keyLength(), item.clientFlags(), item.cas());
+        w.putInt(item.valueLength());
+        item.writeValueTo(w);
+    }
+
+    private static void beginValue(ByteWriter w, byte[] key, int keyOffset, int keyLength, int clientFlags, long cas) {
         if (keyLength < 1 || keyLength > CommandWriter.MAX_KEY_BYTES) {
             throw new IllegalArgumentException(
                     "A key has 1 to " + CommandWriter.MAX_KEY_BYTES + " bytes, but this one has " + keyLength + ".");
@@ -109,8 +121,6 @@ public final class ResultWriter {
         w.putBytes(key, keyOffset, keyLength);
         w.putInt(clientFlags);
         w.putLong(cas);
-        w.putInt(valueLength);
-        w.putBytes(value, valueOffset, valueLength);
     }
 
     /**
@@ -130,7 +140,7 @@ public final class ResultWriter {
         rest(w, item.clientFlags(), item.cas(), ttlSeconds, item.valueLength(), idleSeconds);
         if ((bits & ResultBits.VALUE) != 0) {
             w.putInt(item.valueLength());
-            w.putBytes(item.data(), item.valueOffset(), item.valueLength());
+            item.writeValueTo(w);
         }
     }
 

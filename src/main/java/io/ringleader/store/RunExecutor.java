@@ -260,13 +260,7 @@ public final class RunExecutor {
                 && keepsExpiry(old, item)
                 && old.marks == item.marks()
                 && old.clientFlags == item.clientFlags()
-                && Arrays.equals(
-                        old.buffer(),
-                        old.valueOffset(),
-                        old.valueOffset() + old.valueLength(),
-                        item.data(),
-                        item.valueOffset(),
-                        item.valueOffset() + item.valueLength());
+                && item.hasValue(old.buffer(), old.valueOffset(), old.valueLength());
     }
 
     private static boolean keepsExpiry(PartReader old, Item item) {
@@ -337,8 +331,8 @@ public final class RunExecutor {
     private static Item savedItem(PartReader old) {
         ItemDraft draft = draftOf(old, new ItemDraft(), 0);
         byte[] cell = new byte[draft.cellBytes()];
-        draft.writeTo(cell, 0);
-        return new Item(cell, 0);
+        draft.writeTo(cell, 0, null);
+        return new Item(cell, 0, null);
     }
 
     private static ItemDraft draftOf(PartReader old, ItemDraft draft, long accessedAtMillis) {

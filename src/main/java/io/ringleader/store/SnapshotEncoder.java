@@ -101,7 +101,19 @@ public final class SnapshotEncoder {
         chunk.putLong(item.expiresAtMillis());
         chunk.putByte(item.marks());
         chunk.putInt(item.valueLength());
-        put(item.data(), item.keyOffset(), item.keyLength() + item.valueLength(), sink);
+        int length = item.keyLength() + item.valueLength();
+        // The digest depends on where the chunks end, so all three cases must end them as put() does.
+        if (item.large() == null) {
+            put(item.data(), item.keyOffset(), length, sink);
+        } else if (length > StoreSnapshot.CHUNK_BYTES) {
+            flush(sink);
+            pieceBytes += length;
+            sink.writeLarge(item);
+        } else {
+            chunk.putBytes(item.data(), item.keyOffset(), item.keyLength());
+            chunk.putBytes(item.large());
+            flushIfFull(sink);
+        }
     }
 
     private void put(byte[] bytes, int offset, int length, SnapshotSink sink) throws IOException {
@@ -112,6 +124,10 @@ public final class SnapshotEncoder {
             return;
         }
         chunk.putBytes(bytes, offset, length);
+        flushIfFull(sink);
+    }
+
+    private void flushIfFull(SnapshotSink sink) throws IOException {
         if (chunk.length() >= StoreSnapshot.CHUNK_BYTES) {
             flush(sink);
         }

@@ -10,4 +10,10 @@ public interface SnapshotSink {
      * the array again.
      */
     void write(byte[] bytes, int offset, int length) throws IOException;
+
+    /** Receives the key and the value of an item that has a {@link LargeValue}. */
+    default void writeLarge(Item item) throws IOException {
+        write(item.data(), item.keyOffset(), item.keyLength());
+        item.large().readWith(this::write);
+    }
 }

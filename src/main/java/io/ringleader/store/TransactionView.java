@@ -165,7 +165,7 @@ public final class TransactionView {
         if (look.seen == Seen.NOTHING) {
             // The transaction has not read the key, so the time of its partition is unknown here. Therefore the part
             // has an exptime as a client would send it.
-            part.store(item.clientFlags(), exptime(item), item.data(), item.valueOffset(), item.valueLength());
+            part.store(item, exptime(item));
         } else {
             long cas = Long.compareUnsigned(item.cas(), OWN_CAS) >= 0 ? 0 : item.cas();
             part.storeExactly(item, expiryThere(item, look), cas);

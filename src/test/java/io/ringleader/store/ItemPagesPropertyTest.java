@@ -4,7 +4,6 @@ import static io.ringleader.memcached.BinaryPackets.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +70,9 @@ class ItemPagesPropertyTest {
             Item item = items.visible(bytes, 0, bytes.length);
             assertThat(item).isNotNull();
             assertThat(item.clientFlags()).isEqualTo(key);
-            assertThat(Arrays.copyOfRange(item.data(), item.valueOffset(), item.valueOffset() + item.valueLength()))
-                    .isEqualTo(value);
+            ByteWriter found = new ByteWriter();
+            item.writeValueTo(found);
+            assertThat(found.toByteArray()).isEqualTo(value);
         });
         assertThat(items.count()).isEqualTo(model.size());
     }
@@ -86,7 +86,7 @@ class ItemPagesPropertyTest {
         for (int step = 0; step < 4000; step++) {
             int key = random.nextInt(keys);
             byte[] old = model.get(key);
-            if (old != null && old.length < ItemPages.LARGE_BYTES && random.nextInt(4) == 0) {
+            if (old != null && random.nextInt(4) == 0) {
                 byte[] added = new byte[random.nextInt(100)];
                 random.nextBytes(added);
                 boolean append = random.nextBoolean();
@@ -113,6 +113,7 @@ class ItemPagesPropertyTest {
         long live = model.entrySet().stream()
                 .mapToLong(each ->
                         ItemPages.cellBytes(Item.HEADER_BYTES + keyOf(each.getKey()).length + each.getValue().length))
+                .filter(cellBytes -> cellBytes <= ItemPages.LARGE_BYTES)
                 .sum();
         // Up to a quarter of the bytes may be holes. One more page may be half filled, and one may be half emptied.
         assertThat(items.pageBytes()).isLessThanOrEqualTo(live * 4 / 3 + 2 * ItemPages.PAGE_BYTES);
@@ -210,10 +211,10 @@ class ItemPagesPropertyTest {
     void itemsStopMovingEvenIfPagesHaveUnusedEnds() {
         int keys = 12;
         for (int key = 0; key < keys; key++) {
-            put(key, new byte[111_960], Item.NEVER);
+            put(key, new byte[55_960], Item.NEVER);
         }
         for (int key = 0; key < 3; key++) {
-            put(key, new byte[111_900], Item.NEVER);
+            put(key, new byte[55_900], Item.NEVER);
         }
         for (int call = 0; call < 100; call++) {
             items.compact();

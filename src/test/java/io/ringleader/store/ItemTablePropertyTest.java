@@ -31,9 +31,9 @@ class ItemTablePropertyTest {
 
     /** Stores the item in the pages, but in no table. */
     static Item store(ItemPages pages, ItemDraft draft) {
-        long address = pages.allocate(draft.cellBytes(), false, false);
-        draft.writeTo(pages.pageOf(address), ItemPages.offsetOf(address));
-        return new Item(pages.pageOf(address), address);
+        long address = pages.allocate(draft, false);
+        pages.write(address, draft);
+        return pages.itemAt(address);
     }
 
     private long store(int key) {

@@ -49,16 +49,6 @@ class PartitionStoreTest {
     }
 
     @Test
-    void theHeapOfLargeValuesIsCountedInWholeRegions() {
-        driver.limits(64 << 20, 2 << 20);
-        long before = driver.store.heapBytes();
-        for (int i = 0; i < 10; i++) {
-            driver.given(set("k" + i, "v".repeat(1 << 20)));
-        }
-        assertThat(driver.store.heapBytes() - before).isGreaterThanOrEqualTo(10 * HeapRegions.arrayBytes(1 << 20));
-    }
-
-    @Test
     void theHeapOfRememberedResultsIsCounted() {
         driver.limits(64 << 20, 2 << 20).given(set("k", "v".repeat(500_000)));
         long before = driver.store.heapBytes();
