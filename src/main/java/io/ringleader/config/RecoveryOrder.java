@@ -17,10 +17,11 @@ public sealed interface RecoveryOrder {
     /** The words of the order, without the proof. */
     String text();
 
-    record Prepare(long term) implements RecoveryOrder {
+    /** @param newClusterId the id with which the running nodes become a cluster of their own; 0 if the id stays */
+    record Prepare(long term, long newClusterId) implements RecoveryOrder {
         @Override
         public String text() {
-            return "prepare " + term;
+            return "prepare " + term + (newClusterId == 0 ? "" : " " + newClusterId);
         }
     }
 
@@ -56,7 +57,8 @@ public sealed interface RecoveryOrder {
      * @throws IllegalArgumentException if this is no order for the cluster; the message says why
      */
     static RecoveryOrder read(List<String> words, String clusterName, List<String> secrets) {
-        String form = "(prepare|fence|continue \\d{1,18} \\d{1,5} \\d{1,18} \\d{1,18}) \\d{1,18} [0-9a-f]{64}";
+        String form =
+                "(prepare( \\d{1,18})?|fence|continue \\d{1,18} \\d{1,5} \\d{1,18} \\d{1,18}) \\d{1,18} [0-9a-f]{64}";
         if (!String.join(" ", words).matches(form)) {
             throw new IllegalArgumentException("this is no step of a recovery: use \"ringleader recover\"");
         }
@@ -65,7 +67,7 @@ public sealed interface RecoveryOrder {
         OrderProof.require(proof, "recover", String.join(" ", order).getBytes(UTF_8), clusterName, secrets);
         long[] numbers = order.stream().skip(1).mapToLong(Long::parseLong).toArray();
         return switch (order.get(0)) {
-            case "prepare" -> new Prepare(numbers[0]);
+            case "prepare" -> new Prepare(numbers[0], numbers.length > 1 ? numbers[1] : 0);
             case "fence" -> new Fence(numbers[0]);
             default -> new Continue(numbers[0], (int) numbers[1], numbers[2], numbers[3], numbers[4]);
         };

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * healthy node. If there is no incumbent, any process may connect. But it first needs a higher incarnation than all
  * earlier processes of its node, because partitions refuse the writes of lower incarnations.
  *
- * <p>Safety does not depend on this class. Votes belong to replicas, whose ids differ between data directories, and
- * each partition decides in its own log which incarnation may write.
+ * <p>This node believes nothing that a refused process says about its data. Suppose an operator has practised a recovery
+ * on a copy of a node: the real nodes must not give up their replicas when this copy connects.
  */
 final class Admission {
     private static final Logger log = LoggerFactory.getLogger(Admission.class);
@@ -72,25 +72,36 @@ final class Admission {
         PeerConnection incumbent = owner.incumbent(node);
         List<LogMark> marks = book.marksOf(node);
         return incumbent == null
-                ? new Newest(book.incarnation(node), false, "", marks)
-                : new Newest(incumbent.incarnation(), true, incumbent.place(), marks);
+                ? new Newest(book.incarnation(node), false, "", marks, ProcessIds.UNKNOWN)
+                : new Newest(incumbent.incarnation(), true, incumbent.place(), marks, incumbent.ids());
     }
 
     /** Returns the refusal; empty if both processes may use the connection. */
     Optional<Refused> object(PeerConnection connection, Handshake handshake, Done done) {
+        PeerConnection incumbent = owner.incumbent(done.peer());
+        if (incumbent != null && !mayFollow(incumbent, connection, done)) {
+            return refuseDuplicate(incumbent, connection, handshake, done);
+        }
+        boolean isOutdated = done.incarnation() < book.incarnation(done.peer());
         long told = connection.isDialled()
                 ? handshake.toldIncarnation()
                 : newest(self.nodeId()).incarnation();
         boolean objects = passToClaim(done, told);
-        if (done.recovery() > self.recovery().getAsLong()) {
-            owner.recovered(done.peer(), done.recovery()); // even if another process has replaced this process
+        if (!isOutdated && done.recovery() > self.recovery().getAsLong()) {
+            // even if another process has replaced this process
+            owner.recovered(done.peer(), done.clusterId(), done.recovery());
         }
         if (objects || !isActive()) {
             return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING);
         }
+        // Even an outdated process may raise the incarnation. Otherwise two outdated processes would never connect.
         goOnFrom(done.newestHere().incarnation());
         if (done.newestHere().incarnation() > book.incarnation(self.nodeId())) {
             return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING); // another node objects
+        }
+        if (isOutdated) {
+            return refusal(
+                    Problem.OUTDATED, "this node knows a newer process of node " + done.peer(), handshake.welcome());
         }
         done.newestHere().marks().forEach(mark -> owner.remembered(done.peer(), mark));
         boolean wasTooLow =
@@ -98,7 +109,10 @@ final class Admission {
         if (connection.isDialled() && wasTooLow) {
             return refusal(Problem.RENUMBERED, "it knows a newer process of this node", NOTHING);
         }
-        return objectToPeer(connection, handshake, done);
+        if (incumbent != null && incumbent.process() != done.process()) {
+            incumbent.fail("node " + done.peer() + " has restarted");
+        }
+        return Optional.empty();
     }
 
     // ---- this process
@@ -115,11 +129,13 @@ final class Admission {
         }
         // Before version 8, a node accepts every higher incarnation, even if it is connected to another process.
         boolean refuses = done.version() >= Handshake.INCUMBENTS_SINCE_VERSION || other.incarnation() > toldIncarnation;
-        long lead = other.incarnation() - book.incarnation(self.nodeId());
-        boolean objects = other.isConnected() && lead != 0 && refuses;
+        long own = book.incarnation(self.nodeId());
+        boolean isRival =
+                other.ids().areKnown() ? other.ids().process() != self.ids().process() : other.incarnation() != own;
+        boolean objects = other.isConnected() && isRival && refuses;
         if (objects) {
             rival = other.place();
-            claim.onObjection(done.peer(), lead, wasMember(), owner.nowNanos());
+            claim.onObjection(done.peer(), other.incarnation() > own, mayReturnAfter(other), owner.nowNanos());
         } else {
             claim.onConsent(done.peer(), owner.nowNanos());
         }
@@ -127,6 +143,29 @@ final class Admission {
             onChange(claim.state());
         }
         return objects;
+    }
+
+    /**
+     * Returns whether this process may take the place of the rival when the rival has gone. It must not if its directory
+     * is empty, as after a start with a wrong id. It also must not if one directory is a copy of the other directory,
+     * because both have the same replicas, and only the rival has their latest votes and entries.
+     */
+    private boolean mayReturnAfter(Newest other) {
+        return wasMember() && directoryOf(other) != self.ids().directory();
+    }
+
+    /**
+     * Returns the id of the rival's directory. An earlier release sends none, but a directory is named after a log, and
+     * the last mark names the rival's log. Without a mark, the rival may have the directory of this process.
+     */
+    private long directoryOf(Newest other) {
+        if (other.ids().areKnown()) {
+            return other.ids().directory();
+        }
+        List<LogMark> marks = other.marks();
+        return marks.isEmpty()
+                ? self.ids().directory()
+                : marks.get(marks.size() - 1).log();
     }
 
     /** The book learns incarnations of other nodes only through connections, and the data directory keeps them. */
@@ -168,40 +207,33 @@ final class Admission {
 
     // ---- the process on the other side
 
-    private Optional<Refused> objectToPeer(PeerConnection connection, Handshake handshake, Done done) {
-        int node = done.peer();
-        PeerConnection incumbent = owner.incumbent(node);
-        if (incumbent != null && !mayFollow(incumbent, connection, done)) {
-            String reason = replacing(node, incumbent.place()) + "; the refused process is at "
-                    + PeerConnection.place(done.address(), connection.remoteAddress());
-            // A dialler of version 8 takes WELCOME for an objection if it names another incarnation than its own, and a
-            // dialler of version 7 if it names a higher one. All other diallers need a REFUSAL.
-            boolean understands = done.version() >= Handshake.INCUMBENTS_SINCE_VERSION
-                    ? done.incarnation() != incumbent.incarnation() || done.incarnation() == 0
-                    : done.incarnation() < incumbent.incarnation();
-            return understands
-                    ? refusal(Problem.DUPLICATE, reason, handshake.welcome())
-                    : Optional.of(handshake.refuse(Problem.DUPLICATE, reason));
-        }
-        if (done.incarnation() < book.incarnation(node)) {
-            return refusal(Problem.OUTDATED, "this node knows a newer process of node " + node, handshake.welcome());
-        }
-        if (incumbent != null && incumbent.incarnation() != done.incarnation()) {
-            incumbent.fail("node " + node + " has restarted");
-        }
-        return Optional.empty();
+    private static Optional<Refused> refuseDuplicate(
+            PeerConnection incumbent, PeerConnection connection, Handshake handshake, Done done) {
+        String reason = replacing(done.peer(), incumbent.place()) + "; the refused process is at "
+                + PeerConnection.place(done.address(), connection.remoteAddress());
+        // A dialler of version 8 takes WELCOME for an objection if it names another incarnation than its own, and a
+        // dialler of version 7 if it names a higher one. All other diallers need a REFUSAL.
+        boolean understands = done.version() >= Handshake.INCUMBENTS_SINCE_VERSION
+                ? done.incarnation() != incumbent.incarnation() || done.incarnation() == 0
+                : done.incarnation() < incumbent.incarnation();
+        return understands
+                ? refusal(Problem.DUPLICATE, reason, handshake.welcome())
+                : Optional.of(handshake.refuse(Problem.DUPLICATE, reason));
     }
 
     /**
      * Returns whether the new connection may replace the connection of the incumbent at once. This is so if the
-     * incumbent itself has dialled again. It is also so if the incumbent is silent, and the new process is the next
-     * start of the same data directory. Suppose a machine loses power and restarts before its connections time out.
+     * incumbent itself has dialled again. It is also so if the incumbent is silent, and the new process has the same
+     * data directory. Suppose a machine loses power and restarts before its connections time out.
      */
     private boolean mayFollow(PeerConnection incumbent, PeerConnection connection, Done done) {
-        long starts = done.incarnation() - incumbent.incarnation();
+        boolean isSameProcess = done.process() == incumbent.process();
+        // A clone of a running machine has even the id of the process.
         boolean isSameHost = Peers.hostOf(incumbent.remoteAddress()).equals(Peers.hostOf(connection.remoteAddress()));
-        boolean isSameProcess = starts == 0 && isSameHost && done.version() == incumbent.version();
-        return isSameProcess || ((starts == 0 || starts == 1) && !owner.isReached(done.peer()));
+        boolean isNextStart = done.ids().areKnown()
+                && done.ids().directory() == incumbent.ids().directory()
+                && done.incarnation() > incumbent.incarnation();
+        return (isSameProcess && isSameHost) || ((isSameProcess || isNextStart) && !owner.isReached(done.peer()));
     }
 
     private static Optional<Refused> refusal(Problem problem, String reason, byte[] bytes) {

@@ -22,12 +22,6 @@ final class Claim {
      */
     static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /**
-     * A data directory counts its starts, and different directories begin at random numbers. So if two incarnations are
-     * closer than this, one directory is a copy of the other directory.
-     */
-    private static final long SAME_DIRECTORY_STARTS = 1_000;
-
     private static final int NOBODY = 0;
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -80,10 +74,10 @@ final class Claim {
      * A process that has only just connected does so at once. If both have been connected for long, for example on
      * different sides of a cut network, the process with the lower incarnation gives way.
      *
-     * @param lead the incarnation of the other process, minus the incarnation of this process
-     * @param wasMember whether any node has ever accepted a process with this data directory
+     * @param isRivalNewer whether the other process has the higher incarnation
+     * @param mayReturn whether this process may take the place of the other process when that process has gone
      */
-    void onObjection(int node, long lead, boolean wasMember, long nowNanos) {
+    void onObjection(int node, boolean isRivalNewer, boolean mayReturn, long nowNanos) {
         // A long gap counts only partly. Suppose the objecting node stands still for a minute, and then objects once
         // more, because it has not yet noticed that the other process is dead.
         contestedNanos =
@@ -93,13 +87,10 @@ final class Claim {
         consentNanos = NEVER;
         boolean lasts = contestedNanos > 2 * livenessNanos;
         boolean isNewcomer = nowNanos - connectedNanos < 2 * livenessNanos;
-        if (state == State.ACTIVE && (isNewcomer || (lasts && lead > 0))) {
+        if (state == State.ACTIVE && (isNewcomer || (lasts && isRivalNewer))) {
             state = State.WITHDRAWN;
         }
         if (state == State.WITHDRAWN && lasts) {
-            // An empty directory was probably started with a wrong id, and must not push out the real node at its next
-            // restart. A copy of a directory has the same replicas, but lacks their latest votes and entries.
-            boolean mayReturn = wasMember && Math.abs(lead) > SAME_DIRECTORY_STARTS;
             state = mayReturn ? State.REPLACED : State.BARRED;
         }
     }

@@ -53,6 +53,7 @@ final class Handshake {
     private static final int MARKS_SINCE_VERSION = 9;
     private static final int TWO_MACS_SINCE_VERSION = 9;
     private static final int RECOVERIES_SINCE_VERSION = 10;
+    private static final int IDS_SINCE_VERSION = 11;
 
     static final int HEADER_BYTES = 8;
 
@@ -136,10 +137,11 @@ final class Handshake {
      * @param isConnected whether that process is connected to node A
      * @param place where that process is, for messages; empty if it is not connected, and before version 8
      * @param marks the marks of the logs of node B that node A remembers; none before version 9
+     * @param ids the ids of that process, if it is connected
      */
-    record Newest(long incarnation, boolean isConnected, String place, List<LogMark> marks) {
+    record Newest(long incarnation, boolean isConnected, String place, List<LogMark> marks, ProcessIds ids) {
         Newest(long incarnation, boolean isConnected) {
-            this(incarnation, isConnected, "", List.of());
+            this(incarnation, isConnected, "", List.of(), ProcessIds.UNKNOWN);
         }
     }
 
@@ -160,10 +162,23 @@ final class Handshake {
      * @param incarnation the incarnation of the peer's process; 0 if the peer only asks, see {@link Admission#newest}
      * @param newestHere what the peer knows about the newest process of this node
      * @param address where the peer says that it listens
+     * @param clusterId see {@link Peers.Identity#clusterId}
      * @param recovery see {@link Peers.Identity#recovery}
      */
-    record Done(int peer, int version, long incarnation, Newest newestHere, InetSocketAddress address, long recovery)
-            implements Outcome {}
+    record Done(
+            int peer,
+            int version,
+            ProcessIds ids,
+            long incarnation,
+            Newest newestHere,
+            InetSocketAddress address,
+            long clusterId,
+            long recovery)
+            implements Outcome {
+        long process() {
+            return ids.processOr(incarnation);
+        }
+    }
 
     /** Send these bytes, if there are any, and close the connection. */
     record Refused(Problem problem, String reason, byte[] bytes) implements Outcome {}
@@ -452,6 +467,10 @@ final class Handshake {
         if (version >= RECOVERIES_SINCE_VERSION) {
             padded.putLong(self.recovery().getAsLong());
         }
+        if (version >= IDS_SINCE_VERSION) {
+            self.ids().write(padded);
+            ofPeer.ids().write(padded);
+        }
         return ByteBuffer.allocate(
                         INCARNATIONS_BYTES + PADDING_BYTES + Short.BYTES + 1 + host.length + agreement.length)
                 .putLong(toldIncarnation)
@@ -475,7 +494,11 @@ final class Handshake {
         boolean isConnected = statement.get() == 1;
         ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros in version 7
         long clusterId = padded.getLong();
-        Newest newestHere = new Newest(known, isConnected, readable(shortText(padded)), readMarks(padded));
+        String place = readable(shortText(padded));
+        List<LogMark> marks = readMarks(padded);
+        long recovery = padded.getLong();
+        ProcessIds ids = ProcessIds.read(padded);
+        Newest newestHere = new Newest(known, isConnected, place, marks, ProcessIds.read(padded));
         int port = Short.toUnsignedInt(statement.getShort());
         String host = shortText(statement);
         SortedMap<String, String> agreement = decodeAgreement(statement);
@@ -509,7 +532,7 @@ final class Handshake {
         if (!differences.isEmpty()) {
             return refuse(Problem.AGREEMENT, "settings that must be the same on all nodes differ: " + differences);
         }
-        return new Done(peer, version, incarnation, newestHere, address, padded.getLong());
+        return new Done(peer, version, ids, incarnation, newestHere, address, clusterId, recovery);
     }
 
     private static List<LogMark> readMarks(ByteBuffer in) {

@@ -34,9 +34,9 @@ final class Peer {
     boolean announcedUp;
     boolean reached;
 
-    /** The incarnation of the process to which this node was last connected; 0 if there was none. */
+    /** The id of the process to which this node was last connected; 0 if there was none. */
     long process;
-    /** The incarnation of the last process that seemed to have ended. */
+    /** The id of the last process that seemed to have ended. */
     long endedProcess;
     /** Whether the host of the peer has refused the last connection that this node tried to make. */
     boolean refuses;

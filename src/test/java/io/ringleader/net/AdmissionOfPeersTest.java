@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
+import io.ringleader.node.Servers;
+import io.ringleader.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,12 +20,13 @@ import org.junit.jupiter.api.Test;
 /** Node 1 is connected to node 2. Then a second process says that it is node 2. */
 class AdmissionOfPeersTest {
     private static final long MILLI = 1_000_000L;
-    private static final long REAL = 5_000_000;
+
     private static final long CLUSTER = 0xaa;
 
     private final VirtualWorld world = new VirtualWorld(1);
     private final CapturedLog refusals = new CapturedLog(Peers.class);
     private final CapturedLog errors = new CapturedLog(Admission.class);
+    private final long realIncarnation = DataDirectory.nextIncarnation(0, world.random());
     private Process one;
     private Process real;
 
@@ -30,8 +34,17 @@ class AdmissionOfPeersTest {
         final AddressBook book = new AddressBook();
         final VirtualProcess process;
         final Peers peers;
+        final long directory;
+        long ownRecovery;
+        long heardRecovery;
 
+        /** Starts with a new directory. */
         Process(int id, String host, long incarnation, long cluster) throws IOException {
+            this(id, host, incarnation, cluster, Servers.draw(id, world.random()));
+        }
+
+        Process(int id, String host, long incarnation, long cluster, long directory) throws IOException {
+            this.directory = directory;
             process = world.process(host);
             Loop loop = process.loop("raft", 0);
             book.learn(id, new AddressBook.Entry(incarnation, address(host)));
@@ -41,28 +54,48 @@ class AdmissionOfPeersTest {
                     loop,
                     world,
                     world.random(),
-                    identity(id, host, cluster),
+                    identity(id, host, cluster, directory, () -> ownRecovery),
                     address(host),
                     book,
                     new PeerLimits(1_000, 10_000, 100 * MILLI, 300 * MILLI, 1_000 * MILLI));
             peers.setMembers(Set.of(3 - id));
             peers.start(this);
         }
+
+        @Override
+        public void onRecovery(int node, long clusterId, long recovery) {
+            heardRecovery = recovery;
+        }
+    }
+
+    private Process startWithRealDirectory(String host) throws IOException {
+        Process next = new Process(
+                2, host, DataDirectory.nextIncarnation(realIncarnation, world.random()), CLUSTER, real.directory);
+        next.book.learn(1, one.book.entries().get(1));
+        return next;
     }
 
     private static InetSocketAddress address(String host) {
         return InetSocketAddress.createUnresolved(host, 7000);
     }
 
-    private static Peers.Identity identity(int id, String host, long cluster) {
+    private Peers.Identity identity(int id, String host, long cluster, long directory, LongSupplier recovery) {
         return new Peers.Identity(
-                id, "orchard", address(host), TreeMap::new, List.of(), () -> cluster, () -> 0, new ClusterVersion());
+                id,
+                "orchard",
+                address(host),
+                TreeMap::new,
+                List.of(),
+                new ProcessIds(world.random().nextLong(), directory),
+                () -> cluster,
+                recovery,
+                new ClusterVersion());
     }
 
     @BeforeEach
     void connect() throws IOException {
         one = new Process(1, "node1", 1, CLUSTER);
-        real = new Process(2, "node2", REAL, CLUSTER);
+        real = new Process(2, "node2", realIncarnation, CLUSTER);
         world.runMillis(5_000);
     }
 
@@ -74,7 +107,7 @@ class AdmissionOfPeersTest {
 
     @Test
     void bothSidesLogTheAddressesOfBothProcesses() throws IOException {
-        Process second = new Process(2, "spare", 2 * REAL, 0);
+        Process second = new Process(2, "spare", 2 * realIncarnation, 0);
         world.runMillis(10_000);
         assertThat(one.losses + real.losses).isZero();
         assertThat(second.peers.isReplaced()).isTrue();
@@ -100,7 +133,7 @@ class AdmissionOfPeersTest {
 
     @Test
     void theWordOfAThirdNodeDoesNotPushOutAConnectedProcess() {
-        one.peers.learn(2, new AddressBook.Entry(2 * REAL, address("spare")));
+        one.peers.learn(2, new AddressBook.Entry(2 * realIncarnation, address("spare")));
         world.runMillis(1_000);
         assertThat(one.losses).isZero();
         assertThat(one.book.entries().get(2).address()).isEqualTo(address("node2"));
@@ -108,11 +141,11 @@ class AdmissionOfPeersTest {
 
     @Test
     void aProcessThatTakesAHigherIncarnationKeepsItsConnections() {
-        one.peers.renumber(2, 2 * REAL);
-        one.peers.learn(2, new AddressBook.Entry(2 * REAL, address("node2")));
+        one.peers.renumber(2, 2 * realIncarnation);
+        one.peers.learn(2, new AddressBook.Entry(2 * realIncarnation, address("node2")));
         world.runMillis(1_000);
         assertThat(one.losses).isZero();
-        assertThat(one.book.incarnation(2)).isEqualTo(2 * REAL);
+        assertThat(one.book.incarnation(2)).isEqualTo(2 * realIncarnation);
     }
 
     /** The machine loses power, so nobody closes its connections. */
@@ -120,7 +153,7 @@ class AdmissionOfPeersTest {
     void theNextStartOfASilentNodeConnectsAtOnce() throws IOException {
         real.process.standStill(60_000 * MILLI);
         world.runMillis(500);
-        Process next = new Process(2, "spare", REAL + 1, CLUSTER);
+        Process next = startWithRealDirectory("spare");
         world.runMillis(20);
         assertThat(next.peers.isReached(1)).isTrue();
     }
@@ -129,7 +162,7 @@ class AdmissionOfPeersTest {
     void aNewDirectoryConnectsWhenTheConnectionsOfTheSilentProcessHaveTimedOut() throws IOException {
         real.process.standStill(60_000 * MILLI);
         world.runMillis(500);
-        Process next = new Process(2, "spare", 2 * REAL, 0);
+        Process next = new Process(2, "spare", 2 * realIncarnation, 0);
         world.runMillis(500);
         assertThat(next.peers.isConnected(1)).isFalse();
         world.runMillis(2_000);
@@ -140,8 +173,7 @@ class AdmissionOfPeersTest {
     /** The copy has the same replicas, but would have forgotten what they have voted for and stored since. */
     @Test
     void aRefusedCopyOfADataDirectoryNeverTakesThePlaceOfTheOriginal() throws IOException {
-        Process copy = new Process(2, "clone", REAL + 1, CLUSTER);
-        copy.book.learn(1, one.book.entries().get(1));
+        Process copy = startWithRealDirectory("clone");
         world.runMillis(10_000);
         assertThat(one.losses).isZero();
         real.process.kill();
@@ -149,12 +181,21 @@ class AdmissionOfPeersTest {
         assertThat(copy.peers.isConnected(1)).isFalse();
     }
 
+    @Test
+    void theRecoveryOfARefusedProcessDoesNotCountEvenAfterTheRealProcessHasGone() throws IOException {
+        startWithRealDirectory("clone").ownRecovery = 5_000;
+        world.runMillis(10_000);
+        real.process.kill();
+        world.runMillis(30_000);
+        assertThat(one.heardRecovery).isZero();
+    }
+
     /** Such a process would take a WELCOME with a lower incarnation for a success. */
     @Test
     void aProcessOfVersion7WithAHigherIncarnationGetsARefusal() {
         Handshake handshake = Handshake.dial(
-                identity(2, "spare", 0),
-                node -> new Handshake.Newest(node == 2 ? 2 * REAL : 0, false),
+                identity(2, "spare", 0, 0, () -> 0),
+                node -> new Handshake.Newest(node == 2 ? 2 * realIncarnation : 0, false),
                 1,
                 7,
                 world.random());

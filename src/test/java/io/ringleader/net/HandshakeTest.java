@@ -49,7 +49,15 @@ class HandshakeTest {
 
     private static Peers.Identity inCluster(int node, List<String> secrets) {
         return new Peers.Identity(
-                node, "orchard", address(node), () -> AGREEMENT, secrets, () -> 77, () -> 0, new ClusterVersion());
+                node,
+                "orchard",
+                address(node),
+                () -> AGREEMENT,
+                secrets,
+                new ProcessIds(100 + node, 200 + node),
+                () -> 77,
+                () -> 0,
+                new ClusterVersion());
     }
 
     private static InetSocketAddress address(int node) {
@@ -315,10 +323,14 @@ class HandshakeTest {
 
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
     @ParameterizedTest
-    @ValueSource(ints = {7, 8, 9})
+    @ValueSource(ints = {7, 8, 9, 10, 11})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
         IntFunction<Handshake.Newest> newest = node -> new Handshake.Newest(
-                10L * node, node == 2, node == 2 ? "node2:7000" : "", List.of(new LogMark(1, 2, 3, 4)));
+                10L * node,
+                node == 2,
+                node == 2 ? "node2:7000" : "",
+                List.of(new LogMark(1, 2, 3, 4)),
+                new ProcessIds(5, 6));
         Handshake dialler = Handshake.dial(inCluster(1, List.of("s")), newest, 2, version, new Random(1));
         Handshake acceptor = Handshake.accept(inCluster(2, List.of("s")), newest, new Random(2));
         byte[] hello = dialler.opening();

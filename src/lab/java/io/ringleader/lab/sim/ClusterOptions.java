@@ -204,7 +204,7 @@ public final class ClusterOptions implements Cloneable {
      *
      * @param replaced how many times the machine was replaced. Each replacement gives it new addresses
      */
-    RingRecord.Member member(int id, int replaced) {
+    public RingRecord.Member member(int id, int replaced) {
         int port = id + MACHINES_MAX * replaced;
         String host = "127.0.0." + (oneMachine ? 1 : id);
         Optional<String> zone = zones == 0 ? Optional.empty() : Optional.of("zone" + id % zones);

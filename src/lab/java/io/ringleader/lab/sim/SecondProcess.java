@@ -39,7 +39,12 @@ public final class SecondProcess {
                         ring.nodeIds().stream()
                                 .map(node -> cluster.options().member(node, REPLACED_FOR_TESTS))
                                 .toList());
-        return new SecondProcess(cluster, id, copy, cluster.file(elsewhere), true);
+        return withFile(cluster, id, copy, cluster.file(elsewhere));
+    }
+
+    /** Starts the process with any disk and any file. */
+    public static SecondProcess withFile(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file) {
+        return new SecondProcess(cluster, id, disk, file, true);
     }
 
     private SecondProcess(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file, boolean mayHaveReplicas) {

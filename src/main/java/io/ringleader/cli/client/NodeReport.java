@@ -103,14 +103,8 @@ public record NodeReport(
 
     /** Returns whether both reports come from one process, and not from a copy of its machine. */
     boolean isOfSameProcess(NodeReport other) {
-        return isUp()
-                && id == other.id
-                && general("pid", 0) == other.general("pid", -1)
-                && Math.abs(startSeconds() - other.startSeconds()) <= 1;
-    }
-
-    private long startSeconds() {
-        return general("time", 0) - general("uptime", 0);
+        String process = settings.get("process_id"); // releases before 0.6.0 have none
+        return process != null && process.equals(other.settings.get("process_id"));
     }
 
     /** Returns the release that the node runs; empty if the node is down. */

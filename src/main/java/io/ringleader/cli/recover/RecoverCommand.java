@@ -46,7 +46,9 @@ public final class RecoverCommand extends Subcommand {
                         "The cluster serves again. Until \"ringleader status\" says that all replicas are in step, some data has"
                                 + " only one copy.");
         if (!plan.absentNodes().isEmpty()) {
-            out().println("Start nodes " + plan.absentNodes() + ", with any directory, or remove them from the ring.");
+            String directory = plan.separates() ? "an empty directory" : "any directory";
+            out().println("Start nodes " + plan.absentNodes() + ", with " + directory
+                    + ", or remove them from the ring.");
         }
         return ExitCode.OK;
     }

@@ -28,6 +28,8 @@ public final class Recovery {
     private static final int PAUSES_MAX = 40;
     /** The lost replicas may have seen this many more elections than the remaining replicas. */
     private static final long TERMS_AHEAD = 1_000;
+    /** The numbers of an order have up to 18 digits. */
+    private static final long ID_BOUND = 1_000_000_000_000_000_000L;
 
     private final ClusterConfig config;
     private final Outside outside;
@@ -53,7 +55,7 @@ public final class Recovery {
             List<Survivor> survivors = askAll(absent);
             String obstacle = obstacle(survivors, absent);
             if (obstacle.isEmpty()) {
-                return new RecoveryPlan(found.ring().ring(), survivors, absent);
+                return new RecoveryPlan(found.ring(), survivors, absent);
             } else if (pauses == PAUSES_MAX) {
                 throw new CommandFailedException(obstacle + ". Nothing has changed.");
             }
@@ -90,11 +92,18 @@ public final class Recovery {
     /** Returns why the answers of the nodes do not describe one cluster at one moment; empty if they do. */
     private static String obstacle(List<Survivor> survivors, Map<Integer, String> absent) {
         List<Integer> running = survivors.stream().map(Survivor::node).toList();
+        boolean separates = survivors.stream().anyMatch(Survivor::actsAsCopy);
         for (Survivor node : survivors) {
             Survivor first = survivors.get(0);
+            // An interrupted command may have given the new cluster id to only some nodes.
+            boolean isSeparating =
+                    separates && node.founder().equals(first.founder()) && node.inForce() == first.inForce();
             if (!node.hasJoined()) {
                 return "node " + node.node() + " has not joined the cluster. Read its log, or stop it";
-            } else if (!node.clusterId().equals(first.clusterId())) {
+            } else if (separates && node.founder().isEmpty()) {
+                return "a node acts as a copy, and node " + node.node()
+                        + " runs a release before 0.6.0. Start it with this release";
+            } else if (!node.clusterId().equals(first.clusterId()) && !isSeparating) {
                 return "nodes " + first.node() + " and " + node.node() + " belong to different clusters."
                         + " Stop the node that has the wrong data directory";
             } else if (node.inForce() != first.inForce()) {
@@ -132,7 +141,8 @@ public final class Recovery {
         // The Unix time orders two recoveries even if all running nodes were put back to before the first of them.
         long term = Math.max(outside.wallMillis() / 1_000, plan.highestTerm() + TERMS_AHEAD);
         long casAbove = CasGap.above(plan.highestCas(), outside.random());
-        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Prepare(term)));
+        long newClusterId = plan.separates() ? outside.random().nextLong(1, ID_BOUND) : 0;
+        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Prepare(term, newClusterId)));
         plan.nodes().forEach(node -> order(node, new RecoveryOrder.Fence(term)));
         for (RecoveryPlan.Choice choice : plan.choices()) {
             Survivor.Replica from = choice.replica();

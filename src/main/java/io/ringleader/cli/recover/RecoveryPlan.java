@@ -4,6 +4,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.cli.recover.Survivor.Replica;
 import io.ringleader.cli.recover.Survivor.State;
+import io.ringleader.config.RingRecord;
 import io.ringleader.node.Servers;
 import io.ringleader.ring.Ring;
 import java.io.PrintWriter;
@@ -54,6 +55,7 @@ public final class RecoveryPlan {
     }
 
     private final Ring ring;
+    private final long ringVersion;
     private final List<Survivor> survivors;
     private final SortedMap<Integer, String> absent;
     private final List<Choice> choices = new ArrayList<>();
@@ -62,8 +64,9 @@ public final class RecoveryPlan {
      * @param absent for each node that does not take part, the reason
      * @throws CommandFailedException if no recovery is needed, or none is possible
      */
-    RecoveryPlan(Ring ring, List<Survivor> survivors, SortedMap<Integer, String> absent) {
-        this.ring = ring;
+    RecoveryPlan(RingRecord inForce, List<Survivor> survivors, SortedMap<Integer, String> absent) {
+        ring = inForce.ring();
+        ringVersion = inForce.version();
         this.survivors = survivors;
         this.absent = absent;
         for (int partition = 0; partition < ring.partitions(); partition++) {
@@ -112,6 +115,18 @@ public final class RecoveryPlan {
         return survivors.stream().map(Survivor::node).toList();
     }
 
+    /** Returns whether the running nodes become a cluster of their own. */
+    boolean separates() {
+        return !copies().isEmpty();
+    }
+
+    private List<Integer> copies() {
+        return survivors.stream()
+                .filter(Survivor::actsAsCopy)
+                .map(Survivor::node)
+                .toList();
+    }
+
     Set<Integer> absentNodes() {
         return absent.keySet();
     }
@@ -141,6 +156,15 @@ public final class RecoveryPlan {
     }
 
     private void print(PrintWriter out) {
+        if (separates()) {
+            out.println("Nodes " + copies() + " act as copies: their file names none of the other nodes at their stored"
+                    + " addresses. So the running nodes become A CLUSTER OF THEIR OWN, and refuse all other directories of"
+                    + " the original cluster.");
+            out.println("If they are real survivors, and other nodes may return, first write \"version = "
+                    + (ringVersion + 1) + "\" and \"moves_from = " + ringVersion
+                    + "\" under [ring], and restart them.");
+            out.println();
+        }
         out.println(choices.size() + " of " + ring.partitions() + " partitions have no majority with data:");
         out.println();
         TextTable table = new TextTable(Set.of(1, 2, 3), "partition", "continues from", "gives up", "may be lost");
@@ -160,9 +184,9 @@ public final class RecoveryPlan {
         out.println();
         out.println("Lost writes may have been acknowledged. A transaction may be left with only some of its writes.");
         for (Map.Entry<Integer, String> node : absent.entrySet()) {
-            out.println(
-                    "Node " + node.getKey() + " does not take part: " + node.getValue()
-                            + ". If it still has its data, start it first. Otherwise it gives up all its replicas when it returns.");
+            out.println("Node " + node.getKey() + " does not take part: " + node.getValue()
+                    + ". If it still has its data, start it first. Otherwise it "
+                    + (separates() ? "needs an empty directory" : "gives up all its replicas") + " when it returns.");
         }
     }
 

@@ -12,6 +12,8 @@ import java.util.TreeMap;
  * What a running node answers to {@code stats recovery}.
  *
  * @param clusterId "0" if the node has not joined a cluster yet
+ * @param founder the server that has founded the cluster; empty before release 0.6.0
+ * @param actsAsCopy whether the node's file names other machines than its data directory
  * @param inForce the last recovery of the cluster that the node knows
  * @param prepared the last recovery for which the node has prepared
  * @param reached the other nodes that the node reaches
@@ -20,6 +22,8 @@ import java.util.TreeMap;
 record Survivor(
         int node,
         String clusterId,
+        String founder,
+        boolean actsAsCopy,
         long inForce,
         long prepared,
         List<Integer> reached,
@@ -58,6 +62,8 @@ record Survivor(
         return new Survivor(
                 node,
                 stats.get("cluster_id"),
+                stats.getOrDefault("founder", ""),
+                "1".equals(stats.get("acts_as_copy")),
                 Long.parseLong(stats.get("in_force")),
                 Long.parseLong(stats.get("prepared")),
                 Arrays.stream(stats.get("reached").split(",", -1))

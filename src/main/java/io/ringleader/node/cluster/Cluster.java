@@ -38,6 +38,10 @@ public record Cluster(long id, SortedMap<Integer, Long> founders, ClusterRecord 
         return record.ring();
     }
 
+    Cluster withId(long other) {
+        return new Cluster(other, founders, record);
+    }
+
     Cluster with(ClusterRecord next) {
         return new Cluster(id, founders, next);
     }

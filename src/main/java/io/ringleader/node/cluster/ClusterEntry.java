@@ -66,6 +66,8 @@ public final class ClusterEntry {
     private final ClusterVersion version = new ClusterVersion();
     /** The cluster of this node; null until it is on disk. Any thread may look at its ring. */
     private volatile Cluster cluster;
+    /** The id of the cluster that this node belongs to, or is going to join; 0 if it may join any. It may not be on disk yet. */
+    private volatile long clusterId;
     /** The record with the highest revision that this node has received. It may not be on disk yet. */
     private volatile ClusterRecord newest;
 
@@ -137,6 +139,7 @@ public final class ClusterEntry {
                     disk.describe("cluster"), "all nodes have run " + ClusterVersion.release(found.version()) + ".");
         }
         version.raise(found.version());
+        clusterId = found.clusterId();
         server = found.foundingServer();
         keptServer = server;
         reverted = found.reverted();
@@ -339,6 +342,7 @@ public final class ClusterEntry {
 
     private void enter(Cluster found) {
         isKeeping = true;
+        clusterId = found.id();
         wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "This node cannot enter its cluster", () -> {
             Map<Integer, PersistentState> replicas = keep(found, Set.of(), open);
             loop.execute(() -> onKept(found, replicas));
@@ -449,6 +453,21 @@ public final class ClusterEntry {
         writeChanges();
     }
 
+    /**
+     * Called when this node takes over a recovery of this cluster. A new node then joins no other cluster. Suppose it
+     * has met a recovered copy: it must not carry this recovery into the real cluster.
+     */
+    public void joinOnly(long id) {
+        clusterId = clusterId == 0 ? id : clusterId;
+    }
+
+    /** Gives the cluster a new id. Once the id is on disk, this node and the nodes with the former id refuse each other. */
+    public void separate(long newId) {
+        clusterId = newId;
+        isChanged = true;
+        writeChanges();
+    }
+
     /** Runs the action as soon as all changes so far are on disk. */
     public void whenKept(Runnable action) {
         awaitingFile.add(action);
@@ -467,7 +486,7 @@ public final class ClusterEntry {
         }
         isWriting = true;
         isChanged = false;
-        Cluster changed = cluster.with(newest);
+        Cluster changed = cluster.with(newest).withId(clusterId);
         ClusterFile file = file(changed, true);
         wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "A change of the cluster cannot be kept", () -> {
             file.write(disk);
@@ -520,7 +539,8 @@ public final class ClusterEntry {
      */
     public void onCluster(int node, String address, Cluster theirs) {
         strangers.remove(node);
-        if (cluster == null && !isKeeping && bootstrap.joins(node)) {
+        boolean mayJoin = clusterId == 0 || clusterId == theirs.id();
+        if (cluster == null && !isKeeping && mayJoin && bootstrap.joins(node)) {
             enter(theirs);
         } else if (cluster != null && cluster.id() != theirs.id()) {
             strangers.add(node);
@@ -573,9 +593,14 @@ public final class ClusterEntry {
         bootstrap.lost(node);
     }
 
-    /** Returns the id of the cluster; 0 before the node belongs to one. */
+    /** Returns the id of the cluster; 0 as long as the node may join any cluster. */
     public long clusterId() {
-        return cluster == null ? 0 : cluster.id();
+        return cluster == null ? clusterId : cluster.id();
+    }
+
+    /** Returns the server that has founded the cluster, which a {@linkplain #separate new id} does not change; 0 if unknown. */
+    public long founder() {
+        return cluster == null ? 0 : cluster.founders().get(cluster.founders().firstKey());
     }
 
     public boolean isEntered() {

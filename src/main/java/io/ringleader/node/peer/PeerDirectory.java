@@ -9,6 +9,7 @@ import io.ringleader.mark.Marks;
 import io.ringleader.net.AddressBook;
 import io.ringleader.net.LogMark;
 import io.ringleader.net.Peers;
+import io.ringleader.net.ProcessIds;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
 import io.ringleader.node.apply.CacheMessage;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,9 @@ public final class PeerDirectory {
     private static final long LEADER_PATIENCE_NANOS = 5 * LOOK_NANOS;
     private static final String FILE = "nodes";
     private static final String NOT_AT_HOME = "the ring has not confirmed the configuration file\n";
+    private static final String AS_COPY = "this node acts as a copy\n";
+    private static final Pattern DIRECTORY_LINE =
+            Pattern.compile("^this is directory (\\p{XDigit}{16})$", Pattern.MULTILINE);
     private static final Pattern LINE =
             Pattern.compile("^node (\\d{1,5}) incarnation (\\d{1,18}) at (\\S+)$", Pattern.MULTILINE);
 
@@ -73,6 +78,7 @@ public final class PeerDirectory {
     private final int self;
     private final Environment env;
     private final ClusterEntry entry;
+    private final ProcessIds ids;
     private final AddressBook book = new AddressBook();
     private volatile Map<Integer, HostPort> addresses = Map.of();
     private Peers peers;
@@ -119,6 +125,7 @@ public final class PeerDirectory {
                 .results()
                 .forEach(line -> memory.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
         readAddresses(file);
+        ids = new ProcessIds(env.random().nextLong() | 1, readDirectoryId(file));
         settings = new SettingsAgreement(config, self, entry, file);
         // Each process of a node needs a higher incarnation than all earlier processes of the node. Usually the data
         // directory provides one. But if the disk was replaced once, this number may be too low. Then the node has
@@ -134,6 +141,12 @@ public final class PeerDirectory {
         book.learn(self, new AddressBook.Entry(next, node().peer().toDial()));
     }
 
+    /** A directory is named after its first log, so that a copy from before release 0.6.0 gets the id of its original. */
+    private long readDirectoryId(String file) {
+        Matcher line = DIRECTORY_LINE.matcher(file);
+        return line.find() ? HexFormat.fromHexDigitsToLong(line.group(1)) : entry.logId();
+    }
+
     private void readAddresses(String file) {
         wasAtHome = entry.isEntered()
                 && !file.contains(NOT_AT_HOME)
@@ -143,7 +156,7 @@ public final class PeerDirectory {
                                 && HostPort.of(line.group(3))
                                         .toDial()
                                         .equals(node().peer().toDial()));
-        boolean isElsewhere = isElsewhere();
+        boolean isElsewhere = actsAsCopy();
         if (isElsewhere && LINE.matcher(file).results().count() > 1) {
             log.warn(
                     "The configuration file names none of the addresses of the other nodes that the data"
@@ -158,7 +171,12 @@ public final class PeerDirectory {
             address.ifPresent(
                     at -> book.learn(node, new AddressBook.Entry(Long.parseLong(line.group(2)), at.toDial())));
         });
-        LogMark.allIn(file).forEach(mark -> book.remember(mark, true));
+        // The marks of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
+        // dead
+        // node: the real nodes would conclude from these marks that their logs were reverted.
+        if (isElsewhere || !file.contains(AS_COPY)) {
+            LogMark.allIn(file).forEach(mark -> book.remember(mark, true));
+        }
     }
 
     /**
@@ -167,7 +185,7 @@ public final class PeerDirectory {
      * But a node that leaves the ring keeps its old file, and must still connect to the machines that replace it.
      * A machine that moves to another subnet looks like a copy, so its file must say that it moves.
      */
-    private boolean isElsewhere() {
+    public boolean actsAsCopy() {
         if (config.ringConfig().isMoveFrom(entry.ring())) {
             return false;
         }
@@ -186,6 +204,10 @@ public final class PeerDirectory {
 
     public SettingsAgreement settings() {
         return settings;
+    }
+
+    public long processId() {
+        return ids.process();
     }
 
     /** The incarnation of this process. */
@@ -217,6 +239,7 @@ public final class PeerDirectory {
                         node().peer().toDial(),
                         () -> config.agreement(entry.settings().version() > 0),
                         config.peerSecrets(),
+                        ids,
                         entry::clusterId,
                         () -> entry.recovery().inForce(),
                         entry.version()),
@@ -342,7 +365,7 @@ public final class PeerDirectory {
             isNews = true;
         }
         for (RingRecord record : List.of(file, newest)) {
-            boolean mayDial = record.equals(file) || !isElsewhere();
+            boolean mayDial = record.equals(file) || !actsAsCopy();
             for (RingRecord.Member member : record.nodes()) {
                 isNews |= mayDial && book.write(member.id(), member.peer().toDial());
                 // A configuration file that is older than the ring may name a dead node that the operator has removed
@@ -402,6 +425,8 @@ public final class PeerDirectory {
         book.marks().forEach(mark -> lines.append(mark.line()));
         lines.append(entry.isEntered() ? "this incarnation writes log " + logId() + "\n" : "");
         lines.append(settings.lines()).append(wasAtHome ? "" : NOT_AT_HOME);
+        lines.append(actsAsCopy() ? AS_COPY : "");
+        lines.append("this is directory " + HexFormat.of().toHexDigits(ids.directory()) + "\n");
         String next = lines.toString();
         // Write the file only if its text has changed. Suppose the configuration file and the ring name different
         // addresses of a node that has never been connected: look() then sets isNews every second.

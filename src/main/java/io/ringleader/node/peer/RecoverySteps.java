@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * The command finishes each step on all running nodes before it begins the next step:
  *
  * <ol>
- *   <li><b>Prepare.</b> The node records that its directory takes part in the recovery.
+ *   <li><b>Prepare.</b> The node records that its directory takes part in the recovery. If the nodes act as copies, they
+ *       also take a new cluster id, so that the fence never reaches the real cluster.
  *   <li><b>Fence.</b> The node names the recovery in every handshake from now on. A node that learns of a recovery for
  *       which it has not prepared silences its replicas before it sends a frame ({@link RevertGuard}). Suppose two of
  *       three lost nodes return: without the fence, they would elect a second leader.
@@ -35,14 +36,21 @@ public final class RecoverySteps {
     private static final int FENCE_SINCE_VERSION = 10;
 
     private final ClusterEntry entry;
+    private final PeerDirectory directory;
     private final Peers peers;
     private final RevertGuard guard;
     private final RaftHost replicas;
     private final LoopRef<Router> router;
 
     public RecoverySteps(
-            ClusterEntry entry, Peers peers, RevertGuard guard, RaftHost replicas, LoopRef<Router> router) {
+            ClusterEntry entry,
+            PeerDirectory directory,
+            Peers peers,
+            RevertGuard guard,
+            RaftHost replicas,
+            LoopRef<Router> router) {
         this.entry = entry;
+        this.directory = directory;
         this.peers = peers;
         this.guard = guard;
         this.replicas = replicas;
@@ -61,9 +69,21 @@ public final class RecoverySteps {
             fence(order.term());
             entry.whenKept(accept);
         } else {
-            entry.setRecovery(new Recovery(entry.recovery().inForce(), order.term()));
+            prepare((RecoveryOrder.Prepare) order);
             entry.whenKept(accept);
         }
+    }
+
+    private void prepare(RecoveryOrder.Prepare step) {
+        if (step.newClusterId() != 0) {
+            log.warn(
+                    "This node leaves the cluster {} for the new cluster {}",
+                    Long.toHexString(entry.clusterId()),
+                    Long.toHexString(step.newClusterId()));
+            entry.separate(step.newClusterId());
+            entry.whenKept(() -> peers.reconnect("the cluster has a new id"));
+        }
+        entry.setRecovery(new Recovery(entry.recovery().inForce(), step.term()));
     }
 
     private String mistake(RecoveryOrder order) {
@@ -74,6 +94,8 @@ public final class RecoverySteps {
             return "a later recovery has begun";
         } else if (order instanceof RecoveryOrder.Continue step) {
             return order.term() == known.inForce() ? mistake(step) : "this recovery is not in force";
+        } else if (order instanceof RecoveryOrder.Prepare step && step.newClusterId() == 0 && directory.actsAsCopy()) {
+            return "this node acts as a copy, so it needs the \"ringleader recover\" of release 0.6.0 or later";
         }
         boolean isUnprepared = order instanceof RecoveryOrder.Fence && order.term() != known.prepared();
         return isUnprepared ? "this node has not prepared for this recovery" : "";

@@ -17,12 +17,15 @@ import io.ringleader.node.transaction.TransactionRecovery;
 import io.ringleader.storage.Trash;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * The parts of a node that provide the facts for {@code stats} and monitoring. Each part is owned by one of the node's
  * loops.
  *
+ * @param processId a random number that no other process has
+ * @param actsAsCopy whether the node keeps away from the addresses in its data directory
  * @param peerAddresses by node: the peer address of its newest process. Any thread may ask for them
  * @param file what this node's file says about the settings of the cluster; empty if that may be out of date
  */
@@ -40,6 +43,8 @@ public record NodeParts(
         Readiness readiness,
         DiskWatch disk,
         Trash trash,
+        long processId,
+        BooleanSupplier actsAsCopy,
         Supplier<Map<Integer, HostPort>> peerAddresses,
         Supplier<SettingsInForce> settings,
         Supplier<Optional<FileSettings>> file) {}

@@ -19,7 +19,11 @@ final class RecoveryStatistics {
         StatsLines lines = new StatsLines(writer);
         ClusterFile.Recovery recovery = parts.entry().recovery();
         lines.stat("node_id", parts.self().id());
-        lines.stat("cluster_id", Long.toHexString(parts.entry().clusterId()));
+        lines.stat(
+                "cluster_id",
+                Long.toHexString(parts.entry().isEntered() ? parts.entry().clusterId() : 0));
+        lines.stat("founder", Long.toHexString(parts.entry().founder()));
+        lines.stat("acts_as_copy", parts.actsAsCopy().getAsBoolean() ? 1 : 0);
         lines.stat("in_force", recovery.inForce());
         lines.stat("prepared", recovery.prepared());
         lines.stat(

@@ -29,6 +29,8 @@ record SettingsStatistics(
         int replicas,
         long memoryBytes,
         NodeConfig self,
+        long clusterId,
+        long processId,
         SettingsInForce inForce,
         boolean login,
         boolean shutdownAllowed,
@@ -67,7 +69,9 @@ record SettingsStatistics(
 
     private void cluster(Map<String, Object> values) {
         values.put("cluster_name", config.name());
+        values.put("cluster_id", Long.toHexString(clusterId));
         values.put("node_id", self.id());
+        values.put("process_id", Long.toHexString(processId));
         values.put("partitions", config.partitions());
         values.put("replicas", replicas);
         values.put("item_heap_bytes", config.limits().itemHeapBytes());

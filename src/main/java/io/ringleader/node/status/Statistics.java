@@ -186,6 +186,8 @@ public final class Statistics implements NodeQueries {
                 parts.entry().ring().replicas(),
                 parts.raft().shares().limitBytes(),
                 parts.self(),
+                parts.entry().clusterId(),
+                parts.processId(),
                 parts.settings().get(),
                 services.credentials().isPresent(),
                 services.shutdown().isPresent(),

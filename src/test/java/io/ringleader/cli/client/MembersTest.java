@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,15 +50,21 @@ class MembersTest {
         }
     }
 
+    /** Both nodes run in this JVM, so they have equal pids and start times, like two containers. */
     @Test
-    void aCopyOfAMachineIsAnotherProcess() {
-        assertThat(report("7", "50").isOfSameProcess(report("7", "51"))).isTrue();
-        assertThat(report("7", "50").isOfSameProcess(report("7", "9000"))).isFalse();
-        assertThat(report("7", "50").isOfSameProcess(report("8", "50"))).isFalse();
+    void twoNodesWithEqualPidsAndStartTimesAreDifferentProcesses() throws Exception {
+        try (EmbeddedCluster one = EmbeddedCluster.start(1);
+                EmbeddedCluster other = EmbeddedCluster.start(1)) {
+            assertThat(report(one).isOfSameProcess(report(one))).isTrue();
+            assertThat(report(one).isOfSameProcess(report(other))).isFalse();
+        }
     }
 
-    private static NodeReport report(String pid, String uptime) {
-        Map<String, String> general = Map.of("pid", pid, "time", "10000", "uptime", uptime);
-        return new NodeReport(1, "node", Optional.empty(), Map.of(), Map.of(), general, Optional.empty());
+    private static NodeTarget target(EmbeddedCluster cluster) {
+        return new NodeTarget(0, "node", cluster.addresses().get(0));
+    }
+
+    private static NodeReport report(EmbeddedCluster cluster) {
+        return NodeReport.ask(target(cluster), Optional.empty(), 30_000);
     }
 }

@@ -4,7 +4,9 @@ import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RecoveryOrder;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
@@ -237,6 +239,24 @@ class RecoveryTest {
     }
 
     @Test
+    void thePlanForACopySaysThatItMakesAClusterOfItsOwnUnlessTheFileNamesAMove() throws InterruptedException {
+        lose(1, 2, 3);
+        cluster.nodes().forEach(cluster::moveMachine);
+        ClusterConfig moved = cluster.file(cluster.ring()
+                .withVersion(2)
+                .withNodes(3, cluster.nodes().stream().map(cluster::member).toList()));
+        assertThat(planOfNode3With(moved)).contains("A CLUSTER OF THEIR OWN", "moves_from = 1");
+        lose(3);
+        assertThat(planOfNode3With(moved.with(Schema.MOVES_FROM, 1L))).startsWith("8 of 8 partitions");
+    }
+
+    private String planOfNode3With(ClusterConfig file) throws InterruptedException {
+        cluster.use(3, file);
+        cluster.start(3);
+        return new Recovery(file, new Terminal(cluster, 60_000)).plan().text();
+    }
+
+    @Test
     void itRefusesWhileAMajorityServes() {
         lose(1);
 
@@ -273,7 +293,7 @@ class RecoveryTest {
 
     @Test
     void aClientWithoutTheSecretCannotOrderAStep() {
-        String line = new RecoveryOrder.Prepare(5_000).line(cluster.config().name(), Optional.of("guess"));
+        String line = new RecoveryOrder.Prepare(5_000, 0).line(cluster.config().name(), Optional.of("guess"));
 
         assertThat(cluster.client(1).ask(line)).startsWith("CLIENT_ERROR cluster.name or cluster.peer_secret");
         assertThat(cluster.stats(1, "stats recovery")).containsEntry("prepared", "0");

@@ -102,6 +102,8 @@ class StatisticsTest {
                         null,
                         null,
                         null,
+                        0,
+                        null,
                         null,
                         null,
                         null),
