@@ -141,7 +141,7 @@ test-greedy: ## Press real nodes that have small heaps with greedy clients for l
 		-Dringleader.greedy.seconds=$(SECONDS_LONG) -Dringleader.greedy.seed=$$(date +%s) verify
 
 test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCACHED=path), installing it if that is possible
-	@src/lab/bin/install-memcached.sh
+	@src/lab/bin/install.sh memcached
 	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='*DifferentialIT' \
 		-Dringleader.differential.seconds=$(SECONDS_LONG) -Dringleader.differential.seed=$$(date +%s) verify
 
@@ -173,7 +173,7 @@ bench-headline: build ## Measure the table of the README in ten minutes, and wri
 
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)
-	@src/lab/bin/install-databases.sh
+	@src/lab/bin/install.sh memcached redis-server strace etcd || true # a missing system is left out
 	@$(MEASURE).MemoryComparison --items $(ITEMS) $(ARGS)
 	@$(MEASURE).Capacity
 	@$(MEASURE).FullNodes
@@ -181,7 +181,7 @@ bench-memory: build ## Measure the memory that an item takes, how many fit into 
 		-cp target/classes:$(JAR) io.ringleader.lab.compare.StoreStalls # the heap as in bin/ringleader
 
 bench-resident: build ## Measure the resident memory of a full cache beside memcached (SECONDS=30, ARGS="64 1024" are the values of -m)
-	@src/lab/bin/install-memcached.sh
+	@src/lab/bin/install.sh memcached
 	@src/lab/bin/resident-memory.sh $(or $(SECONDS),30) $(or $(ARGS),64 1024)
 
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
@@ -211,6 +211,6 @@ play-copy: $(PLAY) ## Renew docs/play.html, the copy of that page which needs no
 picture: SCRIPT = lost-leader
 picture: PLAYED = free//nodes+3;start+1+2+3;timeout+1;stabilize;propose+1+a;stabilize;propose+1+b;drop+1+3;deliver+1+2;drop;crash+1;timeout+2;deliver;deliver;deliver;deliver
 picture: show test-classes $(PLAY) ## Take the pictures in the README again, with Chromium
-	@src/lab/bin/install-chromium.sh
+	@src/lab/bin/install.sh chromium
 	@$(LAB_WITH_TESTS).browser.Screenshot target/show/$(SCRIPT).html docs/images/trace.png -nnnnnn
 	@$(LAB_WITH_TESTS).browser.Screenshot '$(PLAY)#$(PLAYED)' docs/images/play.png ''

@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-# Runs a command that runs tests with Maven. Prints its progress, and then how many tests passed, or the command's output
-# if it fails.
+# Runs a command that runs tests with Maven. Prints its progress, and then how many tests passed and which were skipped, or
+# the command's output if it fails.
 #   src/lab/bin/tests.sh mvn -q verify
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit
 log=target/tests.log
 mkdir -p target
 rm -rf target/surefire-reports target/failsafe-reports
+export SKIPPED_TESTS=$PWD/target/skipped-tests.txt # the class SkippedTests writes it
+: >"$SKIPPED_TESTS"
 
 # Prints a line when a phase begins, and otherwise every 30 s. Maven creates the folder for the reports of a phase when it begins.
 report() {
@@ -33,7 +35,5 @@ fi
 cat target/*-reports/TEST-*.xml | awk -v seconds="$SECONDS" '
     /^ *<testcase / { tests++ }
     /^ *<skipped/ { skipped++ }
-    END {
-        printf "%d tests passed in %d min %d s", tests - skipped, seconds / 60, seconds % 60
-        print skipped ? sprintf(", %d skipped.", skipped) : "."
-    }'
+    END { printf "%d tests passed in %d min %d s.\n", tests - skipped, seconds / 60, seconds % 60 }' || exit
+sort -u "$SKIPPED_TESTS" | sed 's/^/Skipped /'

@@ -68,9 +68,11 @@ class TransactionExamplesIT {
 
     @Test
     void python() throws Exception {
-        assumeTrue(run("python3", "-c", "import pymemcache") == 0, "pymemcache is not installed");
+        // Debian installs the library only for its own Python, which may not be the first on the PATH.
+        String python = run("python3", "-c", "import pymemcache") == 0 ? "python3" : "/usr/bin/python3";
+        assumeTrue(run(python, "-c", "import pymemcache") == 0, "pymemcache is not installed");
         Path script = Files.writeString(directory.resolve("example.py"), example("python"));
-        assertThat(run("python3", script.toString())).isZero();
+        assertThat(run(python, script.toString())).isZero();
     }
 
     @Test

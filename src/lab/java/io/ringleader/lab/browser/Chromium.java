@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class Chromium implements AutoCloseable {
     public static final String MISSING =
             "There is no Chromium (CHROMIUM=path, or chromium on the PATH): nobody looks at the pages. "
-                    + "src/lab/bin/install-chromium.sh installs one.";
+                    + "\"src/lab/bin/install.sh chromium\" installs one.";
     private static final long ANSWER_SECONDS = 60;
     private static final String LISTENING = "DevTools listening on ";
 

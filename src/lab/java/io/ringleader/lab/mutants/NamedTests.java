@@ -17,6 +17,7 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -25,7 +26,10 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 /** Finds and runs single tests. The name of a test is its class below {@code io.ringleader}, "#", and its method. */
 public final class NamedTests {
     private static final String PACKAGE = "io.ringleader.";
-    private static final Launcher LAUNCHER = LauncherFactory.create();
+    /** Loads no listeners, because the classes of an exercise lack the listeners of this project. */
+    private static final Launcher LAUNCHER = LauncherFactory.create(LauncherConfig.builder()
+            .enableTestExecutionListenerAutoRegistration(false)
+            .build());
 
     private NamedTests() {}
 
