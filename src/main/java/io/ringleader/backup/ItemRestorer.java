@@ -21,13 +21,14 @@ public final class ItemRestorer {
     private ItemRestorer() {}
 
     /**
-     * Sends the item. The node answers only if it cannot store the item.
+     * Sends the item, for a key that has none. The node answers only if it does not store the item. Suppose clients
+     * begin to write during a restore: the old values of the backup must not replace their writes.
      *
      * @param unixMillis the time now
      * @return false if nothing was sent, because the item has expired
      */
     public static boolean store(ItemRecord item, long unixMillis, Connection node) throws IOException {
-        if (!store(item, unixMillis, " q", node)) {
+        if (!store(item, unixMillis, " q ME", node)) {
             return false;
         }
         if (item.stale()) {

@@ -14,6 +14,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -54,9 +55,33 @@ public final class FileDisk implements Disk {
     /** The file system of the directory. It is looked up only once, because the look-up needs a file descriptor. */
     private volatile FileStore store;
 
+    /** The device and inode of the directory since {@link #pin}; otherwise null. */
+    private volatile Object pinned;
+
     /** The directory must exist. */
     public FileDisk(Path root) {
         this.root = root.toAbsolutePath().normalize();
+    }
+
+    /**
+     * From now on, refuses to change files if the path leads to another directory. Suppose a node has started on an
+     * empty mount point, and the disk is mounted later: the node must not write its files over the real data.
+     */
+    void pin() throws IOException {
+        pinned = rootKey();
+    }
+
+    private Object rootKey() throws IOException {
+        return Files.readAttributes(root, BasicFileAttributes.class).fileKey();
+    }
+
+    private Path resolveToChange(String path) throws IOException {
+        if (pinned != null && !pinned.equals(rootKey())) {
+            throw new DataDirectoryException(
+                    root
+                            + " is no longer the directory that this node has opened. Perhaps a disk was mounted there. Restart the node to use that directory.");
+        }
+        return resolve(path);
     }
 
     @Override
@@ -88,7 +113,7 @@ public final class FileDisk implements Disk {
     @Override
     public void createDirectories(String directory) throws IOException {
         try {
-            Files.createDirectories(resolve(directory), PrivateFiles.DIRECTORY);
+            Files.createDirectories(resolveToChange(directory), PrivateFiles.DIRECTORY);
         } catch (IOException failure) {
             throw translated(failure, directory, 0);
         }
@@ -101,7 +126,7 @@ public final class FileDisk implements Disk {
             return new File(
                     path,
                     FileChannel.open(
-                            resolve(path),
+                            resolveToChange(path),
                             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
                             PrivateFiles.FILE),
                     0,
@@ -125,7 +150,8 @@ public final class FileDisk implements Disk {
 
     private DiskFile open(String path, Set<StandardOpenOption> options) throws IOException {
         try {
-            FileChannel channel = FileChannel.open(resolve(path), options);
+            Path file = options.contains(StandardOpenOption.WRITE) ? resolveToChange(path) : resolve(path);
+            FileChannel channel = FileChannel.open(file, options);
             return new File(path, channel, channel.size(), false);
         } catch (IOException failure) {
             throw notOpened(failure, path);
@@ -136,7 +162,11 @@ public final class FileDisk implements Disk {
     public void rename(String from, String to) throws IOException {
         long call = calls.begin();
         try {
-            Files.move(resolve(from), resolve(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(
+                    resolve(from),
+                    resolveToChange(to),
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException failure) {
             throw translated(failure, to, 0);
         } finally {
@@ -147,7 +177,7 @@ public final class FileDisk implements Disk {
     @Override
     public void link(String existing, String second) throws IOException {
         try {
-            Files.createLink(resolve(second), resolve(existing));
+            Files.createLink(resolveToChange(second), resolve(existing));
         } catch (FileSystemException | UnsupportedOperationException noHardLink) {
             Disk.super.link(existing, second);
         }
@@ -157,7 +187,7 @@ public final class FileDisk implements Disk {
     public void delete(String path) throws IOException {
         long call = calls.begin();
         try {
-            Files.delete(resolve(path));
+            Files.delete(resolveToChange(path));
         } finally {
             calls.end(call);
         }
@@ -165,7 +195,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void discard(String path) throws IOException {
-        GradualDeletion.delete(resolve(path));
+        GradualDeletion.delete(resolveToChange(path));
     }
 
     @Override

@@ -17,6 +17,6 @@ class ItemRestorerTest {
         ItemRecord item = new ItemRecord(new byte[] {'k'}, 0, 4_294_967_295_000L, false, new byte[] {'v'});
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         ItemRestorer.store(item, 1_700_000_000_000L, sent::write);
-        assertThat(sent).hasToString("ms k 1 q F0 T2147483647\r\nv\r\n");
+        assertThat(sent).hasToString("ms k 1 q ME F0 T2147483647\r\nv\r\n");
     }
 }

@@ -36,6 +36,17 @@ class DataDirectoryTest {
     }
 
     @Test
+    void aNodeChangesNothingInADirectoryThatHasTakenThePlaceOfItsOwn() throws IOException {
+        try (DataDirectory running = DataDirectory.open(path(), "c", 1, new SplittableRandom(1))) {
+            Files.move(path(), temporary.resolve("hidden"));
+            Path real = Files.writeString(Files.createDirectory(path()).resolve("cluster"), "real");
+            assertThatThrownBy(() -> CheckedText.replace(running.disk(), "cluster", "empty\n"))
+                    .hasMessageContaining("no longer the directory");
+            assertThat(real).hasContent("real");
+        }
+    }
+
+    @Test
     void aDirectoryThatIsPutBackRepeatsNoIncarnation() {
         SplittableRandom random = new SplittableRandom(1);
         assertThat(LongStream.range(0, 100).map(start -> DataDirectory.nextIncarnation(7, random)))

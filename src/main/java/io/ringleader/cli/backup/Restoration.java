@@ -72,6 +72,9 @@ public final class Restoration {
     /** How many items of the window the command sends at once. */
     private int pieceItems = FIRST_PIECE_ITEMS;
 
+    /** How many of the first items of the window a failed attempt may have stored. */
+    private int unsureItems;
+
     private Footprint footprint;
     private String name;
     private List<NodeTarget> nodes;
@@ -174,6 +177,7 @@ public final class Restoration {
                         + ". Correct the addresses in this file.");
             }
         }
+        Members.requireOneCluster(reports);
         return reports;
     }
 
@@ -208,7 +212,7 @@ public final class Restoration {
 
     /**
      * Stores the items of {@link #window}, piece by piece. If a node fails meanwhile, the items of the piece are sent
-     * again. This does no harm, because each key gets the same item again.
+     * again. This does no harm, because an item is stored only if its key has none.
      */
     private void storeWindow() {
         while (!window.isEmpty()) {
@@ -226,10 +230,12 @@ public final class Restoration {
         List<ItemRecord> piece = window.subList(0, Math.min(pieceItems, window.size()));
         try {
             Counts done = send(piece, node);
+            unsureItems = Math.max(0, unsureItems - piece.size());
             piece.clear();
             pieceItems = Math.min(WINDOW_ITEMS, pieceItems + pieceItems / GROWTH_SHARE + 1);
             return done;
         } catch (IOException e) {
+            unsureItems = Math.max(unsureItems, piece.size());
             pieceItems = (piece.size() + 1) / 2;
             throw e;
         }
@@ -251,10 +257,13 @@ public final class Restoration {
         // The node sends no reply for an item that it stores. It answers NS if the key has an item, and MN to mn.
         long kept = 0;
         String reply = node.ask("mn");
-        for (; keepsExisting && reply.startsWith("NS"); reply = node.line()) {
+        for (; reply.startsWith("NS"); reply = node.line()) {
             kept++;
         }
         require("MN", reply);
+        if (!keepsExisting) {
+            kept = Math.max(0, kept - unsureItems);
+        }
         return new Counts(sent - kept, piece.size() - sent - stale, kept, stale);
     }
 

@@ -38,7 +38,56 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
      * @throws CommandFailedException if no node knows the ring, or if a node belongs to another cluster
      */
     public Found find() throws InterruptedException {
+        List<NodeReport> reports = askGiven();
+        Found found = find(reports);
+        Optional<String> clusterId =
+                reports.stream().flatMap(report -> report.clusterId().stream()).findFirst();
+        return new Found(
+                found.name,
+                found.ring,
+                found.nodes.stream().map(node -> node.inCluster(clusterId)).toList());
+    }
+
+    /** Like {@link #find()}, for a command that compares the ids of the clusters itself. */
+    public Found findByName() throws InterruptedException {
+        return find(NodeTarget.ask(given, login, TIMEOUT_MILLIS));
+    }
+
+    /**
+     * Asks the given nodes for their statistics.
+     *
+     * @throws CommandFailedException if they are not nodes of the one cluster that the user means
+     */
+    public List<NodeReport> askGiven() throws InterruptedException {
         List<NodeReport> reports = NodeTarget.ask(given, login, TIMEOUT_MILLIS);
+        nameOf(reports);
+        requireOneCluster(reports);
+        return reports;
+    }
+
+    /**
+     * Compares the ids of the nodes. Suppose the user lists two single nodes, as for a memcached client: both are node 1
+     * of a cluster called "main", and a backup would save only one of them.
+     */
+    public static void requireOneCluster(List<NodeReport> reports) {
+        List<NodeReport> members = reports.stream()
+                .filter(report -> report.clusterId().isPresent() && !report.isReplaced())
+                .toList();
+        for (NodeReport one : members) {
+            for (NodeReport other : members) {
+                boolean isSameCluster = one.clusterId().equals(other.clusterId());
+                if (!isSameCluster || (one.id() == other.id() && !one.isOfSameProcess(other))) {
+                    throw new CommandFailedException("the nodes at " + one.address() + " and " + other.address()
+                            + (isSameCluster
+                                    ? " are two processes with the id " + one.id()
+                                    : " belong to different clusters")
+                            + ". Give only the addresses of one cluster, or stop the wrong node.");
+                }
+            }
+        }
+    }
+
+    private Found find(List<NodeReport> reports) throws InterruptedException {
         RingRecord ring = NodeReport.ringOf(reports)
                 .orElseThrow(() -> new CommandFailedException("no node knows the ring: "
                         + reports.stream().map(Members::whyNoRing).collect(Collectors.joining("; "))));
@@ -53,7 +102,7 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
         }
         for (int i = 0; i < given.size(); i++) {
             NodeReport report = reports.get(i);
-            if (report.ring().isPresent()) {
+            if (report.ring().isPresent() && !report.isReplaced()) {
                 NodeTarget node = given.get(i);
                 nodes.put(report.id(), new NodeTarget(report.id(), node.name(), node.address(), outside));
             }

@@ -53,6 +53,10 @@ public record NodeReport(
     static NodeReport ask(NodeTarget target, Optional<String> login, int timeoutMillis) {
         try (NodeConnection node = new NodeConnection(target, login, timeoutMillis)) {
             Map<String, String> settings = node.stats("stats settings");
+            Optional<String> clusterId = clusterIdIn(settings);
+            if (clusterId.isPresent() && target.clusterId().isPresent() && !clusterId.equals(target.clusterId())) {
+                return silent(target.id(), target.name(), "a node of another cluster answers there");
+            }
             int id = Integer.parseInt(settings.getOrDefault("node_id", "0"));
             Map<String, String> raft = node.stats("stats raft");
             Map<String, String> general = node.stats("stats");
@@ -103,8 +107,21 @@ public record NodeReport(
 
     /** Returns whether both reports come from one process, and not from a copy of its machine. */
     boolean isOfSameProcess(NodeReport other) {
-        String process = settings.get("process_id"); // releases before 0.6.0 have none
-        return process != null && process.equals(other.settings.get("process_id"));
+        return processId().isPresent() && processId().equals(other.processId());
+    }
+
+    /** Returns the random id of the node's process; empty if the node is down, or runs a release before 0.6.0. */
+    Optional<String> processId() {
+        return Optional.ofNullable(settings.get("process_id"));
+    }
+
+    /** Returns the random id of the node's cluster; empty like {@link #processId}, and if the node is new. */
+    Optional<String> clusterId() {
+        return clusterIdIn(settings);
+    }
+
+    private static Optional<String> clusterIdIn(Map<String, String> settings) {
+        return Optional.ofNullable(settings.get("cluster_id")).filter(id -> !id.equals("0"));
     }
 
     /** Returns the release that the node runs; empty if the node is down. */

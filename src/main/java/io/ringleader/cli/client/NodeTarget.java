@@ -19,8 +19,9 @@ import java.util.concurrent.TimeoutException;
  *
  * @param id id of the node; 0 if unknown
  * @param name the client address as it is written in the configuration or on the command line
+ * @param clusterId if present, a node of another cluster at this address counts as down
  */
-public record NodeTarget(int id, String name, InetSocketAddress address, Outside outside) {
+public record NodeTarget(int id, String name, InetSocketAddress address, Outside outside, Optional<String> clusterId) {
     /**
      * {@link #ask} waits for its timeout plus this time, because looking up a host name takes time, and this machine
      * may be busy.
@@ -29,6 +30,14 @@ public record NodeTarget(int id, String name, InetSocketAddress address, Outside
 
     public NodeTarget(int id, String name, InetSocketAddress address) {
         this(id, name, address, Outside.REAL);
+    }
+
+    public NodeTarget(int id, String name, InetSocketAddress address, Outside outside) {
+        this(id, name, address, outside, Optional.empty());
+    }
+
+    NodeTarget inCluster(Optional<String> expected) {
+        return new NodeTarget(id, name, address, outside, expected);
     }
 
     /** All nodes of a configuration file. */

@@ -37,6 +37,7 @@ public final class RingClient {
     /** Returns the ring in force, which is the newest ring that any node of the configuration file knows. */
     public RingRecord inForce() throws InterruptedException {
         List<NodeReport> reports = NodeTarget.ask(NodeTarget.of(config.ringRecord(), outside), login, REPORT_MILLIS);
+        Members.requireOneCluster(reports);
         return NodeReport.ringOf(reports)
                 .orElseThrow(() -> new CommandFailedException("no node of the file knows the ring: "
                         + reports.stream()

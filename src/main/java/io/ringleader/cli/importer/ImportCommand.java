@@ -1,6 +1,8 @@
 package io.ringleader.cli.importer;
 
+import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Input;
 import io.ringleader.cli.common.Progress;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class ImportCommand extends Subcommand {
-    private static final int TIMEOUT_MILLIS = 2_000;
+
     private static final int WORKERS = 8;
     private static final int PAUSE_MILLIS = 500;
 
@@ -59,9 +61,9 @@ public final class ImportCommand extends Subcommand {
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         ClusterConfig config = ConfigFile.load(file);
-        Optional<String> login = NodeTarget.login(config);
-        List<NodeTarget> targets = NodeTarget.of(config);
-        List<NodeTarget> nodes = NodeTarget.serving(targets, NodeTarget.ask(targets, login, TIMEOUT_MILLIS));
+        Members members = Members.of(config, Outside.REAL);
+        Optional<String> login = members.login();
+        List<NodeTarget> nodes = NodeTarget.serving(members.given(), members.askGiven());
         if (nodes.isEmpty()) {
             throw new CommandFailedException("no node of " + file + " serves. Start the cluster first.");
         }

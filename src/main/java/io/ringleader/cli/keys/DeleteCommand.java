@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         name = "delete",
         description = {
             "Deletes all keys that begin with a prefix, while the cluster serves. Says how many they are, and asks first.",
-            "A key that a client creates after the command has counted the keys stays."
+            "It deletes exactly the keys that it has counted, even if a client has written them again since."
         },
         mixinStandardHelpOptions = true)
 public final class DeleteCommand extends Subcommand {

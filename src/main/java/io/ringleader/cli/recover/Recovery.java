@@ -48,7 +48,7 @@ public final class Recovery {
      * @throws CommandFailedException if no recovery is needed, or none is possible now
      */
     public RecoveryPlan plan() throws InterruptedException {
-        Members.Found found = members.find();
+        Members.Found found = members.findByName();
         found.nodes().forEach(node -> targets.put(node.id(), node));
         for (int pauses = 0; ; pauses++) {
             SortedMap<Integer, String> absent = new TreeMap<>();

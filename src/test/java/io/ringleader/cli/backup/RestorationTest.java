@@ -80,6 +80,27 @@ class RestorationTest {
     }
 
     @Test
+    void aWriteOfAClientDuringTheRestoreStays() throws IOException {
+        OneThreadCluster cluster = OneThreadCluster.onePartition(1);
+        Members members = Members.of(cluster.config(), new Terminal(cluster, 600_000));
+        cluster.runMillis(1_000);
+        Restoration restoration = new Restoration(members, "new.toml", false, new PrintWriter(Writer.nullWriter()));
+        ByteArrayInputStream whileAClientWrites = new ByteArrayInputStream(backup()) {
+            @Override
+            public synchronized int read(byte[] target, int offset, int length) {
+                if (pos == 0) {
+                    cluster.set(1, "key7", "newer");
+                }
+                return super.read(target, offset, length);
+            }
+        };
+        Restoration.Counts counts =
+                restoration.run(restoration.verify(new ByteArrayInputStream(backup())), whileAClientWrites);
+        assertThat(cluster.client(1).value("key7")).isEqualTo("newer");
+        assertThat(counts.kept()).isOne();
+    }
+
+    @Test
     void cachedItemsNeedNotFit() throws IOException {
         assertThat(restore(small(List.of("key")), backup()).stored()).isEqualTo(ITEMS);
     }

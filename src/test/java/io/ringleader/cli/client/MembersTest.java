@@ -1,6 +1,7 @@
 package io.ringleader.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.embedded.EmbeddedCluster;
 import java.io.IOException;
@@ -57,6 +58,18 @@ class MembersTest {
                 EmbeddedCluster other = EmbeddedCluster.start(1)) {
             assertThat(report(one).isOfSameProcess(report(one))).isTrue();
             assertThat(report(one).isOfSameProcess(report(other))).isFalse();
+        }
+    }
+
+    @Test
+    void twoClustersWithOneNameAreNotTakenForOne() throws Exception {
+        try (EmbeddedCluster one = EmbeddedCluster.start(1);
+                EmbeddedCluster other = EmbeddedCluster.start(1)) {
+            assertThatThrownBy(() -> Members.requireOneCluster(List.of(report(one), report(other))))
+                    .hasMessageContaining("belong to different clusters");
+            NodeTarget takenOver = target(other).inCluster(report(one).clusterId());
+            assertThat(NodeReport.ask(takenOver, Optional.empty(), 30_000).problem())
+                    .contains("a node of another cluster answers there");
         }
     }
 
