@@ -3,6 +3,7 @@
 #   COMMIT.zip            the data directory of a single node with snapshots and a log, and a backup
 #   COMMIT/cluster.zip    the data directories of three nodes
 #   COMMIT/cache.zip      the data directory of a single node that has evicted items and reused files of its log, and a backup
+#   COMMIT/trash.zip      the data directory of a single node with applied settings and a flush in its trash, and its stale file
 #   make release-files
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -114,4 +115,21 @@ bin/ringleader backup --config "$cache/kept.toml" --out "$cache/kept.backup"
 kill -KILL "${nodes[@]}"
 wait "${nodes[@]}" 2>/dev/null || true
 archive --create --no-manifest --file "$releases/$commit/cache.zip" -C "$cache" data -C "$cache" kept.backup
+
+# A node gets a flush, which snapshots move into the trash. Then "apply" protects the sessions, but the node's file stays as it was.
+trash=$work/trash
+mkdir "$trash"
+{ cat "$work/kept.toml" && printf '[cache]\nprefixes = ["page:"]\n'; } >"$trash/kept.toml"
+{ cat "$trash/kept.toml" && printf 'keep = ["page:session:"]\n'; } | sed '/^replicas/a flush_only_caches = true' >"$work/applied.toml"
+bin/ringleader serve --config "$trash/kept.toml" --node 1 >"$work/log" &
+nodes=($!)
+until bin/ringleader status --config "$trash/kept.toml" >/dev/null 2>&1; do sleep 0.2; done
+for i in $(seq 10); do say "set flushed$i 0 0 1\r\nx\r\n" >/dev/null; done
+say "flush_all\r\n"
+until say "stats\r\n" | grep '^STAT trash_flushed 2' >/dev/null; do store_pages 1; done
+bin/ringleader apply "$work/applied.toml"
+say "set page:session:1 0 0 4\r\nkept\r\n"
+kill "${nodes[@]}"
+wait "${nodes[@]}" || true
+archive --create --no-manifest --file "$releases/$commit/trash.zip" -C "$trash" .
 ls -l "$to" "$releases/$commit"/*.zip

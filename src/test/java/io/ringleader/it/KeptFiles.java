@@ -35,6 +35,14 @@ public final class KeptFiles {
     }
 
     /**
+     * Returns an archive with {@code data} of a single node. Its trash has ten flushed items, and {@code apply} has
+     * protected the item {@code page:session:1}. Releases before 0.5.0 have none.
+     */
+    public static Path trash(String commit) {
+        return RELEASES.resolve(commit).resolve("trash.zip");
+    }
+
+    /**
      * Returns an archive for each release. It has {@code data}, the directory of a single node of the cluster "kept",
      * and {@code kept.backup}, a backup of the same items.
      */

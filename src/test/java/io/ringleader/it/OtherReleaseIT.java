@@ -58,6 +58,27 @@ class OtherReleaseIT {
         }
     }
 
+    @Test
+    @Timeout(120)
+    void theTrashAndTheAppliedSettingsOfAnEarlierReleaseStay() throws IOException {
+        ProcessCluster cluster = ProcessCluster.alone(
+                processes,
+                Map.of("cluster.name", "\"kept\"", "cluster.partitions", 2, "cache.prefixes", "[\"page:\"]"));
+        ProcessNode node = cluster.node(1);
+        Path kept = processes.directory();
+        KeptFiles.unpack(KeptFiles.trash("f324e32c"), kept);
+        Files.move(kept.resolve("data"), node.data);
+        cluster.start();
+        node.awaitLog("All nodes run release");
+        Processes.Ended backup = processes.ringleader(
+                "backup", "--data", node.data + "/trash", "--before-flush", "--out", kept + "/before.backup");
+        assertThat(backup.output()).contains("has 10 items");
+        try (SocketClient client = node.connect()) {
+            assertThat(client.command("flush_all")).isEqualTo("OK");
+            assertThat(client.get("page:session:1")).contains("kept");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2", "52385c93", "f324e32c"})
     @Timeout(300)
