@@ -37,9 +37,23 @@
   [op]
   (some #{:ended-by-itself} (tree-seq coll? seq (:value op))))
 
+(defn- took-effect?
+  "Whether a completed operation of the nemesis has injected a fault. A repair is no fault. Nor is an operation that
+  did nothing, such as a change of the ring that was skipped, or a kill of a node that was not running."
+  [{:keys [f value off-by]}]
+  (let [says? (fn [word] (some #{word} (tree-seq coll? seq value)))]
+    (case f
+      (:start-partition :start-loss) true ; they throw if the links are not as expected
+      (:kill :restart)               (says? :ended)
+      :pause                         (says? :paused)
+      :skew-clocks                   (some number? (vals off-by))
+      :change-ring                   (says? :in-force)
+      :empty-node                    (says? :emptied)
+      false)))
+
 (defn faults
-  "Checks that every fault took effect, as the nemesis has observed, that there was a fault if the test expects some,
-  and that no node ended by itself."
+  "Checks that no operation of the nemesis failed, that a fault took effect if the test expects faults, and that no node
+  ended by itself. Counts only the faults that took effect."
   [expected?]
   (reify checker/Checker
     (check [_ test history opts]
@@ -48,11 +62,12 @@
                         ; the completions say what the nemesis did, and the invocations only what it was asked to do
                         (partition-all 2)
                         (map last))
-            failed (filter #(or (:exception %) (:error %) (ended-by-itself? %)) ops)]
+            failed (filter #(or (:exception %) (:error %) (ended-by-itself? %)) ops)
+            done   (filter took-effect? ops)]
         {:valid? (cond (seq failed)                      false
-                       (and expected? (empty? ops))      :unknown
+                       (and expected? (empty? done))     :unknown
                        :else                             true)
-         :counts (into (sorted-map) (frequencies (map :f ops)))
+         :counts (into (sorted-map) (frequencies (map :f done)))
          :failed (take 10 failed)}))))
 
 (defn project

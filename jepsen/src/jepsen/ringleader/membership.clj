@@ -96,8 +96,8 @@
                           (throw+ {:type ::no-effect, :versions versions}))
                         [:in-place ring]))
 
-                  ; this may take long if there are other faults
-                  (not (apply! test ring 10 true))
+                  ; With other faults, the wait is short, because the nemesis cannot repair them meanwhile.
+                  (not (apply! test ring (if (= [:membership] (:faults test)) 60 10) true))
                   [:still-moving ring]
 
                   (= :empty-node f)

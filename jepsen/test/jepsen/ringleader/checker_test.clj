@@ -9,6 +9,7 @@
                                [model :as model]]
             [jepsen.ringleader.workload [expiry :as expiry]
                                         [items :as items]
+                                        [transactions :as transactions]
                                         [wr :as wr]])
   (:import (java.io File)))
 
@@ -106,6 +107,25 @@
     (is (not (valid? (rc/faults true)
                      (h/history [{:index 0, :time 0, :process :nemesis, :type :info, :f :kill}
                                  {:index 1, :time 1, :process :nemesis, :type :info, :f :kill, :exception {:via []}}]))))))
+
+(deftest only-a-fault-that-took-effect-makes-a-run-valid
+  (let [verdict (fn [f value]
+                  (valid? (rc/faults true)
+                          (history [:nemesis :info f nil] [:nemesis :info f value]
+                                   [:nemesis :info :recover nil] [:nemesis :info :recover {"n1" :already-running}])))]
+    (is (true? (verdict :empty-node [:emptied "n1" :started])))
+    (is (true? (verdict :pause {"n1" :paused})))
+    (is (true? (verdict :restart {"n1" [:ended :started]})))
+    (is (= :unknown (verdict :empty-node [:still-moving {}])))
+    (is (= :unknown (verdict :restart {"n1" :paused})))
+    (is (= :unknown (verdict :kill {"n1" :not-running})))
+    (is (= :unknown (verdict :stop-partition :network-healed)))))
+
+(deftest a-torn-read-of-the-bank-reaches-the-checker
+  (let [ask (fn [[verb]] (if (= :gets verb) {"account0" [1 "100"], "account1" [2 "5"]} :not-stored))
+        op  (transactions/handle-bank ask {:f :read})]
+    (is (= :ok (:type op)))
+    (is (= 105 (reduce + (vals (:value op)))))))
 
 (deftest an-answer-that-no-node-should-give-is-not-valid
   (let [h #(h/history [{:index 0, :time 0, :process 0, :type :invoke, :f :read}

@@ -113,10 +113,10 @@
 
 (defn handle-bank [ask {:keys [f value] :as op}]
   (case f
-    :read     (let [ks (range 8)]
-                (if-let [[values] (transact! ask (map account ks) identity)]
-                  (assoc op :type :ok, :value (into {} (for [k ks] [k (balance values k)])))
-                  (conflict op)))
+    ; A plain gets. A transaction would drop a torn read as a conflict, so the checker would never see its wrong sum.
+    :read     (let [ks     (range 8)
+                    values (update-vals (ask (into [:gets] (map account ks))) second)]
+                (assoc op :type :ok, :value (into {} (for [k ks] [k (balance values k)]))))
     :transfer (let [{:keys [from to amount]} value
                     move (fn [values]
                            (let [left (- (balance values from) amount)]
