@@ -9,12 +9,14 @@ $memcached = [
     'servers' => [['host' => $argv[1], 'port' => 11211, 'weight' => 100]],
     'options' => [Memcached::OPT_POLL_TIMEOUT => 6000],
 ];
+// Up to release 10, Laravel appends the colon.
+$colon = (new Illuminate\Cache\MemcachedStore(null, 'a'))->getPrefix() === 'a' ? ':' : '';
 $app = new Illuminate\Container\Container();
 $app['config'] = new Illuminate\Config\Repository([
     'cache' => [
         'default' => 'memcached',
         'limiter' => 'kept',
-        'stores' => ['memcached' => $memcached + ['prefix' => 'pages'], 'kept' => $memcached + ['prefix' => 'kept']],
+        'stores' => ['memcached' => $memcached + ['prefix' => "pages$colon"], 'kept' => $memcached + ['prefix' => "kept$colon"]],
     ],
     'session' => ['driver' => 'memcached', 'store' => 'kept', 'lifetime' => 120, 'cookie' => 'session'],
 ]);

@@ -34,7 +34,11 @@ SETTINGS = f"""flush_only_caches = true
 memory_bytes = {MEMORY_BYTES}
 [cache]
 prefixes = ["pages:", "app:"]
-keep = ["app:_session_id:", "app:rack::attack:", "app:lock:"]
+keep = [
+  "app:_session_id:", "app:rate-limit:", "app:rack::attack:", "app:lock:",
+  # Laravel's locks for commands and jobs
+  "pages:framework/", "pages:laravel_unique_job:", "pages:laravel_debounced_job:", "pages:laravel-queue-overlap:",
+]
 """
 SITES = [
     Client("Django", "django_site.py", debian("python3-django")),

@@ -1,14 +1,18 @@
 package io.ringleader;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.CachePrefixes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that docs/clients.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
@@ -40,6 +44,48 @@ class ClientsPageTest {
                         .results()
                         .map(code -> code.group(1))
                         .toList());
+    }
+
+    /** Returns the texts in double quotes within the first group of the pattern. */
+    private static List<String> quoted(String text, String pattern) {
+        return Pattern.compile("\"(.*?)\"")
+                .matcher(found(text, pattern))
+                .results()
+                .map(each -> each.group(1))
+                .toList();
+    }
+
+    private static String found(String text, String pattern) {
+        return Pattern.compile(pattern, Pattern.DOTALL)
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
+    /** The keys have the forms of the releases that the page names. Each begins with a text from the recipe. */
+    @ParameterizedTest(name = "{0}: {2}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            Django  | KEY_PREFIX": "(.*?)"                 | :1:views.decorators.cache.cache_page | true
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | product.7                            | true
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | framework/schedule-5b1f              | false
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | laravel_unique_job:Mail:7            | false
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | laravel-queue-overlap:Mail:7         | false
+            Laravel | 'kept' => .server.*?> '(.*?)'        | aSessionId                           | false
+            Rails   | namespace: '(.*?)'                   | :views/products/7                    | true
+            Rails   | namespace: '(.*?)'                   | :_session_id:2::5b1f                 | false
+            Rails   | namespace: '(.*?)'                   | :rate-limit:sessions:127.0.0.1       | false
+            Symfony | pages = new .*?'(.*?)'               | :QUJDR:product7                      | true
+            Symfony | limits = new .*?'(.*?)'              | :QUJDR:5b1f                          | false
+            """)
+    void theRecipesEvictOnlyPages(String framework, String beginning, String rest, boolean isPage) throws IOException {
+        String page = Files.readString(Path.of("docs/clients.md"));
+        CachePrefixes cached = new CachePrefixes(quoted(page, "\nprefixes = (.*?)]"), quoted(page, "\nkeep = (.*?)]"));
+        String recipe = page.substring(page.indexOf("**[" + framework + "]"));
+        byte[] key = (found(recipe, beginning) + rest).getBytes(UTF_8);
+
+        assertThat(cached.matches(key, 0, key.length)).isEqualTo(isPage);
     }
 
     static Stream<Arguments> blocks() throws IOException {
