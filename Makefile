@@ -149,6 +149,9 @@ ONLY ?=
 test-clients: build ## Let client libraries loose on a cluster, and kill a node under them (ARGS=--write: tables into docs, ONLY=regex: kill only, ONLY=locks: lock libraries, ONLY=caches, ONLY=hit-rate: eviction)
 	@ONLY='$(ONLY)' src/lab/clients/run.sh $(ARGS)
 
+test-container: package ## Build the image, and start it as people start memcached (ENGINE=docker, podman or buildah; ONLY=regex)
+	@ONLY=$(call typed,ONLY) src/lab/container/run.py
+
 WORKLOAD ?= .*
 NEMESIS ?= .*
 MUTANT ?=

@@ -5,6 +5,7 @@
 #   1. In this file, add a [[node]] with id 4 and one with id 5, write "[ring]" and "version = 2" (each change needs a higher version), and
 #      change "replicas: 3" of the StatefulSet to 5. kubectl apply -f ringleader.yaml
 #   2. When the new pods run: kubectl exec ringleader-4 -- ringleader apply --wait /etc/ringleader/cluster.toml
+#      The names of the new pods may be unknown for 30 s. If the command refuses for this reason, it has changed nothing: repeat it.
 #
 # From five nodes to three, in the other order, because the data has to leave the pods before they end:
 #   1. Copy the configuration below (cluster.toml) to a file of its own, three.toml. In it, remove the nodes 5 and 4, and raise the version.
@@ -13,8 +14,10 @@
 #   3. Change the configuration below in the same way, and "replicas: 5" to 3. kubectl apply -f ringleader.yaml
 #   4. kubectl delete pvc data-ringleader-3 data-ringleader-4
 #
-# Apply a new image only if "kubectl exec ringleader-0 -- ringleader status --upgrade --config /etc/ringleader/cluster.toml" exits with 0
-# (before 0.3.0: without --upgrade). Kubernetes replaces the last pod at once, even if another pod is down.
+# Before you apply a new image, ask the program in the NEW image, because only it knows how much heap it needs. Go on only if it exits
+# with 0, because Kubernetes replaces the last pod at once, even if another pod is down.
+#   kubectl exec ringleader-0 -- cat /etc/ringleader/cluster.toml |
+#     kubectl run upgrade -i --rm --restart=Never --image=NEW -- status --upgrade --config /dev/stdin
 #
 # A container that ends again and again with exit code 3 has a broken disk, a bug, or too little memory. The end of its log says which.
 # Only if the disk is broken, replace the disk:
@@ -137,7 +140,6 @@ spec:
           args: ["exec ringleader serve --config /etc/ringleader/cluster.toml --node $((${HOSTNAME##*-} + 1))"]
           env:
             - { name: RINGLEADER_LOG_FORMAT, value: json }
-            - { name: RINGLEADER_JAVA_OPTS, value: -Xmx1228m } # 60 % of limits.memory
           # The node serves on until Kubernetes has told all machines to send new clients to other pods. During an update, the node
           # that was replaced before gets its leaderships back meanwhile. (Older versions of Kubernetes ignore minReadySeconds with Parallel.)
           lifecycle:
@@ -165,7 +167,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: { cpu: "1", memory: 2Gi }
-            limits: { memory: 2Gi } # if you change it, change -Xmx above, too
+            limits: { memory: 2Gi } # the heap takes 60 % of it
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -38,12 +38,6 @@ class DeployedFilesTest {
     }
 
     @Test
-    void inKubernetesTheHeapIsThreeFifthsOfTheLimit() throws IOException {
-        long limitMiB = 1024 * Long.parseLong(found(KUBERNETES, "limits: \\{ memory: (\\d+)Gi"));
-        assertThat(found(KUBERNETES, "RINGLEADER_JAVA_OPTS, value: (\\S+)")).isEqualTo("-Xmx" + limitMiB * 3 / 5 + "m");
-    }
-
-    @Test
     void allNameTheReleaseThatIsBuilt() throws IOException {
         String version = found(Path.of("pom.xml"), "<version>([^<]+)");
         assertThat(found(KUBERNETES, "image: ringleader:(\\S+)")).isEqualTo(version);

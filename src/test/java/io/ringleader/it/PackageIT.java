@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -31,6 +32,7 @@ class PackageIT {
     private static final List<String> TOOLS = List.of("jlink", "dpkg-deb");
 
     private static final String UNIT = "usr/lib/systemd/system/ringleader.service";
+    private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]+)[#)]");
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -99,6 +101,19 @@ class PackageIT {
         }
     }
 
+    /** Messages of the program name docs/operations.md. No link of the manual may be dead. */
+    private static void requireManual(Path root) throws IOException {
+        assertThat(root.resolve("docs/operations.md")).exists();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                assertThat(LINK.matcher(Files.readString(page)).results())
+                        .allSatisfy(link ->
+                                assertThat(page.resolveSibling(link.group(1))).exists());
+            }
+        }
+    }
+
     @Test
     void theNodeOfTheUnitServesWithItsOwnJava() throws Exception {
         Assumptions.assumeTrue(
@@ -112,9 +127,8 @@ class PackageIT {
                 .split("\n");
         dpkg(directory, "--install", made[made.length - 1]);
         requireUpgradeWithoutQuestions(directory.resolve("upgraded"), made[made.length - 1]);
-        if (isThere("lintian")) {
-            run("lintian", "--allow-root", "--fail-on", "error", made[made.length - 1]);
-        }
+        requireManual(directory.resolve("usr/share/doc/ringleader"));
+        assertThat(run("tar", "-tf", made[made.length - 2])).contains("/docs/operations.md");
 
         Path config = directory.resolve("etc/ringleader/cluster.toml");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config)))
@@ -158,5 +172,8 @@ class PackageIT {
         String manual = directory + "/usr/share/man/man1/ringleader-serve.1.gz";
         assertThat(isThere("man") ? run("man", "-l", manual) : run("gzip", "-dc", manual))
                 .contains("SYNOPSIS");
+
+        Assumptions.assumeTrue(isThere("lintian"), "The package works, but there is no lintian to check it.");
+        run("lintian", "--allow-root", "--fail-on", "error", made[made.length - 1]);
     }
 }

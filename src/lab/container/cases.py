@@ -1,0 +1,95 @@
+"""The ways in which people start memcached."""
+from dataclasses import dataclass, field, replace
+
+
+@dataclass(frozen=True)
+class Case:
+    """One container. It must serve. Or it must refuse with the words `says`, and serve after the `change` of its command."""
+
+    name: str
+    command: str = ""
+    entrypoint: str = ""  # "command:" in Kubernetes
+    user: str = ""
+    env: dict[str, str] = field(default_factory=dict)
+    memory_mib: int = 0
+    is_read_only: bool = False
+    address: str = "11211"  # a port, or the path of a socket
+    login: str = ""  # user and password
+    says: str = ""
+    change: tuple[str, str] = ("", "")
+    tools: tuple[str, ...] = ()  # shell commands that must succeed in the container afterwards
+
+    def changed(self) -> "Case":
+        return replace(self, command=self.command.replace(*self.change, 1), says="")
+
+
+def unit(name: str, script: str, user: str = "0", **more: object) -> Case:
+    """A service on a server: it starts in / without the variables of the image."""
+    return replace(Case(name, f"-c '{script}'", "sh", user, {"RINGLEADER_DATA": "", "RINGLEADER_LISTEN": ""}), **more)
+
+
+README = "memcached -m 256 --cache-prefix ''"
+NODE = "--node 127.0.0.1:11211"
+TOOLS = (
+    f"ringleader keys {NODE} --prefix gr | grep greeting",
+    f"ringleader backup {NODE} --out - | grep -ac greeting",
+)
+OWN = [
+    Case("README, read-only root", README, is_read_only=True, tools=TOOLS),
+    Case("any uid with group 0, read-only root", README, user="1000680000:0", is_read_only=True, tools=TOOLS),
+    Case("entrypoint without flags", entrypoint="memcached"),
+    Case("user: memcache", README, user="memcache"),
+    Case("root with -u memcache", README + " -u memcache", user="0", tools=("grep 'Uid:.10001' /proc/1/status",)),
+    Case("root with -u nobody", README + " -u nobody", user="0", tools=("grep 'Uid:.65534' /proc/1/status",)),
+    Case("directory of root", "--data /srv", user="1000", says="--data", change=("/srv", "/tmp/data")),
+    Case("read-only directory", "--data /srv", user="0", is_read_only=True, says="--data", change=("/srv", "/var/lib/ringleader")),
+]
+
+NEEDS_DATA = {"says": "--data", "change": ("memcached", "memcached --data /tmp/items")}
+USERS = "/home/memcache/users"
+# from the compose files, charts and units of public projects
+PUBLIC = [
+    Case("Seafile", "-m 256", "memcached"),
+    Case("helm/charts", "'-m 64' -o modern -v", "memcached"),
+    Case("Gitea's chart", "'-m 64' -o modern -v", "memcached", user="1000"),
+    Case("OpenStack-Helm", "-c 'exec memcached -v -p 11211 -U 0 -c 8192 -m 1024'", "bash"),
+    Case(
+        "Zulip",
+        "sh -euc 'echo zulip@localhost:$MEMCACHED_PASSWORD >$MEMCACHED_SASL_PWDB; exec memcached -S'",
+        env={"MEMCACHED_PASSWORD": "apple", "MEMCACHED_SASL_PWDB": USERS},
+        login="zulip@localhost apple",
+        says="-Y FILE",
+        change=("-S", "-Y $MEMCACHED_SASL_PWDB"),
+    ),
+    Case("Mimir's chart", "'-m 512' -o modern '-I 5m' '-c 16384' -v '-u 11211'", memory_mib=614),
+    Case("Grafana's jsonnet", "'-m 1024' '-I 1m' '-c 1024' -v", memory_mib=1536),
+    Case("Sentry's chart", "memcached '-u memcached' '-p 11211' -v '-m 2048' '-I 26214400'"),
+    Case("Xibo", "memcached -m 15", memory_mib=100),
+    Case("a feed reader", "-I 64m -m 128m"),
+    Case("a guide for chunks", "memcached -m 2048 -c 4096 -t 4 -I 5m", memory_mib=2048),
+    Case("a Deployment with runAsUser", user="61000", memory_mib=1024),
+    Case("a Deployment with 256Mi", memory_mib=256),
+    Case(
+        "Bitnami's variables",
+        env={"MEMCACHED_CACHE_SIZE": "128", "MEMCACHED_USERNAME": "ann", "MEMCACHED_PASSWORD": "apple"},
+        login="ann apple",
+        says="-Y FILE",
+        change=("", f"sh -c 'echo $MEMCACHED_USERNAME:$MEMCACHED_PASSWORD >{USERS}; exec memcached -Y {USERS}'"),
+    ),
+    unit("NEMO's memcached.conf", "memcached -m 128 -I 16m -p 11211 -u nobody -l 127.0.0.1", **NEEDS_DATA),
+    unit(
+        "Chef's unit",
+        "memcached -m 64 -u nobody -c 1024 -I 1m -U 11211 -p 11211 -l 127.0.0.1 -v",
+        says="-U 0",
+        change=("-U 11211", "-U 0 --data /tmp/items"),  # the only case that needs two changes
+    ),
+    unit("supervisord", "memcached -s /tmp/socket -u www-data -m 64 -c 1024 -I 8m -v", address="/tmp/socket", **NEEDS_DATA),
+    unit("Kolla", "memcached -v -l 127.0.0.1 -p 11211 -c 5000 -U 0", "nobody", **NEEDS_DATA),
+    unit("a hoster's unit", "cd /tmp && memcached -A -m 32 -p 11211 -u www-data -l 127.0.0.1 -P memcached.pid", "www-data"),
+    unit(
+        "a script with two daemons",
+        "cd /tmp && memcached -d -m 128 -p 11212 -P 1.pid && memcached -d -m 128 -p 11211 -P 2.pid && sleep 600",
+        "www-data",
+        **NEEDS_DATA,
+    ),
+]
