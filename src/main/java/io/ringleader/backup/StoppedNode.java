@@ -72,12 +72,15 @@ public final class StoppedNode implements Closeable {
     /** See {@link EntryReader#read}. */
     private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
 
-    /** @throws IOException if the node runs, or its data cannot be read or trusted; the message says why */
-    public static StoppedNode open(Path path) throws IOException {
+    /**
+     * @param upToDamage whether a damaged log is read up to its first damage, instead of being refused
+     * @throws IOException if the node runs, or its data cannot be read or trusted; the message says why
+     */
+    public static StoppedNode open(Path path, boolean upToDamage) throws IOException {
         DataDirectory directory = DataDirectory.hold(path);
         try {
             return new StoppedNode(
-                    directory.path(), directory.disk(), directory.cluster(), directory.node(), directory);
+                    directory.path(), directory.disk(), directory.cluster(), directory.node(), directory, upToDamage);
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;
@@ -89,12 +92,17 @@ public final class StoppedNode implements Closeable {
      * @param lock is closed with this object
      */
     public StoppedNode(Path path, Disk disk, String cluster, int node, Closeable lock) throws IOException {
+        this(path, disk, cluster, node, lock, false);
+    }
+
+    private StoppedNode(Path path, Disk disk, String cluster, int node, Closeable lock, boolean upToDamage)
+            throws IOException {
         this.path = path;
         this.cluster = cluster;
         this.node = node;
         this.lock = lock;
         isFirst = FirstFormats.areIn(disk);
-        seen = isFirst ? FirstFormats.look(disk) : NodeRecovery.look(disk);
+        seen = isFirst ? FirstFormats.look(disk) : NodeRecovery.look(disk, upToDamage);
         marks = LogMark.allIn(
                 disk.exists("nodes") ? CheckedText.read(disk, "nodes").orElse("") : "");
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());

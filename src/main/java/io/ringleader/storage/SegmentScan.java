@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -129,6 +130,17 @@ final class SegmentScan {
             }
         }
         return this;
+    }
+
+    /** Instead of {@link #next}: passes on the group and the index of each entry with a valid header, even behind damage. */
+    void findEntries(BiConsumer<Integer, Long> found) throws IOException {
+        for (offset = validEnd; offset < limit; ) {
+            boolean hasHeader = hasHeaderAt(offset);
+            if (hasHeader && RecordFormat.type(piece, at()) == RecordFormat.ENTRY) {
+                found.accept(RecordFormat.group(piece, at()), RecordFormat.index(piece, at()));
+            }
+            offset += hasHeader ? recordBytes(offset) : RecordFormat.ALIGNMENT;
+        }
     }
 
     private void noteDamage() throws IOException {

@@ -5,14 +5,17 @@ import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.SnapshotFiles.SnapshotId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import java.util.random.RandomGenerator;
@@ -160,12 +163,25 @@ public final class WriteAheadLog implements Closeable {
         Directories.createDurably(disk, directory);
         NewestSegment newest = new NewestSegment(disk, directory);
         LogRecovery.Result found = new LogRecovery(disk, directory, newest, notLoaded).run();
-        return new Recovery(
-                new WriteAheadLog(disk, directory, options, saltSource, newest, found),
-                found.groups(),
-                found.deleted(),
-                found.lostEnd(),
-                found.summary());
+        return new WriteAheadLog(disk, directory, options, saltSource, newest, found).with(found);
+    }
+
+    /** Opens a log only for reading, see {@link LogRecovery#runUpToDamage}. */
+    static Recovery openUpToDamage(
+            ReadOnlyDisk disk,
+            String directory,
+            Options options,
+            Collection<SnapshotId> snapshots,
+            DamagedFileException damage)
+            throws IOException {
+        NewestSegment newest = new NewestSegment(disk, directory);
+        LogRecovery.Result found =
+                new LogRecovery(disk, directory, newest, group -> Long.MAX_VALUE).runUpToDamage(snapshots, damage);
+        return new WriteAheadLog(disk, directory, options, new SplittableRandom(0), newest, found).with(found);
+    }
+
+    private Recovery with(LogRecovery.Result found) {
+        return new Recovery(this, found.groups(), found.deleted(), found.lostEnd(), found.summary());
     }
 
     /**

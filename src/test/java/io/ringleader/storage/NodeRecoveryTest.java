@@ -4,6 +4,7 @@ import static io.ringleader.Failures.assertFails;
 import static io.ringleader.storage.Storage.losesPower;
 import static io.ringleader.storage.Storage.newestSegment;
 import static io.ringleader.storage.Storage.persist;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -218,6 +219,42 @@ class NodeRecoveryTest {
         persist(node.log(), 1, new Deleted());
         disk.killProcess();
         assertThat(NodeRecovery.look(disk).groups()).isEmpty();
+    }
+
+    /** The oldest segments are deleted, and the mark of the snapshot is the last record. So most damage hides this mark. */
+    @Test
+    void afterAnyFlippedBitTheSnapshotAndTheEntriesBeforeTheDamageCanBeRead() throws IOException {
+        joinCluster();
+        Recovered node = withEntries(0);
+        for (int index = 1; index <= 60; index++) {
+            persist(
+                    node.log(),
+                    1,
+                    new Entry(
+                            index,
+                            2,
+                            EntryType.COMMANDS,
+                            ("<" + index + ">").repeat(100).getBytes(ISO_8859_1)));
+        }
+        SnapshotPoint snapshot = new SnapshotPoint(35, 2);
+        SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, snapshot), new byte[100]);
+        persist(node.log(), 1, snapshot);
+        assertThat(node.log().deleteObsoleteSegments()).isPositive();
+
+        String earlier = "";
+        for (String name : disk.list("wal")) {
+            String content = new String(disk.content("wal/" + name), ISO_8859_1);
+            for (int at = 0; at < content.length(); at += 97) {
+                disk.flipBit("wal/" + name, at, 0);
+                PersistentState found = NodeRecovery.look(disk, true).groups().get(1);
+                assertThat(found.snapshot()).isEqualTo(snapshot);
+                assertThat(earlier + content.substring(0, Math.max(0, at - RecordFormat.ALIGNMENT)))
+                        .as("the first entry that is lost by a bit in %s at %d", name, at)
+                        .doesNotContain(("<" + (36 + found.entries().size()) + ">").repeat(100));
+                disk.flipBit("wal/" + name, at, 0);
+            }
+            earlier += content;
+        }
     }
 
     @Test

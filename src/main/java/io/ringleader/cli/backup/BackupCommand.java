@@ -1,10 +1,12 @@
 package io.ringleader.cli.backup;
 
+import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import io.ringleader.loop.Reason;
+import io.ringleader.storage.DamagedFileException;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.PrivateFiles;
 import java.io.BufferedOutputStream;
@@ -67,6 +69,12 @@ public final class BackupCommand extends Subcommand {
             })
     private Integer beforeFlush;
 
+    @Option(
+            names = "--up-to-damage",
+            description =
+                    "With --data: read a damaged log up to its first damage, instead of refusing it. Later writes may be missing.")
+    private boolean upToDamage;
+
     @Option(names = "--durable-only", description = "Leave out the items that may be evicted. Not with --data.")
     private boolean isDurableOnly;
 
@@ -90,18 +98,30 @@ public final class BackupCommand extends Subcommand {
         if (beforeFlush != null && (running.isGiven() || beforeFlush < 1)) {
             throw wrongArguments("--before-flush needs --data, and its number must be at least 1.");
         }
+        if (upToDamage && running.isGiven()) {
+            throw wrongArguments("--up-to-damage needs --data.");
+        }
         if (!running.isGiven() && isDurableOnly) {
             throw wrongArguments(
                     "--durable-only needs a running cluster, because only its nodes know the cache prefixes.");
         }
         if (!running.isGiven()) {
-            StoppedCluster cluster = new StoppedCluster(directories, beforeFlush == null ? 0 : beforeFlush);
+            StoppedCluster cluster = new StoppedCluster(directories, beforeFlush == null ? 0 : beforeFlush, this::open);
             deliver(out -> cluster.backUp(new BufferedOutputStream(Channels.newOutputStream(out), 1 << 20), err()));
             return cluster.missing().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
         }
         RunningCluster cluster = new RunningCluster(running.members());
         deliver(out -> isDurableOnly ? cluster.backUpDurable(out, err()) : cluster.backUp(out, err()));
         return ExitCode.OK;
+    }
+
+    private StoppedNode open(Path directory) throws IOException {
+        try {
+            return StoppedNode.open(directory, upToDamage);
+        } catch (DamagedFileException e) {
+            throw new CommandFailedException(
+                    failure(e) + (upToDamage ? "" : " To save what precedes the damage in a log, add --up-to-damage."));
+        }
     }
 
     private void deliver(Maker maker) throws InterruptedException {

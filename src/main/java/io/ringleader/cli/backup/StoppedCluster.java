@@ -48,7 +48,7 @@ public final class StoppedCluster {
 
     /** @param beforeFlush 0 for the last state, 1 for the state before the last {@code flush_all}, and so on */
     StoppedCluster(List<Path> directories, int beforeFlush) {
-        this(directories, beforeFlush, StoppedNode::open);
+        this(directories, beforeFlush, directory -> StoppedNode.open(directory, false));
     }
 
     public StoppedCluster(List<Path> directories, int beforeFlush, Opener opener) {
@@ -79,7 +79,8 @@ public final class StoppedCluster {
                 StoppedNode node = opener.open(directory);
                 nodes.add(node);
                 node.damage().forEach(damage -> terminal.println(damage + " The backup does not use this copy."));
-                node.lostEnd().ifPresent(damage -> terminal.println(damage + " The backup uses the rest of the log."));
+                node.lostEnd()
+                        .ifPresent(damage -> terminal.println(damage + " The backup uses the log up to the damage."));
             }
             requireOneCluster(nodes);
             nodes.forEach(node -> warnOfOtherHistory(node, nodes, terminal));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.backup.BackupReader;
+import io.ringleader.backup.StoppedNode;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimCluster;
@@ -20,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -136,7 +138,7 @@ class StoppedClusterTest {
     void writesThatALaterLeaderHasReplacedAreReported() throws IOException {
         SimCluster cluster = filled(1);
         cluster.kill(2);
-        cluster.runMillis(3_000);
+        cluster.runMillis(10_000); // until the leaders stay, so that the write has the term of the snapshot
         MemoryDisk snapshot = cluster.disk(3).copy(1);
         send(cluster, TextClient.set(cluster.keyOf(1, 0), 0, "1"));
         cluster.kill(1);
@@ -384,7 +386,33 @@ class StoppedClusterTest {
         long items = new StoppedCluster(rests).backUp(new ByteArrayOutputStream(), new PrintWriter(said));
 
         assertThat(items).isEqualTo(KEYS);
-        assertThat(said.toString()).contains("The newest segment ends here", "The backup uses the rest of the log.");
+        assertThat(said.toString())
+                .contains("The newest segment ends here", "The backup uses the log up to the damage.");
+    }
+
+    @Test
+    void onRequestABackupHasTheItemsBeforeAFlippedBitAndCountsTheLostEntries() throws IOException {
+        SimCluster cluster = filled(1);
+        for (String value : List.of("DAMAGED", "later", "last")) {
+            send(cluster, TextClient.set(cluster.keyOf(1, KEYS), 0, value));
+        }
+        cluster.kill(1);
+        for (String path : paths(cluster.disk(1), "wal/.*")) {
+            int at = new String(cluster.disk(1).content(path), StandardCharsets.ISO_8859_1).indexOf("DAMAGED");
+            if (at >= 0) {
+                cluster.disk(1).flipBit(path, at, 0);
+            }
+        }
+        Path data = copy(cluster, 1);
+        assertThatThrownBy(() -> warnings(data)).hasMessageContaining("The write-ahead log is damaged");
+
+        long items = new StoppedCluster(List.of(data), 0, path -> StoppedNode.open(path, true))
+                .backUp(new ByteArrayOutputStream(), new PrintWriter(warnings));
+
+        assertThat(items).isEqualTo(KEYS);
+        assertThat(warnings.toString())
+                .contains("Partition 1 loses the last 3 of its", "the last writes may be missing")
+                .doesNotContain("Partition 0");
     }
 
     private static void flipABitInTheSnapshot(MemoryDisk disk, int partition) {
