@@ -32,7 +32,7 @@ public final class NodeConnection implements Closeable {
     private final OutputStream out;
 
     /**
-     * Connects, and logs in if the node has users.
+     * Connects, and logs in if the node demands it.
      *
      * @param login user and password with a space between them; empty if clients need not log in
      * @param timeoutMillis how long to wait for the connection, and later for each part of a reply
@@ -48,7 +48,7 @@ public final class NodeConnection implements Closeable {
             socket.setSoTimeout(timeoutMillis);
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
             out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
-            if (login.isPresent() && acceptsLogin()) {
+            if (login.isPresent() && demandsLogin()) {
                 String reply = store("set login", login.get().getBytes(StandardCharsets.UTF_8));
                 if (!reply.equals("STORED")) {
                     throw new IOException("it does not accept the login: " + reply);
@@ -60,14 +60,12 @@ public final class NodeConnection implements Closeable {
         }
     }
 
-    /** A node without an {@code auth_file} would store the password as an item, which every client could read. */
-    private boolean acceptsLogin() throws IOException {
-        boolean hasUsers = false;
-        String line = ask("stats settings");
-        for (; line.startsWith("STAT "); line = line()) {
-            hasUsers |= line.equals("STAT auth_enabled_ascii yes");
-        }
-        return hasUsers || line.equals(UNAUTHENTICATED);
+    /**
+     * Any other node may store the password as an item, which every client could read. Suppose logins are optional, and the
+     * node does not know the user yet.
+     */
+    private boolean demandsLogin() throws IOException {
+        return endOf("stats settings").equals(UNAUTHENTICATED);
     }
 
     /** Sends a storage command with this value, and returns the reply. */
