@@ -21,7 +21,24 @@ record CacheChecks(Settings settings, Problems problems) {
                     "No key is cached, so flush_all would remove nothing.",
                     "Name the caches in cache.prefixes (--cache-prefix), or set refuse_flush_all instead.");
         }
+        if (settings.get(Schema.FLUSH_ONLY_CACHES) && settings.get(Schema.REFUSE_FLUSH_ALL)) {
+            problems.warn(
+                    Schema.FLUSH_ONLY_CACHES.key(),
+                    "With refuse_flush_all, nodes refuse each flush_all, so clients cannot clear the caches either.",
+                    "Remove one of the two settings.");
+        }
         prefixes.forEach(this::checkPrefix);
+        settings.get(Schema.CACHE_KEEP).forEach(keep -> checkKept(keep, prefixes));
+    }
+
+    private void checkKept(String keep, List<String> prefixes) {
+        if (prefixes.stream().noneMatch(prefix -> keep.startsWith(prefix) || prefix.startsWith(keep))) {
+            problems.warn(
+                    Schema.CACHE_KEEP.key(),
+                    Setting.toToml(keep) + " protects nothing, because it begins with none of the cached prefixes "
+                            + Setting.toToml(prefixes) + ".",
+                    "Write the whole beginning of the keys, as \"ringleader keys\" shows it.");
+        }
     }
 
     private void checkList(Setting<List<String>> setting, String remedyForAll) {

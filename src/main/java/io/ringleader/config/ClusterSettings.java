@@ -3,6 +3,7 @@ package io.ringleader.config;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -19,14 +20,20 @@ import java.util.Optional;
  * @param version rises with each step; 0 if the cluster has no settings yet, so that each node follows its own file
  * @param appliedIn the last version that an operator has applied; 0 if there is none
  * @param transition the leases that nodes honor during a transition; empty outside of a transition
+ * @param replaced empty until the first {@code apply}, and while the cluster has nodes of release 0.5.0
  */
-public record ClusterSettings(long version, long appliedIn, Settings values, Optional<Leases> transition) {
+public record ClusterSettings(
+        long version, long appliedIn, Settings values, Optional<Leases> transition, Optional<ReplacedValues> replaced) {
     public static final ClusterSettings NONE = new ClusterSettings(0, 0, Settings.NONE, Optional.empty());
 
     /** The default of the margin for clocks up to release 0.4.0. */
     private static final long FORMER_DRIFT_PERCENT = 10;
     /** A smaller margin does not cover two time daemons, see {@link Schema#CLOCK_DRIFT}. */
     private static final long SLEWING_PERCENT = 19;
+
+    private ClusterSettings(long version, long appliedIn, Settings values, Optional<Leases> transition) {
+        this(version, appliedIn, values, transition, Optional.empty());
+    }
 
     /** Returns what a node follows while the cluster has no settings. Earlier releases read the file in the same way. */
     public static ClusterSettings ofFile(Settings file) {
@@ -73,16 +80,46 @@ public record ClusterSettings(long version, long appliedIn, Settings values, Opt
         return values.differencesTo(completing(wanted));
     }
 
-    /** Returns the settings after an operator has applied a file with these wishes. */
+    /** Returns the settings after an operator has applied a file with these wishes, in a form that release 0.5.0 reads. */
     public ClusterSettings applied(Settings wanted) {
         Settings next = completing(wanted);
         return version > 0 && next.equals(values) ? this : changedTo(next, version + 1);
     }
 
     /**
+     * Like {@link #applied(Settings)}, but remembers the replaced values. They include the values in the files of the running
+     * nodes. Suppose an operator corrects a wrong value in the middle of a rolling restart: the last restart must not put
+     * the wrong value into force.
+     */
+    public ClusterSettings applied(Settings wanted, Collection<FileSettings> running) {
+        ClusterSettings next = applied(wanted);
+        return next.equals(this) ? this : next.remembering(values, running);
+    }
+
+    /** Whether release 0.5.0 has applied settings, so that the cluster does not know which values were replaced. */
+    public boolean lacksReplaced() {
+        return appliedIn > 0 && replaced.isEmpty();
+    }
+
+    /** Ends {@link #lacksReplaced}: all values in these files that are not in force count as replaced. */
+    public ClusterSettings upgraded(Collection<FileSettings> files) {
+        return changedTo(values, appliedIn).remembering(values, files);
+    }
+
+    private ClusterSettings remembering(Settings before, Collection<FileSettings> files) {
+        List<Settings> former = new ArrayList<>(List.of(before));
+        files.forEach(file -> former.add(completing(file.values())));
+        return with(replaced.orElse(ReplacedValues.NONE).with(former, values));
+    }
+
+    ClusterSettings with(ReplacedValues next) {
+        return new ClusterSettings(version, appliedIn, values, transition, Optional.of(next));
+    }
+
+    /**
      * Returns the settings that follow from the files of all nodes. A group of settings changes if all files have the same
-     * new values. Values are new only if the node has first started with them after the last {@code apply}. Suppose an
-     * operator applies a file, and forgets to copy it to the nodes: a rolling restart must not undo the change.
+     * values, unless an {@code apply} has replaced one of these values. Suppose an operator applies a file, and forgets to
+     * copy it to the nodes: a rolling restart must not undo the change.
      */
     public ClusterSettings following(Collection<FileSettings> files) {
         if (version == 0) {
@@ -92,11 +129,26 @@ public record ClusterSettings(long version, long appliedIn, Settings values, Opt
         }
         Settings next = values;
         for (List<Setting<?>> group : Schema.clusterGroups()) {
-            Optional<Settings> wanted = common(files, group);
-            if (wanted.isPresent() && files.stream().allMatch(file -> file.since(group) >= appliedIn)) {
-                next = next.with(group, completing(wanted.get()));
+            Optional<Settings> wanted = common(files, group).map(this::completing);
+            if (wanted.isPresent() && !mayUndoApply(wanted.get())) {
+                next = next.with(group, wanted.get());
             }
         }
+        return next.equals(values) ? this : changedTo(next, appliedIn);
+    }
+
+    private boolean mayUndoApply(Settings wanted) {
+        return lacksReplaced()
+                || values.differencesTo(wanted).stream().anyMatch(replaced.orElse(ReplacedValues.NONE)::forbid);
+    }
+
+    /** Returns these settings with each {@link Protection} on which the files agree, even if it was replaced. */
+    public ClusterSettings protectedBy(Collection<FileSettings> files) {
+        Settings named = values;
+        for (List<Setting<?>> group : Schema.clusterGroups()) {
+            named = named.with(group, common(files, group).orElse(values));
+        }
+        Settings next = Protection.added(values, named);
         return next.equals(values) ? this : changedTo(next, appliedIn);
     }
 
@@ -104,12 +156,14 @@ public record ClusterSettings(long version, long appliedIn, Settings values, Opt
         Leases wanted = leasesOf(next);
         Optional<Leases> honored =
                 wanted.equals(leasesOf(values)) ? transition : Optional.of(leases().honoring(wanted));
-        return new ClusterSettings(version + 1, nextAppliedIn, next, honored);
+        return new ClusterSettings(version + 1, nextAppliedIn, next, honored, replaced);
     }
 
     /** Returns the settings after the transition. Call this only when all voters have these settings on disk. */
     public ClusterSettings completed() {
-        return transition.isEmpty() ? this : new ClusterSettings(version + 1, appliedIn, values, Optional.empty());
+        return transition.isEmpty()
+                ? this
+                : new ClusterSettings(version + 1, appliedIn, values, Optional.empty(), replaced);
     }
 
     /** Returns the leases that a node with these settings uses and honors. */
@@ -131,6 +185,7 @@ public record ClusterSettings(long version, long appliedIn, Settings values, Opt
                         + " into the file, and use \"ringleader apply\".");
     }
 
+    /** Leaves out {@link #replaced}, so that the commands of release 0.5.0 can read {@code stats ring}. */
     public byte[] encode() {
         return Binary.encode(this::write);
     }

@@ -15,6 +15,8 @@ public final class ClusterVersion {
 
     /** From this version on, nodes replicate the settings of the cluster. */
     public static final int SETTINGS_SINCE = 10;
+    /** From this version on, the settings include the values that {@code apply} has replaced. */
+    public static final int REPLACED_SINCE = 11;
 
     private volatile int version = OLDEST;
 

@@ -35,9 +35,10 @@ public final class CommandBatch {
     /**
      * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
      * limit for prepared transactions follows the size of the partition, see {@link PreparedLimit}. With 2, plain values
-     * get the mark {@link Item#NO_NAME}. A leader stamps a number only if all nodes have a release that knows it.
+     * get the mark {@link Item#NO_NAME}. With 3, a planned flush of the caches removes the items of prepared runs at
+     * once, see {@link Transactions#flush}. A leader stamps a number only if all nodes have a release that knows it.
      */
-    public static final byte RULES = 2;
+    public static final byte RULES = 3;
     /** The largest id of a node. */
     public static final int MAX_SESSION_NODE = 65_535;
     /** A node adds this to its id for the {@linkplain Sessions sessions} with the entries of transactions. */

@@ -571,6 +571,13 @@ final class Items {
         return address == 0 || isFlushed(address) ? null : itemAt(address);
     }
 
+    void removeIfFlushed(byte[] key, int offset, int length) {
+        long address = table.find(key, offset, length, Hash64.hash(key, offset, length));
+        if (address != 0 && isFlushed(address)) {
+            remove(itemAt(address));
+        }
+    }
+
     boolean isFlushed(long address) {
         return cacheFlush != null && cacheFlush.hides(itemAt(address));
     }

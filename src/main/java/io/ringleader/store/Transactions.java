@@ -542,17 +542,30 @@ final class Transactions {
      *
      * @param cached the prefixes if the flush has removed only cached items; otherwise null
      */
-    void flush(CachePrefixes cached) {
+    void flush(CachePrefixes cached, byte rules) {
         for (TransactionRecord record : records.all()) {
             if (record.state == State.PREPARED) {
                 prepared.add(-record.parts.length);
                 if (cached == null) {
                     items.reserve(-record.reservedBytes);
                     record.reservedBytes = 0;
+                } else if (rules >= 3) {
+                    removeFlushed(record.parts);
                 }
                 record.parts = withoutItems(record.parts, cached);
                 prepared.add(record.parts.length);
             }
+        }
+    }
+
+    /**
+     * Removes the items of these keys that a {@link CacheFlush} hides. A run cannot find hidden items, so their expiry would
+     * stay pending. But a replica that loads a snapshot would let them expire.
+     */
+    private void removeFlushed(byte[] prepared) {
+        parts.reset(prepared, 0, prepared.length);
+        while (parts.next()) {
+            items.removeIfFlushed(prepared, parts.keyOffset, parts.keyLength);
         }
     }
 

@@ -62,12 +62,29 @@ class CacheConfigTest {
     @CsvSource(delimiter = '|', textBlock = """
         { prefixes = ["", "session:"] }           | move them to cache.keep
         { prefixes = ["app:v:"], keep = ["app"] } | none of them is evicted
+        { prefixes = ["app:"], keep = ["sess:"] } | "sess:" protects nothing
         """)
     void aPrefixWithoutEffectGetsAWarning(String table, String warning) throws ConfigException {
         assertThat(parse("cache = " + table + "\n").warnings())
                 .singleElement()
                 .asString()
                 .contains(warning);
+    }
+
+    @Test
+    void refusingAllFlushesBesideFlushingOnlyCachesGetsAWarning() throws ConfigException {
+        String file = """
+            cache.prefixes = ["app:"]
+            cluster = { name = "demo", replicas = 1, refuse_flush_all = true, flush_only_caches = true }
+            [[node]]
+            id = 1
+            client = "127.0.0.1:11211"
+            peer = "127.0.0.1:12211"
+            """;
+        assertThat(ConfigFile.parse(file, Path.of("demo.toml")).warnings())
+                .singleElement()
+                .asString()
+                .contains("cannot clear the caches");
     }
 
     @Test

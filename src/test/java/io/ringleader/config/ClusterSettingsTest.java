@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -18,17 +19,19 @@ class ClusterSettingsTest {
     private static final Settings INDEX = Settings.NONE;
     private static final Settings LOCAL = INDEX.with(Schema.READS, "local");
     private static final Settings CACHE = INDEX.with(Schema.CACHE_PREFIXES, List.of("page:"));
-
-    private static FileSettings first(Settings file) {
-        return FileSettings.of(file, "", 0);
-    }
+    private static final Settings KEEPING = CACHE.with(Schema.CACHE_KEEP, List.of("page:session:"));
 
     private static ClusterSettings founded(Settings file) {
-        return ClusterSettings.founded(List.of(first(file), first(file)));
+        return ClusterSettings.founded(files(file, file));
     }
 
-    private static FileSettings restarted(Settings before, Settings now, ClusterSettings onDisk) {
-        return FileSettings.of(now, first(before).lines(), onDisk.version());
+    /** The nodes run with the file {@link #INDEX}. */
+    private static ClusterSettings applied(ClusterSettings now, Settings file) {
+        return now.applied(FileSettings.wantedBy(file), files(INDEX));
+    }
+
+    private static List<FileSettings> files(Settings... files) {
+        return Stream.of(files).map(FileSettings::of).toList();
     }
 
     @Test
@@ -39,7 +42,7 @@ class ClusterSettingsTest {
 
     @Test
     void anUpgradedClusterKeepsItsLeasesAndGetsAdvice() {
-        ClusterSettings upgraded = ClusterSettings.ofFile(LOCAL).following(List.of(first(LOCAL)));
+        ClusterSettings upgraded = ClusterSettings.ofFile(LOCAL).following(files(LOCAL));
         assertThat(upgraded.version()).isEqualTo(1);
         assertThat(upgraded.leases()).isEqualTo(new Leases(0, 200_000_000, 0, 220_000_000));
         assertThat(upgraded.driftAdvice()).isPresent();
@@ -47,44 +50,77 @@ class ClusterSettingsTest {
 
     @Test
     void differentFilesFoundAClusterWithoutSettings() {
-        assertThat(ClusterSettings.founded(List.of(first(INDEX), first(CACHE)))).isEqualTo(ClusterSettings.NONE);
+        assertThat(ClusterSettings.founded(files(INDEX, CACHE))).isEqualTo(ClusterSettings.NONE);
     }
 
     @Test
     void oneOtherFileChangesNothing() {
         ClusterSettings now = founded(CACHE);
-        assertThat(now.following(List.of(first(CACHE), restarted(CACHE, INDEX, now))))
-                .isEqualTo(now);
+        assertThat(now.following(files(CACHE, INDEX))).isEqualTo(now);
     }
 
     @Test
     void aValueInAllFilesComesIntoForceEvenIfTheFilesDifferElsewhere() {
         ClusterSettings now = founded(INDEX);
-        List<FileSettings> files =
-                List.of(restarted(INDEX, CACHE, now), restarted(INDEX, CACHE.with(Schema.READS, "local"), now));
+        List<FileSettings> files = files(CACHE, CACHE.with(Schema.READS, "local"));
         assertThat(now.following(files).values()).isEqualTo(FileSettings.wantedBy(CACHE));
     }
 
     @Test
     void prefixesDoNotComeIntoForceWithoutWhatTheyKeep() {
         ClusterSettings now = founded(INDEX);
-        Settings keeping = CACHE.with(Schema.CACHE_KEEP, List.of("page:session:"));
-        assertThat(now.following(List.of(restarted(INDEX, CACHE, now), restarted(INDEX, keeping, now))))
-                .isEqualTo(now);
+        assertThat(now.following(files(CACHE, KEEPING))).isEqualTo(now);
     }
 
     @Test
     void restartsWithTheOldFilesDoNotUndoAnApply() {
-        ClusterSettings applied = founded(INDEX).applied(FileSettings.wantedBy(CACHE));
-        assertThat(applied.following(List.of(restarted(INDEX, INDEX, applied)))).isEqualTo(applied);
+        ClusterSettings applied = applied(founded(INDEX), CACHE);
+        assertThat(applied.following(files(INDEX))).isEqualTo(applied);
     }
 
     @Test
     void restartsWithNewFilesReplaceAnApply() {
-        ClusterSettings applied = founded(INDEX).applied(FileSettings.wantedBy(CACHE));
+        ClusterSettings applied = applied(founded(INDEX), CACHE);
         Settings other = INDEX.with(Schema.CACHE_PREFIXES, List.of("view:"));
-        assertThat(applied.following(List.of(restarted(INDEX, other, applied))).values())
-                .isEqualTo(FileSettings.wantedBy(other));
+        assertThat(applied.following(files(other)).values()).isEqualTo(FileSettings.wantedBy(other));
+    }
+
+    @Test
+    void aNewPrefixInAnOldFileDoesNotTakeTheKeptPrefixesAway() {
+        ClusterSettings now = applied(founded(CACHE), KEEPING);
+        assertThat(now.following(files(CACHE.with(Schema.CACHE_PREFIXES, List.of("page:", "view:")))))
+                .isEqualTo(now);
+    }
+
+    @Test
+    void anApplyOverrulesARollingRestartThatHasBegun() {
+        ClusterSettings now = founded(INDEX).applied(FileSettings.wantedBy(CACHE), files(INDEX, LOCAL));
+        assertThat(now.following(files(LOCAL, LOCAL))).isEqualTo(now);
+    }
+
+    @Test
+    void theFilesOfRunningNodesStayReplacedAfterAnyNumberOfApplies() {
+        ClusterSettings now = founded(INDEX);
+        for (int i = 0; i < 2 * ReplacedValues.MAX; i++) {
+            now = applied(now, INDEX.with(Schema.CACHE_PREFIXES, List.of("page" + i)));
+        }
+        assertThat(now.replaced().orElseThrow().checksums()).hasSize(ReplacedValues.MAX);
+        assertThat(now.following(files(INDEX))).isEqualTo(now);
+    }
+
+    @Test
+    void noFileCountsWhileItIsUnknownWhatRelease050HasReplaced() {
+        ClusterSettings now = founded(INDEX).applied(FileSettings.wantedBy(KEEPING));
+        assertThat(now.following(files(CACHE))).isEqualTo(now);
+    }
+
+    @Test
+    void aRecoveryTakesOnlyProtectionFromTheFiles() {
+        Settings refusing = CACHE.with(Schema.REFUSE_FLUSH_ALL, true);
+        Settings file =
+                KEEPING.with(Schema.CACHE_PREFIXES, List.of("page:", "view:")).with(Schema.READS, "local");
+        assertThat(founded(refusing).protectedBy(files(file)).values())
+                .isEqualTo(FileSettings.wantedBy(KEEPING.with(Schema.REFUSE_FLUSH_ALL, true)));
     }
 
     /** Each number is a step: 0 ends the transition, and the others apply a mode, a margin and an election timeout. */
@@ -119,7 +155,7 @@ class ClusterSettingsTest {
     void noSecretLeavesTheNode() {
         Settings file = CACHE.with(Schema.PEER_SECRET, "a secret of all nodes").with(Schema.AUTH_FILE, "/secret/users");
         for (byte[] bytes : List.of(
-                first(file).encode(),
+                FileSettings.of(file).encode(),
                 founded(file).encode(),
                 new SettingsOrder(1, file).encode("shop", Optional.empty()))) {
             assertThat(new String(bytes, StandardCharsets.ISO_8859_1))
@@ -149,5 +185,13 @@ class ClusterSettingsTest {
                 ring, founded(CACHE).applied(FileSettings.wantedBy(CACHE.with(Schema.READS, "local"))));
         KeptBytes.assertKept("cluster record 3", record.encode());
         assertThat(ClusterRecord.decode(KeptBytes.of("cluster record 3"))).isEqualTo(record);
+    }
+
+    @Test
+    void theFormatOfARecordWithReplacedValuesStays() {
+        ClusterRecord record =
+                ClusterRecord.decode(KeptBytes.of("cluster record 3")).with(applied(founded(INDEX), KEEPING));
+        KeptBytes.assertKept("cluster record 5", record.encode());
+        assertThat(ClusterRecord.decode(KeptBytes.of("cluster record 5"))).isEqualTo(record);
     }
 }

@@ -1,6 +1,7 @@
 package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -88,10 +90,32 @@ class SettingsChangeIT {
                     .containsEntry("cache_prefixes", "[]");
             assertThat(run("status", "--config", cluster.config()))
                     .contains("The file of node 1 has cluster.reads = \"local\", but \"index\" is in force.")
+                    .contains("ringleader apply " + cluster.config())
                     .doesNotContain("file of node 2");
             awaitChecks(workers);
             workers.join();
         }
+    }
+
+    @Test
+    void anApplyThatRemovesAProtectionAsksAtATerminalAndWarnsInAScript() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "the program \"script\" provides the terminal");
+        settings.put("cluster.refuse_flush_all", "true");
+        cluster = ProcessCluster.alone(processes, settings);
+        cluster.node(1).start();
+        cluster.awaitReady();
+        Path file = Path.of(cluster.config());
+        Files.writeString(file, Files.readString(file).replace("refuse_flush_all = true", "refuse_flush_all = false"));
+        String apply = "'" + String.join("' '", Processes.java(128, "apply", cluster.config())) + "'";
+
+        assertThat(processes
+                        .run(List.of("sh", "-c", "echo n | script -qec \"$0\" /dev/null", apply))
+                        .with(1))
+                .contains("[y/N]", "nothing has changed");
+        assertThat(cluster.node(1).stats("settings")).containsEntry("flush_enabled", "no");
+
+        assertThat(run("apply", cluster.config())).contains("WARNING: The next flush_all");
+        assertThat(cluster.node(1).stats("settings")).containsEntry("flush_enabled", "yes");
     }
 
     private void restartEachNodeUnderLoad() throws Exception {

@@ -3,16 +3,25 @@ package io.ringleader.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.recover.Recovery;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.FileSettings;
 import io.ringleader.config.Leases;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.Schema;
 import io.ringleader.config.SettingsOrder;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.cluster.Cluster;
+import io.ringleader.storage.ClusterFile;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSettingsChangeTest {
     private OneThreadCluster cluster = OneThreadCluster.withSpares(7, 1, 1);
@@ -106,6 +115,94 @@ class ClusterSettingsChangeTest {
         assertThat(cluster.client(2).ask("flush_all")).startsWith("CLIENT_ERROR");
     }
 
+    private ClusterConfig caching(String... kept) {
+        return cluster.config()
+                .with(Schema.FLUSH_ONLY_CACHES, true)
+                .with(Schema.CACHE_PREFIXES, List.of("app:"))
+                .with(Schema.CACHE_KEEP, List.of(kept));
+    }
+
+    private void requireSessionSurvivesAFlush() {
+        cluster.set(1, "app:session:1", "ann");
+        assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
+        assertThat(cluster.client(1).value("app:session:1")).isEqualTo("ann");
+    }
+
+    @Test
+    void aRollingRestartWithTheFileOfTheApplyBeforeKeepsTheLastApply() {
+        apply(caching());
+        apply(caching("app:session:"));
+        cluster.nodes().forEach(node -> restart(node, caching()));
+        requireSessionSurvivesAFlush();
+    }
+
+    @Test
+    void aNewValueComesIntoForceAfterAnApplyEvenIfADiskIsNew() {
+        apply(caching());
+        ClusterConfig file = caching("app:session:");
+        cluster.kill(3);
+        cluster.wipe(3);
+        cluster.configure(3, file);
+        cluster.start(3);
+        cluster.awaitPlacement();
+        List.of(1, 2).forEach(node -> restart(node, file));
+        requireSessionSurvivesAFlush();
+    }
+
+    /** Restarts all nodes with a file, and with the record that an apply of release 0.5.0 leaves on their disks. */
+    private void upgrade(ClusterConfig applied, ClusterConfig file) throws IOException {
+        for (int node : cluster.nodes()) {
+            cluster.kill(node);
+            ClusterFile kept = ClusterFile.read(cluster.disk(node)).orElseThrow();
+            Cluster old = Cluster.decode(kept.ring());
+            ClusterSettings settings = old.record().settings().applied(FileSettings.wantedBy(applied.settings()));
+            byte[] record = new Cluster(old.id(), old.founders(), old.record().with(settings)).encode();
+            new ClusterFile(kept.clusterId(), kept.partitions(), kept.foundingServer(), true, record)
+                    .write(cluster.disk(node));
+            cluster.configure(node, file);
+        }
+        cluster.start().awaitLeaders().runMillis(5_000);
+    }
+
+    @Test
+    void anUpgradeWithOldFilesKeepsWhatRelease050HasApplied() throws IOException {
+        upgrade(caching("app:session:"), caching());
+        requireSessionSurvivesAFlush();
+    }
+
+    @Test
+    void newValuesComeIntoForceAfterAnUpgrade() throws IOException {
+        upgrade(caching(), caching());
+        cluster.nodes().forEach(node -> restart(node, caching("app:session:")));
+        requireSessionSurvivesAFlush();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"down, OK", "empty, OK", "cut off, OK", "down, CLIENT_ERROR flush_all not allowed"})
+    void aNodeThatHasMissedAnApplyFlushesByTheNewSettings(String absence, String answer) {
+        cluster.set(1, "session", "ann");
+        cluster.isolate(3);
+        cluster.runMillis(3_000);
+        apply(caching().with(Schema.REFUSE_FLUSH_ALL, !answer.equals("OK")));
+        if (!absence.equals("cut off")) {
+            cluster.kill(3);
+            if (absence.equals("empty")) {
+                cluster.wipe(3);
+            }
+            cluster.start(3);
+        }
+        cluster.world().after(100, cluster::heal);
+
+        assertThat(cluster.client(3).ask("flush_all")).isEqualTo(answer);
+        assertThat(cluster.client(1).value("session")).isEqualTo("ann");
+    }
+
+    @Test
+    void aNodeThatCannotLearnTheSettingsFlushesNothing() {
+        cluster.isolate(3);
+        assertThat(cluster.client(3).ask("flush_all 1")).startsWith("SERVER_ERROR not applied");
+    }
+
     @Test
     void aRecordedOrderCannotBeSentAgainLater() {
         String recorded = orderOf(reading("local"));
@@ -124,6 +221,27 @@ class ClusterSettingsChangeTest {
         apply(cluster.config());
 
         assertThat(stat("refused_set_removes")).containsOnly("no");
+    }
+
+    @Test
+    void aRecoveryKeepsTheProtectionInTheFileOfASurvivorThatHasMissedAnApply() throws InterruptedException {
+        cluster = OneThreadCluster.running(7, options -> options.peerSecret = Optional.of("secret"));
+        apply(caching());
+        cluster.set(1, "app:session:1", "ann");
+        cluster.runMillis(500);
+        cluster.kill(3);
+        apply(caching("app:session:"));
+        List.of(1, 2).forEach(cluster::kill);
+        cluster.configure(3, caching("app:session:"));
+        cluster.start(3);
+
+        Recovery recovery = new Recovery(cluster.config(), new Terminal(cluster, 60_000));
+        recovery.carryOut(recovery.plan());
+
+        assertThat(cluster.client(3).ask("flush_all")).isEqualTo("OK");
+        assertThat(cluster.client(3).value("app:session:1")).isEqualTo("ann");
+        cluster.runMillis(2_000);
+        assertThat(cluster.node(3).settings().values().get(Schema.CACHE_KEEP)).containsExactly("app:session:");
     }
 
     // ---- optional logins

@@ -81,6 +81,38 @@ class CacheFlushTest {
         assertThat(here.listed()).containsExactlyInAnyOrder("session=v", "page:name=done");
     }
 
+    private void flushDuringARun() {
+        here.plain(sets("page:", MANY));
+        here.flushCache(1, PAGES);
+        here.advanceMillis(999)
+                .run(
+                        1,
+                        new int[] {7, 8},
+                        IntStream.range(0, 8)
+                                .mapToObj(i -> Command.set("page:new" + i, 0, 1, "v"))
+                                .toArray(Command[]::new));
+        here.advanceMillis(2).tell(Op.COMMIT, 1);
+    }
+
+    @Test
+    void aSnapshotChangesNothingAfterAFlushDuringARun() {
+        flushDuringARun();
+        PartitionStore running = here.store;
+
+        here.restored().advanceMillis(1_500).plain();
+        running.apply(running.appliedIndex() + 1, here.lastEntry, new ByteWriter());
+
+        assertThat(here.store.digest()).isEqualTo(running.digest());
+    }
+
+    @Test
+    void withTheRulesOfRelease050AFlushDuringARunLeavesAsManyItemsAsThatRelease() {
+        here.rules(2);
+        flushDuringARun();
+
+        assertThat(here.store.itemCount()).isEqualTo(3_983);
+    }
+
     @Test
     void aFlushWaitsForPreparedTransactions() {
         here.prepare(1, set("page:1", "v"));
@@ -134,6 +166,7 @@ class CacheFlushTest {
 
     @Test
     void theEncodingOfFlushesAndOfTheirSnapshotsNeverChanges() {
+        here.rules(2);
         here.plain(Command.set("page:1", "done"));
         here.flushCache(10, PAGES);
 

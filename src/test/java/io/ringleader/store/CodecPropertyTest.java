@@ -86,7 +86,7 @@ class CodecPropertyTest {
     void illegalHeadersAreRefusedWithTheirField() {
         byte[] batch = Command.batch(1, 1, 1, List.of(Command.get("k")));
         refuses(batch, 0, 3, "The batch header has an illegal version: 3.");
-        refuses(batch, 21, 3, "The batch header has an illegal number of the rules: 3.");
+        refuses(batch, 21, 4, "The batch header has an illegal number of the rules: 4.");
         refuses(batch, 45, 2, "The batch announces 2 commands, but contains 1.");
         refuses(batch, 23, 16, "The batch header has an illegal session node: 1048577.");
         refuses(batch, 23, 1, "The command GET is not for session 65537.");

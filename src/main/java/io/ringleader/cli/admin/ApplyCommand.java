@@ -8,6 +8,7 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.SettingsOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -45,6 +46,12 @@ public final class ApplyCommand extends Subcommand {
                     "Apply the ring even if a node would have too little memory, or if partitions have no leader.")
     private boolean force;
 
+    @Option(
+            names = "--yes",
+            description =
+                    "Do not ask if items would lose their protection. Without a terminal, the command only warns.")
+    private boolean isConfirmed;
+
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         ClusterConfig config = ConfigFile.load(file);
@@ -54,6 +61,11 @@ public final class ApplyCommand extends Subcommand {
             change.problems().forEach(err()::println);
             err().println("Nothing has changed.");
             return ExitCode.SOFTWARE;
+        }
+        List<String> warnings = new SettingsChange(change.reports()).warnings(config.settings());
+        warnings.forEach(err()::println);
+        if (!warnings.isEmpty() && !isConfirmed && System.console() != null) {
+            requireYes("Apply " + file + " anyway?", "nothing has changed");
         }
         client.apply(change.after());
         out().printf(

@@ -32,6 +32,8 @@ public final class ClusterReport {
     private final List<Partition> partitions;
     /** Version of the ring in force; 0 if unknown. */
     private final long ring;
+    /** How many replicas each partition has in this ring; 0 if unknown. */
+    private final int replicas;
     /** Partitions whose replicas are not yet on the nodes that the ring names. */
     private final List<Integer> moving;
     /** See {@link #adviceForLostData}. */
@@ -50,6 +52,7 @@ public final class ClusterReport {
                         || inForce.get().has(node.id()))
                 .toList();
         ring = inForce.map(RingRecord::version).orElse(0L);
+        replicas = inForce.map(record -> record.ring().replicas(0).size()).orElse(0);
         int count = nodes.stream()
                 .filter(NodeReport::isUp)
                 .mapToInt(node -> Integer.parseInt(node.settings().getOrDefault("partitions", "0")))
@@ -132,10 +135,11 @@ public final class ClusterReport {
      * Returns whether all replicas vote and are caught up, as far as the nodes report it. The report of the leader is
      * not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate} for
      * node 3, long before node 3 has all these entries. So this method also reads {@code caught_up} in the report of
-     * each replica.
+     * each replica. It also counts the replicas, because after a recovery the leader has no followers at all.
      */
     private boolean isWhole(int partition, List<Follower> followers) {
-        return followers.stream().allMatch(each -> each.up() && each.sync().equals("replicate"))
+        return followers.size() + 1 >= replicas
+                && followers.stream().allMatch(each -> each.up() && each.sync().equals("replicate"))
                 && nodes.stream()
                         .noneMatch(node -> node.text(partition, "standing").equals("learner")
                                 || node.text(partition, "caught_up").equals("false"));
@@ -206,7 +210,7 @@ public final class ClusterReport {
                 ring,
                 moving,
                 !adviceForFile.isEmpty(),
-                new SettingsChange(nodes).advice());
+                new SettingsChange(nodes).advice("FILE"));
     }
 
     private List<ClusterFacts.Node> nodeFacts() {
@@ -270,6 +274,15 @@ public final class ClusterReport {
                 .toList();
         String whose = here.size() == partitions.size() ? "" : " that these nodes lead";
         out.println(share(here, Partition::whole, whose + " have all replicas in step"));
+        List<Partition> single = here.stream()
+                .filter(partition -> replicas > 1
+                        && partition.leader() > 0
+                        && partition.followers().isEmpty())
+                .toList();
+        if (!single.isEmpty()) {
+            out.println(single.size() + " of " + partitions.size() + " partitions have ONLY ONE COPY instead of "
+                    + replicas + ": " + numbers(single));
+        }
         List<Partition> different = partitions.stream().filter(this::differs).toList();
         if (!different.isEmpty()) {
             out.println(different.size() + " of " + partitions.size()
@@ -287,13 +300,11 @@ public final class ClusterReport {
         if (!adviceForFile.isEmpty()) {
             out.println(adviceForFile);
         }
-        new SettingsChange(nodes).advice().forEach(out::println);
+        new SettingsChange(nodes).advice(fileName).forEach(out::println);
         if (!adviceForLostData.isEmpty()) {
             out.println(adviceForLostData);
         }
-        if (partitions.stream().anyMatch(partition -> partition.leader() == 0)) {
-            out.println("If no majority can return with its data, run: ringleader recover --config " + fileName);
-        }
+        adviseOnLeaderless(out, fileName);
         damage(out);
         trash(out, NodeReport::keepsFlushed, "the items from before a flush_all");
         trash(out, NodeReport::keepsRemoved, "removed or replaced replicas");
@@ -301,6 +312,30 @@ public final class ClusterReport {
         if (trashBytes > 0) {
             out.println("The trash takes up to " + (trashBytes + MIB - 1) / MIB + " MiB on a node");
         }
+    }
+
+    /** Suggests a recovery only if the replicas of a partition know no leader either. */
+    private void adviseOnLeaderless(PrintWriter out, String fileName) {
+        List<Partition> leaderless =
+                partitions.stream().filter(partition -> partition.leader() == 0).toList();
+        List<Partition> followed =
+                leaderless.stream().filter(this::followsSilentNode).toList();
+        if (!followed.isEmpty()) {
+            out.println("The replicas of partitions " + numbers(followed)
+                    + " follow a leader that does not answer this command."
+                    + " It has just failed, or has another address: during a move, use the new file");
+        }
+        if (followed.size() < leaderless.size()) {
+            out.println("If no majority can return with its data, run: ringleader recover --config " + fileName);
+        }
+    }
+
+    private boolean followsSilentNode(Partition partition) {
+        int number = partition.partition();
+        return nodes.stream()
+                .filter(node -> term(node, number) == partition.term())
+                .map(node -> node.number(number, "leader", 0))
+                .anyMatch(leader -> leader > 0 && nodes.stream().anyMatch(node -> node.id() == leader && !node.isUp()));
     }
 
     private void trash(PrintWriter out, Predicate<NodeReport> keeps, String what) {

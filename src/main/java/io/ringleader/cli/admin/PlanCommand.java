@@ -30,8 +30,10 @@ public final class PlanCommand extends Subcommand {
         config.warnings().forEach(warning -> err().println("warning: " + warning));
         RingChange change = RingChange.of(config.ringRecord(), new RingClient(config));
         change.print(out());
-        new SettingsChange(change.reports()).describe(config.settings()).forEach(out()::println);
+        SettingsChange settings = new SettingsChange(change.reports());
+        settings.describe(config.settings()).forEach(out()::println);
         out().flush();
+        settings.warnings(config.settings()).forEach(err()::println);
         change.problems().forEach(err()::println);
         return change.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

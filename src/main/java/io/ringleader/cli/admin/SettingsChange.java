@@ -3,12 +3,14 @@ package io.ringleader.cli.admin;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.FileSettings;
+import io.ringleader.config.Protection;
 import io.ringleader.config.Schema;
 import io.ringleader.config.Settings;
 import io.ringleader.config.SettingsOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Compares the settings of the cluster with files: for {@code plan}, {@code apply} and {@code status}. */
 record SettingsChange(List<NodeReport> nodes) {
@@ -19,14 +21,25 @@ record SettingsChange(List<NodeReport> nodes) {
                 .map(now -> new SettingsOrder(now.version(), FileSettings.wantedBy(file)));
     }
 
-    /** While the cluster has no settings, each node follows its own file. So this method then compares all nodes. */
-    private List<Settings.Difference> differencesTo(Settings file) {
+    /** While the cluster has no settings, each node follows its own file. Then this method returns the settings of all nodes. */
+    private Stream<ClusterSettings> inForce() {
         long newest = NodeReport.settingsOf(nodes).map(ClusterSettings::version).orElse(0L);
-        return nodes.stream()
-                .flatMap(node -> node.shared().stream())
-                .filter(settings -> settings.version() == newest)
+        return nodes.stream().flatMap(node -> node.shared().stream()).filter(settings -> settings.version() == newest);
+    }
+
+    private List<Settings.Difference> differencesTo(Settings file) {
+        return inForce()
                 .flatMap(settings -> settings.differencesTo(FileSettings.wantedBy(file)).stream())
                 .distinct()
+                .toList();
+    }
+
+    /** Returns a warning for each protection of items that the file removes. */
+    List<String> warnings(Settings file) {
+        return inForce()
+                .flatMap(settings -> Protection.lost(settings.values(), file).stream())
+                .distinct()
+                .map(sentence -> "WARNING: " + sentence)
                 .toList();
     }
 
@@ -61,13 +74,16 @@ record SettingsChange(List<NodeReport> nodes) {
     }
 
     /** Returns what {@code status} tells the operator. */
-    List<String> advice() {
+    List<String> advice(String fileName) {
         List<String> lines = new ArrayList<>();
         NodeReport.settingsOf(nodes).ifPresent(now -> {
             for (NodeReport node : nodes) {
                 node.file().stream()
                         .flatMap(file -> now.differencesTo(file.values()).stream())
                         .forEach(each -> lines.add(adviceForFile(node.id(), each, now.version() > 0)));
+            }
+            if (!lines.isEmpty()) {
+                lines.add("Correct these files, or put their values into force with: ringleader apply " + fileName);
             }
             now.transition()
                     .ifPresent(
@@ -82,7 +98,6 @@ record SettingsChange(List<NodeReport> nodes) {
         return "The file of node " + node + " has " + difference.setting() + " = " + difference.to()
                 + (isIgnored
                         ? ", but " + difference.from() + " is in force."
-                        : ", but another file has " + difference.from() + ".")
-                + " Correct the file, or use \"ringleader apply\".";
+                        : ", but another file has " + difference.from() + ".");
     }
 }

@@ -2,6 +2,7 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.PlainWriter;
 import io.ringleader.cli.common.Subcommand;
@@ -11,6 +12,7 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.http.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,7 +20,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -68,7 +72,11 @@ public final class StatusCommand extends Subcommand {
 
     /** The nodes to ask. Without a configuration file, {@code ring} and {@code login} are empty. */
     private record Question(
-            String heading, List<NodeTarget> targets, Optional<RingRecord> ring, Optional<String> login) {}
+            String heading,
+            List<NodeTarget> targets,
+            Optional<RingRecord> ring,
+            Optional<String> login,
+            long movesFrom) {}
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
@@ -98,21 +106,40 @@ public final class StatusCommand extends Subcommand {
                             .map(address -> new NodeTarget(0, address, parse(address)))
                             .toList(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    0);
         }
         ClusterConfig config = ConfigFile.load(file);
         return new Question(
                 "Cluster " + config.name() + ":\n",
                 NodeTarget.of(config),
                 Optional.of(config.ringRecord()),
-                NodeTarget.login(config));
+                NodeTarget.login(config),
+                config.get(Schema.MOVES_FROM));
+    }
+
+    /** During a move, a node that does not answer at its new address may still have its address in the ring. */
+    private List<NodeReport> askCluster(Question question) throws InterruptedException {
+        List<NodeReport> nodes = NodeTarget.askCluster(question.targets(), question.login(), timeoutMillis);
+        List<NodeTarget> unmoved = NodeReport.ringOf(nodes).stream()
+                .filter(ring -> ring.version() == question.movesFrom())
+                .flatMap(ring -> NodeTarget.of(ring, Outside.REAL).stream())
+                .filter(member -> nodes.stream().noneMatch(node -> node.id() == member.id() && node.isUp()))
+                .toList();
+        Map<Integer, NodeReport> found = new TreeMap<>();
+        NodeTarget.ask(unmoved, question.login(), timeoutMillis).stream()
+                .filter(NodeReport::isUp)
+                .forEach(node -> found.put(node.id(), node));
+        return nodes.stream()
+                .map(node -> node.isUp() ? node : found.getOrDefault(node.id(), node))
+                .toList();
     }
 
     /** Asks all nodes and prints the result. Returns whether the cluster is healthy. */
     private boolean show(Question question) throws ConfigException, InterruptedException {
         List<NodeReport> nodes = file == null
                 ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
-                : NodeTarget.askCluster(question.targets(), question.login(), timeoutMillis);
+                : askCluster(question);
         ClusterReport report = new ClusterReport(nodes, question.ring());
         if (partition != null && report.partitions() > 0 && (partition < 0 || partition >= report.partitions())) {
             throw new CommandFailedException(

@@ -9,8 +9,9 @@ import io.ringleader.store.CachePrefixes;
  * The settings of the cluster, as the parts of one node follow them now. Immutable.
  *
  * @param cached the keys whose items may be evicted
+ * @param hasJoined false while a new node has only the values of its own file
  */
-public record SettingsInForce(Settings values, CachePrefixes cached, Leases leases) {
+public record SettingsInForce(Settings values, CachePrefixes cached, Leases leases, boolean hasJoined) {
     public <T> T get(Setting<T> setting) {
         return values.get(setting);
     }

@@ -83,6 +83,7 @@ public final class RecoverySteps {
             entry.separate(step.newClusterId());
             entry.whenKept(() -> peers.reconnect("the cluster has a new id"));
         }
+        directory.settings().onRecovery();
         entry.setRecovery(new Recovery(entry.recovery().inForce(), step.term()));
     }
 

@@ -17,12 +17,13 @@ import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.CachePrefixes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,13 +54,12 @@ public final class SettingsAgreement {
             BooleanSupplier isInPlace,
             Consumer<SettingsInForce> listener) {}
 
-    private final ClusterConfig config;
     private final int self;
     private final ClusterEntry entry;
     private final FileSettings file;
     private final CacheAgreement caches;
-    /** By node, only for nodes that are connected. */
-    private final Map<Integer, Report> reports = new HashMap<>();
+    /** By node, only for nodes that are connected. The client loop reads this map, too. */
+    private final Map<Integer, Report> reports = new ConcurrentSkipListMap<>();
 
     private Links links;
     private volatile SettingsInForce inForce;
@@ -69,19 +69,21 @@ public final class SettingsAgreement {
     /** The version of the cluster's settings when this process started; 0 until the cluster has settings. */
     private volatile long versionAtStart;
 
+    /** The files of the nodes that take part in a recovery, until their protection is committed; otherwise empty. */
+    private List<FileSettings> survivors = List.of();
+
     private boolean hasHeardReport;
     private ClusterSettings logged = ClusterSettings.NONE;
 
     /** @param kept a text that contains the {@link #lines} of an earlier process */
     SettingsAgreement(ClusterConfig config, int self, ClusterEntry entry, String kept) {
-        this.config = config;
         this.self = self;
         this.entry = entry;
         ClusterSettings settings = entry.settings();
         versionAtStart = settings.version();
-        file = FileSettings.of(config.settings(), kept, versionAtStart);
+        file = FileSettings.of(config.settings());
         caches = new CacheAgreement(self, prefixesOf(config.settings()), kept);
-        inForce = new SettingsInForce(settings.values(), CachePrefixes.NONE, settings.leases());
+        inForce = new SettingsInForce(settings.values(), CachePrefixes.NONE, settings.leases(), false);
     }
 
     private static CachePrefixes prefixesOf(Settings values) {
@@ -111,9 +113,24 @@ public final class SettingsAgreement {
         return isOutdated ? Optional.empty() : Optional.of(file);
     }
 
+    /** Returns the files with which this node and the connected nodes have started. Any thread may call this. */
+    public List<FileSettings> runningFiles() {
+        return Stream.concat(Stream.of(file), reports.values().stream().map(Report::file))
+                .toList();
+    }
+
+    /**
+     * Called before a recovery lets any partition serve. The surviving nodes may have missed an {@code apply}, so each
+     * protection that all their files name comes into force at once.
+     */
+    void onRecovery() {
+        survivors = hasSettings() && file().isPresent() ? runningFiles() : List.of();
+        look();
+    }
+
     /** Returns the text that the node keeps for its next process. */
     String lines() {
-        return file.lines() + (hasSettings() ? "" : caches.lines());
+        return hasSettings() ? "" : caches.lines();
     }
 
     private boolean hasSettings() {
@@ -163,8 +180,7 @@ public final class SettingsAgreement {
         if (entry.kept().filter(own -> own.revision() > report.revision()).isPresent()) {
             entry.describeTo(node);
         }
-        if (!hasHeardReport) { // the settings on disk may have been old, but the other node has sent its settings by
-            // now
+        if (!hasHeardReport) { // the settings on disk may have been old, but the other node has sent its own by now
             hasHeardReport = true;
             versionAtStart = entry.settings().version();
         }
@@ -216,13 +232,18 @@ public final class SettingsAgreement {
         ClusterSettings now = entry.settings();
         versionAtStart = versionAtStart == 0 ? now.version() : versionAtStart;
         Optional<List<Report>> all = ofAllMembers();
-        ClusterSettings followed = all.map(each -> now.following(filesOf(each))).orElse(now);
-        // The values of all files count before they are committed, so a restarted cluster evicts nothing by its old
-        // prefixes.
+        ClusterSettings followed =
+                all.map(each -> following(now, filesOf(each))).orElse(now);
+        if (now.protectedBy(survivors).equals(now)) {
+            survivors = List.of();
+        }
+        // The values of the files count before they are committed, so a restarted or recovered cluster evicts nothing
+        // by its old prefixes.
+        Settings values = followed.protectedBy(survivors).values();
         CachePrefixes cached = hasSettings()
-                ? prefixesOf(followed.values())
+                ? prefixesOf(values)
                 : caches.agreed(entry.ring().nodeIds(), entry.version().allSpeak(CacheCodec.SINCE_VERSION));
-        SettingsInForce next = new SettingsInForce(followed.values(), cached, now.leases());
+        SettingsInForce next = new SettingsInForce(values, cached, now.leases(), true);
         if (!next.equals(inForce)) {
             inForce = next;
             links.listener.accept(next);
@@ -231,14 +252,28 @@ public final class SettingsAgreement {
             log(now);
         }
         ClusterRecord kept = entry.kept().orElseThrow();
-        boolean mayPropose = !isProposing
-                && self == kept.ring().nodeIds().get(0)
+        if (!isProposing
                 && kept.settings().version() == now.version()
-                && entry.version().allSpeak(ClusterVersion.SETTINGS_SINCE);
-        if (mayPropose && !followed.equals(now)) {
+                && entry.version().allSpeak(ClusterVersion.SETTINGS_SINCE)) {
+            proposeNextStep(kept, followed, all);
+        }
+    }
+
+    private ClusterSettings following(ClusterSettings now, List<FileSettings> files) {
+        return now.lacksReplaced() && entry.version().allSpeak(ClusterVersion.REPLACED_SINCE)
+                ? now.upgraded(files)
+                : now.following(files);
+    }
+
+    private void proposeNextStep(ClusterRecord kept, ClusterSettings followed, Optional<List<Report>> all) {
+        ClusterSettings now = entry.settings();
+        boolean isFirst = self == kept.ring().nodeIds().get(0);
+        if (!survivors.isEmpty()) { // the first member may be lost
+            propose(kept.with(now.protectedBy(survivors)));
+        } else if (isFirst && !followed.equals(now)) {
             Marks.reached("the settings follow the files of all nodes");
             propose(kept.with(followed));
-        } else if (mayPropose
+        } else if (isFirst
                 && now.transition().isPresent()
                 && all.filter(each -> haveKept(each, kept)).isPresent()) {
             Marks.reached("a transition of leases ends");

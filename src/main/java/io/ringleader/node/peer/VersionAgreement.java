@@ -28,7 +28,8 @@ public final class VersionAgreement {
     /** From this version on, nodes know the {@linkplain CommandBatch#RULES rules} 1 and rings with copysets. */
     static final int RULES_SINCE = 8;
 
-    private static final int NEWEST_RULES_SINCE = 10;
+    /** The first version with the rules 1, 2 and so on. */
+    private static final List<Integer> VERSIONS_OF_RULES = List.of(RULES_SINCE, 10, 11);
     /** From this version on, nodes send a {@link Report}. */
     private static final int REPORTS_SINCE = 9;
 
@@ -64,10 +65,13 @@ public final class VersionAgreement {
             raise(RULES_SINCE);
         }
         if (entry.settings().version() > 0) {
-            raise(ClusterVersion.SETTINGS_SINCE);
+            raise(
+                    entry.settings().replaced().isPresent()
+                            ? ClusterVersion.REPLACED_SINCE
+                            : ClusterVersion.SETTINGS_SINCE);
         }
-        byte rules = (byte) (entry.version().allSpeak(RULES_SINCE) ? 1 : 0);
-        replicas.useRules(entry.version().allSpeak(NEWEST_RULES_SINCE) ? CommandBatch.RULES : rules);
+        replicas.useRules((byte)
+                VERSIONS_OF_RULES.stream().filter(entry.version()::allSpeak).count());
         Report now = new Report(entry.version().get(), ownReady);
         if (!now.equals(own)) {
             own = now;

@@ -23,6 +23,8 @@ final class Groups {
     private final BitSet isTouched = new BitSet();
 
     private Ring ring;
+    /** See {@link io.ringleader.store.CommandBatch#RULES}. */
+    private byte rules;
 
     Groups(Ring ring, Set<Integer> reluctant) {
         this.ring = ring;
@@ -43,7 +45,13 @@ final class Groups {
         return assigned.computeIfAbsent(partition, missing -> ring.candidates(missing, reluctant));
     }
 
+    void useRules(byte known) {
+        rules = known;
+        all().forEach(group -> group.proposals.useRules(known));
+    }
+
     void add(PartitionGroup group) {
+        group.proposals.useRules(rules);
         byPartition.put(group.partition, group);
     }
 

@@ -23,12 +23,8 @@ final class Proposals {
     /** An entry counts at most this much in addition to its payload: in Raft, and as a {@link Proposal}. */
     private static final int ENTRY_BYTES = 64 + Proposal.BYTES;
 
-    /**
-     * What the leader writes into the header of a batch, so that all replicas decide alike.
-     *
-     * @param rules see {@link CommandBatch#RULES}
-     */
-    record Header(long partitionMaxBytes, int itemMaxBytes, long mostFreeBytes, byte rules) {}
+    /** What the leader writes into the header of a batch, so that all replicas decide alike. */
+    record Header(long partitionMaxBytes, int itemMaxBytes, long mostFreeBytes) {}
 
     private final int partition;
     private final Raft raft;
@@ -57,12 +53,18 @@ final class Proposals {
     private final Budget.Claim uncommitted;
 
     private final PartitionTimes times;
+    /** See {@link CommandBatch#RULES}. */
+    private byte rules;
 
     Proposals(int partition, Raft raft, Budget uncommitted, PartitionTimes times) {
         this.partition = partition;
         this.raft = raft;
         this.uncommitted = uncommitted.claim();
         this.times = times;
+    }
+
+    void useRules(byte known) {
+        rules = known;
     }
 
     /** The time of the partition, see {@link PartitionTimes}. */
@@ -79,7 +81,6 @@ final class Proposals {
         long timeMillis = timeMillis();
         byte[] payload = CommandBatch.payload(
                 write.bytes(), timeMillis, header.partitionMaxBytes, header.itemMaxBytes, header.mostFreeBytes);
-        CommandBatch.rules(payload, header.rules);
         return propose(payload, timeMillis, write, nowNanos);
     }
 
@@ -236,6 +237,7 @@ final class Proposals {
         if (mayTake && !claimFor(payload)) {
             return Proposed.TOO_MUCH_UNCOMMITTED;
         }
+        CommandBatch.rules(payload, rules);
         Proposed proposed = raft.propose(payload);
         if (proposed == Proposed.ACCEPTED) {
             orphanThoseOfOtherTerms();

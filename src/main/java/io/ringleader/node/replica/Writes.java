@@ -9,7 +9,6 @@ import io.ringleader.node.Servers;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.raft.Raft.Proposed;
-import io.ringleader.store.CommandBatch;
 import io.ringleader.store.MalformedBytesException;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +27,6 @@ final class Writes {
     private final ResultSender resultSender;
     private final int itemMaxBytes;
 
-    /** See {@link CommandBatch#RULES}. */
-    private byte rules;
-
     Writes(
             Groups groups,
             Clock clock,
@@ -48,12 +44,8 @@ final class Writes {
         this.itemMaxBytes = itemMaxBytes;
     }
 
-    void useRules(byte known) {
-        rules = known;
-    }
-
     private Proposals.Header headerOf(int partition) {
-        return new Proposals.Header(shares.limitBytes(partition), itemMaxBytes, shares.mostFreeBytes(partition), rules);
+        return new Proposals.Header(shares.limitBytes(partition), itemMaxBytes, shares.mostFreeBytes(partition));
     }
 
     /** Called if this node leads the partition. */

@@ -93,7 +93,10 @@ public record ClientServices(
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
                         router),
                 new ValueLimit(() -> allSpeak.test(ValueLimit.SINCE_VERSION)),
-                new FlushScope(settings, () -> allSpeak.test(FlushScope.SINCE_VERSION)),
+                new FlushScope(
+                        settings,
+                        () -> allSpeak.test(FlushScope.SINCE_VERSION),
+                        config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI),
                 new StopDetector(
                         env.clientLoop(),
                         env.clock(),

@@ -13,14 +13,19 @@ import java.util.function.Supplier;
  * Decides what a client's {@code flush_all} removes.
  *
  * @param isUpgraded whether all nodes speak {@link #SINCE_VERSION}
+ * @param timeoutNanos how long a flush waits at the {@link SettingsBarrier}
  */
-public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier isUpgraded) {
+public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier isUpgraded, long timeoutNanos) {
     /** The first version of the protocol whose nodes can flush only their caches. */
     public static final int SINCE_VERSION = 10;
 
     static final String NOT_AGREED =
             "not applied: flush_all removes only cached items here, but not all nodes run release"
                     + " 0.5.0 or later and have a cache prefix in common";
+
+    boolean isRefused() {
+        return settings.get().get(Schema.REFUSE_FLUSH_ALL);
+    }
 
     boolean onlyCaches() {
         return settings.get().get(Schema.FLUSH_ONLY_CACHES);

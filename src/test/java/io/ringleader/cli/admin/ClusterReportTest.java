@@ -300,4 +300,19 @@ class ClusterReportTest {
         assertThat(isWell(leaderOfThree(), cutOff)).isFalse();
         assertThat(print(leaderOfThree(), cutOff)).contains("up, but serves no clients");
     }
+
+    @Test
+    void aLeaderWithoutFollowersIsNotInStepIfTheRingHasThreeReplicas() {
+        assertThat(print(inRing(node(1, "leader", 1, 7), 1, 2, 3)))
+                .contains(
+                        "0 of 1 partitions have all replicas in step",
+                        "1 of 1 partitions have ONLY ONE COPY instead of 3");
+    }
+
+    @Test
+    void noRecoveryIsSuggestedWhileTheReplicasFollowALeader() {
+        assertThat(print(NodeReport.silent(1, "node-1", "connection refused"), second, third))
+                .contains("follow a leader that does not answer this command")
+                .doesNotContain("recover");
+    }
 }

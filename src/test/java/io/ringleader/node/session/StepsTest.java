@@ -138,16 +138,23 @@ class StepsTest extends SessionHarness {
         assertThat(side.next().request().partition()).isZero();
     }
 
+    /** Sends the command, and answers the reads of the {@link SettingsBarrier}. */
+    private void beginFlush(String command) {
+        client.says(command);
+        side.answer(side.next(), Result.MISS);
+        side.answer(side.next(), Result.MISS);
+    }
+
     @Test
     void aFlushAtAPastUnixTimeHoldsTransactions() {
         side.world.runMillis(Duration.ofDays(31).toMillis()); // a number of up to 30 days would be a delay
-        client.says("flush_all " + (side.world.wallMillis() / 1_000 - 60) + "\r\n");
+        beginFlush("flush_all " + (side.world.wallMillis() / 1_000 - 60) + "\r\n");
         assertThat(side.next().op()).isEqualTo(Op.HOLD);
     }
 
     @Test
     void aFlushThatFailsEverywhereReportsTheUnknownOutcome() {
-        client.says("flush_all 5\r\n");
+        beginFlush("flush_all 5\r\n");
         side.fail(side.next(), Status.REFUSED);
         side.fail(side.next(), Status.TOO_LARGE);
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown, it may have been applied");
@@ -155,7 +162,7 @@ class StepsTest extends SessionHarness {
 
     @Test
     void aFlushThatNoPartitionHasAppliedSaysSo() {
-        client.says("flush_all 5\r\n");
+        beginFlush("flush_all 5\r\n");
         side.fail(side.next(), Status.REFUSED);
         side.fail(side.next(), Status.REFUSED);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied");
@@ -170,7 +177,7 @@ class StepsTest extends SessionHarness {
 
     @Test
     void aFlushIsNoSuccessIfTransactionsWereLetInTooEarly() {
-        client.says("flush_all\r\n");
+        beginFlush("flush_all\r\n");
         side.vote(side.next(), Vote.YES);
         side.vote(side.next(), Vote.YES);
         side.answer(side.next(), Result.OK);
