@@ -14,7 +14,7 @@ final class StateReplay {
 
     final PartitionStore store;
     /** The entries at which a {@code flush_all} has taken effect so far. */
-    final List<Long> flushes = new ArrayList<>();
+    final List<StoppedNode.End> flushes = new ArrayList<>();
 
     private final long flushIndex;
     private final ByteWriter results = new ByteWriter();
@@ -33,7 +33,7 @@ final class StateReplay {
             int length = entry.type() == EntryType.COMMANDS ? entry.length() : 0;
             store.apply(entry.index(), entry.bytes(), entry.offset(), length, results);
             if (store.flushIndex() == entry.index()) {
-                flushes.add(entry.index());
+                flushes.add(new StoppedNode.End(entry.term(), entry.index()));
             }
         }
     }

@@ -263,10 +263,10 @@ public final class StoppedNode implements Closeable {
     }
 
     /**
-     * Returns the indexes of the entries at which a {@code flush_all} took effect, as far as the log still has them.
+     * Returns the entries at which a {@code flush_all} took effect, as far as the log still has them.
      * The node must have a replica of the partition.
      */
-    public List<Long> flushes(int partition) throws IOException {
+    public List<End> flushes(int partition) throws IOException {
         if (isFirst) {
             throw new IOException("commit 6e06ac9 wrote " + path + ", so only its last state can be read");
         }

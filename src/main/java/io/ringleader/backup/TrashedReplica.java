@@ -42,11 +42,11 @@ public record TrashedReplica(Disk disk, String prefix, TrashFile file) {
         return file.cause() != TrashFile.Cause.FLUSHED;
     }
 
-    /** Returns the indexes of the committed entries at which a {@code flush_all} took effect. */
-    public List<Long> flushes() throws IOException {
+    /** Returns the committed entries at which a {@code flush_all} took effect. */
+    public List<StoppedNode.End> flushes() throws IOException {
         long commitIndex = file.head(disk, prefix).commitIndex();
         return replay(StateReplay.TO_THE_END).flushes.stream()
-                .filter(index -> index <= commitIndex)
+                .filter(flush -> flush.index() <= commitIndex)
                 .toList();
     }
 

@@ -592,10 +592,14 @@ public final class WriteAheadLog implements Closeable {
 
     /**
      * Gives the unused end of the previous segment back to the file system. This need not be durable, because the
-     * header of the new segment says where the records of the previous segment end.
+     * header of the new segment says where the records of the previous segment end. A segment with a hard link stays
+     * as it is, because the directory with the link has no new segment, and would miss the end.
      */
     private void release(Segment previous) throws IOException {
         try (DiskFile file = activeFile == null ? disk.open(previous.path()) : activeFile) {
+            if (disk.hasOtherNames(previous.path())) {
+                return;
+            }
             file.truncate(previous.end());
         }
         replaceActive(previous.withBytes(previous.end()));

@@ -112,4 +112,17 @@ class SegmentReuseTest {
         assertThat(first).doesNotExist();
         assertThat(link).hasBinaryContent(before);
     }
+
+    @Test
+    void aRestartDoesNotShortenTheNewestSegmentOfABackupOfHardLinks(@TempDir Path directory) throws IOException {
+        disk = new FileDisk(directory);
+        append(1);
+        log.close();
+        Path link = Files.createLink(directory.resolve("backup"), directory.resolve(newest()));
+        byte[] before = Files.readAllBytes(link);
+        log = open().log();
+        append(1);
+        log.close();
+        assertThat(link).hasBinaryContent(before);
+    }
 }

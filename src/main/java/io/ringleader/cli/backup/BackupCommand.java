@@ -198,6 +198,7 @@ public final class BackupCommand extends Subcommand {
                 }
                 long items = maker.make(out);
                 out.force(true);
+                requireNoBackup();
                 Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
                 syncName(unfinished);
                 out().printf(Locale.ROOT, "%s has %,d items, %,d bytes.%n", target, items, Files.size(target));

@@ -1,6 +1,7 @@
 package io.ringleader.cli.backup;
 
 import io.ringleader.backup.StoppedNode;
+import io.ringleader.backup.StoppedNode.End;
 import io.ringleader.backup.TrashedReplica;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
@@ -20,10 +21,13 @@ final class FlushSearch {
     private final int partition;
     private final int number;
     private final PrintWriter terminal;
-    /** By index: the flushes after which some node has the whole history of the partition. */
-    private final NavigableMap<Long, Moment.Loader> sure = new TreeMap<>();
-    /** By index: all flushes. Between two of them, there may have been another flush. */
-    private final NavigableMap<Long, Moment.Loader> all = new TreeMap<>();
+    /** The flushes after which some node has the whole history of the partition. */
+    private final NavigableMap<End, Moment.Loader> sure = new TreeMap<>();
+    /**
+     * All flushes, by term and index, because a recovery may use an index again. Between two of these flushes, there may
+     * have been another flush.
+     */
+    private final NavigableMap<End, Moment.Loader> all = new TreeMap<>();
 
     /** @param number 1 for the last flush */
     FlushSearch(int partition, int number, PrintWriter terminal) {
@@ -37,8 +41,8 @@ final class FlushSearch {
      *     its last flush may not be the last flush of the cluster
      */
     void search(StoppedNode node, boolean isCurrent) throws IOException {
-        List<Long> logged = isCurrent ? node.flushes(partition) : List.of();
-        logged.forEach(index -> add(index, () -> node.loadBeforeFlush(partition, index), true));
+        List<End> logged = isCurrent ? node.flushes(partition) : List.of();
+        logged.forEach(flush -> add(flush, () -> node.loadBeforeFlush(partition, flush.index()), true));
         search(node.trash(), isCurrent, new HashSet<>(logged));
     }
 
@@ -52,7 +56,7 @@ final class FlushSearch {
      *
      * @param newer the flushes that this node is already known to have
      */
-    private void search(List<TrashedReplica> trash, boolean isCurrent, Set<Long> newer) {
+    private void search(List<TrashedReplica> trash, boolean isCurrent, Set<End> newer) {
         boolean isUnbroken = isCurrent;
         for (TrashedReplica replica : trash) {
             if (replica.file().partition() != partition || newer.size() >= number) {
@@ -60,9 +64,9 @@ final class FlushSearch {
             }
             isUnbroken &= !replica.wasGivenUp();
             try {
-                for (long index : replica.flushes()) {
-                    add(index, () -> replica.loadBeforeFlush(index), isUnbroken);
-                    newer.add(index);
+                for (End flush : replica.flushes()) {
+                    add(flush, () -> replica.loadBeforeFlush(flush.index()), isUnbroken);
+                    newer.add(flush);
                 }
             } catch (IOException e) {
                 terminal.println(replica + " cannot be read, so the backup does not use it: " + Reason.of(e));
@@ -71,10 +75,10 @@ final class FlushSearch {
         }
     }
 
-    private void add(long index, Moment.Loader loader, boolean isSure) {
-        all.put(index, loader);
+    private void add(End flush, Moment.Loader loader, boolean isSure) {
+        all.put(flush, loader);
         if (isSure) {
-            sure.put(index, loader);
+            sure.put(flush, loader);
         }
     }
 

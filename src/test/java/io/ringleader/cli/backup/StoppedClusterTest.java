@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.backup.BackupReader;
 import io.ringleader.backup.StoppedNode;
+import io.ringleader.cli.recover.Recovery;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.storage.DataDirectory;
@@ -307,6 +309,30 @@ class StoppedClusterTest {
 
         assertThat(beforeFlush(cluster, 1, 1, 3).get("key0").value()).hasSize(3_000);
         assertThat(warnings.toString()).contains("there may have been a later flush_all in partitions [0, 1]");
+    }
+
+    @Test
+    void aFlushAfterARecoveryIsLaterThanALostFlushWithAHigherIndex() throws IOException, InterruptedException {
+        OneThreadCluster cluster = OneThreadCluster.ofSize(1, 3, 2);
+        cluster.set(1, "wanted", "1");
+        cluster.runMillis(500);
+        cluster.kill(3);
+        setKeys(cluster.client(1), KEYS, i -> "lost");
+        send(cluster, "flush_all");
+        cluster.runMillis(500);
+        cluster.kill(1);
+        cluster.kill(2);
+        cluster.start(3);
+        Recovery recovery = new Recovery(cluster.config(), new Terminal(cluster, 60_000));
+        recovery.carryOut(recovery.plan());
+        cluster.start().awaitPlacement();
+        send(cluster, "flush_all");
+        takeSnapshots(cluster);
+        paths(cluster.disk(1), "trash/.*-flushed-.*").forEach(cluster.disk(1)::remove);
+        List<Path> trashes =
+                List.of(copy(cluster, 1).resolve("trash"), copy(cluster, 3).resolve("trash"));
+        assertThat(new StoppedCluster(trashes, 1).backUp(new ByteArrayOutputStream(), new PrintWriter(warnings)))
+                .isOne();
     }
 
     @Test
