@@ -21,7 +21,19 @@ final class DurableFiles {
         syncDirectory(file.getParent());
     }
 
-    static void syncDirectory(Path directory) throws IOException {
+    /** Creates the directory, which must be absolute, and its missing parents. */
+    static void createDirectories(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (!Files.isDirectory(parent)) {
+            createDirectories(parent);
+        }
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        syncDirectory(parent);
+    }
+
+    private static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory)) {
             channel.force(true);
         }

@@ -7,11 +7,26 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** What replicas send each other. The first byte of a frame is its kind. */
+/**
+ * What replicas send each other. On a connection, each frame follows its length. The first byte of a frame is its kind.
+ * An empty frame only keeps its connection open.
+ *
+ * <p>The receiver answers the first frame and each {@link #PING} with a sign of life: the byte {@link #VERSION}.
+ * Version 1, of release 0.5.0, never answers, and knows neither pings nor {@link Forward}. So a sender uses them only
+ * after a sign of life.
+ */
 sealed interface Frame {
+    int VERSION = 2;
+    int MAX_BYTES = 16 << 20;
+
+    /** Stands in the place of a length. */
+    int PING = -1;
+
     int RAFT = 1;
     int PROBE = 2;
     int STATUS = 3;
+    int FORWARD = 4;
+    int FORWARD_REPLY = 5;
 
     long to();
 
@@ -56,6 +71,36 @@ sealed interface Frame {
         }
     }
 
+    /** A follower asks the leader to propose a command. */
+    record Forward(long from, long to, long id, byte[] command) implements Frame {
+        ForwardReply accepted(long index, long term) {
+            return new ForwardReply(from, id, index, term);
+        }
+
+        ForwardReply refused() {
+            return new ForwardReply(from, id, 0, 0);
+        }
+
+        @Override
+        public byte[] encode() {
+            ByteBuffer out = ByteBuffer.allocate(25 + command.length).put((byte) FORWARD);
+            return out.putLong(from).putLong(to).putLong(id).put(command).array();
+        }
+    }
+
+    /** Names the entry with the forwarded command. The entry is not committed yet. */
+    record ForwardReply(long to, long id, long index, long term) implements Frame {
+        boolean isRefusal() {
+            return index == 0;
+        }
+
+        @Override
+        public byte[] encode() {
+            ByteBuffer out = ByteBuffer.allocate(33).put((byte) FORWARD_REPLY);
+            return out.putLong(to).putLong(id).putLong(index).putLong(term).array();
+        }
+    }
+
     /** Throws {@link IllegalArgumentException} if the bytes are no frame. */
     static Frame decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -67,6 +112,13 @@ sealed interface Frame {
                     new Status(
                             in.getLong(),
                             new ReplicaStatus(in.getLong(), in.getLong(), in.get() == 1, in.getLong(), in.getLong()));
+                case FORWARD ->
+                    new Forward(
+                            in.getLong(),
+                            in.getLong(),
+                            in.getLong(),
+                            Arrays.copyOfRange(bytes, in.position(), bytes.length));
+                case FORWARD_REPLY -> new ForwardReply(in.getLong(), in.getLong(), in.getLong(), in.getLong());
                 default -> throw new IllegalArgumentException("A frame has the unknown kind " + bytes[0] + ".");
             };
         } catch (BufferUnderflowException e) {

@@ -1,7 +1,9 @@
 package io.ringleader.driver;
 
+import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.LogRecords;
@@ -14,21 +16,35 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
 /**
- * The file "log": the number of its format, and then a block for each write. A block has the length of its content,
- * the checksum of the content, a checksum of this length and of the block's offset, and {@link LogRecords} as content.
+ * The file "log": a header, and then a block for each write.
+ *
+ * <p>The header has the number of the format, a random salt, the length with which the file was created, and a checksum
+ * of these two values. In format 1, of release 0.5.0, the header has only the number, and the salt is 0.
+ *
+ * <p>A block has the length of its content, the checksum of the content, a checksum of this length, the block's offset
+ * and the salt, and {@link LogRecords} as content.
  */
 final class LogFile {
-    private static final byte FORMAT = 1;
-    private static final int HEADER_BYTES = 12;
+    private static final System.Logger LOG = System.getLogger(LogFile.class.getName());
+    private static final byte FORMAT = 2;
+    private static final int FILE_HEADER_BYTES = 21;
+    private static final int BLOCK_HEADER_BYTES = 12;
+
+    /** Each file of format 1 was created with the records Created, HardState and SnapshotPoint. */
+    private static final int FIRST_RECORDS_OF_FORMAT_1 = 3;
 
     private final Path file;
+    private final RandomGenerator salts;
+    private long salt;
     private long length;
 
-    LogFile(Path directory) {
+    LogFile(Path directory, RandomGenerator salts) {
         file = directory.resolve("log");
+        this.salts = salts;
     }
 
     boolean exists() {
@@ -43,38 +59,72 @@ final class LogFile {
     /** After a crash, the log has all its old records or all the new records. */
     void replace(List<? extends Durable> records) throws IOException {
         Path draft = file.resolveSibling("log.draft");
+        salt = salts.nextLong();
+        length = FILE_HEADER_BYTES;
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft))) {
-            out.write(FORMAT);
-            length = 1;
+            out.write(new byte[FILE_HEADER_BYTES]);
             for (Durable record : records) {
                 out.write(nextBlock(List.of(record)));
             }
         }
+        Files.write(draft, header(length), WRITE);
         DurableFiles.replace(file, draft);
     }
 
-    /** A crash can damage only the last block, because all earlier blocks were synced. Other damage is an error. */
+    /** A crash can tear only the last {@link #append}, because all earlier writes were synced. Other damage is an error. */
     List<Durable> read() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        if (bytes.length == 0 || bytes[0] != FORMAT) {
-            throw new IOException(file + " is damaged, or is no log of format " + FORMAT + ".");
+        boolean isFormat1 = bytes.length > 0 && bytes[0] == 1;
+        ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(bytes, FILE_HEADER_BYTES));
+        salt = isFormat1 ? 0 : header.getLong(1);
+        long createdLength = isFormat1 ? 0 : header.getLong(9);
+        if (!isFormat1 && !Arrays.equals(header.array(), header(createdLength))) {
+            throw new IOException(file + " is damaged, or is no log of format 1 or " + FORMAT
+                    + ". Start the release that wrote it, or replace this replica by a new one.");
         }
         List<Durable> records = new ArrayList<>();
-        int end = 1;
-        for (byte[] content; (content = contentAt(bytes, end)) != null; end += HEADER_BYTES + content.length) {
+        int end = isFormat1 ? 1 : FILE_HEADER_BYTES;
+        for (byte[] content; (content = contentAt(bytes, end)) != null; end += BLOCK_HEADER_BYTES + content.length) {
             records.addAll(LogRecords.decode(content));
         }
-        for (int later = end + 1; later < bytes.length; later++) {
-            if (contentAt(bytes, later) != null) {
-                throw new IOException(file + " is damaged at byte " + end + ". Replace this replica by a new one.");
-            }
+        // Suppose the record of a snapshot is damaged, and is the last record. Without it, the replica would be empty.
+        boolean lacksFirstRecords = isFormat1 ? records.size() < FIRST_RECORDS_OF_FORMAT_1 : end < createdLength;
+        if (lacksFirstRecords || hasWriteAfter(bytes, end)) {
+            throw new IOException(file + " is damaged at byte " + end + ". Replace this replica by a new one.");
+        }
+        if (end < bytes.length) {
+            LOG.log(WARNING, file + " ends with an incomplete write at byte " + end + ". The replica discards it.");
         }
         return records;
     }
 
+    /** Returns whether another write began after the invalid block at the offset. Then this block had been synced. */
+    private boolean hasWriteAfter(byte[] bytes, int offset) {
+        int size = sizeAt(bytes, offset);
+        if (size > 0) {
+            return offset + BLOCK_HEADER_BYTES + size < bytes.length;
+        }
+        for (int later = offset + 1; later < bytes.length; later++) {
+            if (contentAt(bytes, later) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private byte[] header(long createdLength) {
+        byte[] values =
+                ByteBuffer.allocate(16).putLong(salt).putLong(createdLength).array();
+        return ByteBuffer.allocate(FILE_HEADER_BYTES)
+                .put(FORMAT)
+                .put(values)
+                .putInt(checksum(values))
+                .array();
+    }
+
     private byte[] nextBlock(List<? extends Durable> records) {
         byte[] content = LogRecords.encode(records);
-        ByteBuffer block = ByteBuffer.allocate(HEADER_BYTES + content.length);
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_HEADER_BYTES + content.length);
         block.putInt(content.length).putInt(checksum(content));
         block.putInt(checksum(length, content.length)).put(content);
         length += block.capacity();
@@ -82,20 +132,31 @@ final class LogFile {
     }
 
     /** Returns null if no valid block begins at the offset. */
-    private static byte[] contentAt(byte[] bytes, int offset) {
-        int start = offset + HEADER_BYTES;
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        int size = start <= bytes.length ? in.getInt(offset) : 0;
-        if (size <= 0 || size > bytes.length - start || in.getInt(offset + 8) != checksum(offset, size)) {
+    private byte[] contentAt(byte[] bytes, int offset) {
+        int size = sizeAt(bytes, offset);
+        if (size == 0) {
             return null;
         }
+        int start = offset + BLOCK_HEADER_BYTES;
         byte[] content = Arrays.copyOfRange(bytes, start, start + size);
-        return checksum(content) == in.getInt(offset + 4) ? content : null;
+        return checksum(content) == ByteBuffer.wrap(bytes).getInt(offset + 4) ? content : null;
     }
 
-    /** Covers the offset, so that a command with a copy of a block does not look like a block. */
-    private static int checksum(long offset, int size) {
-        return checksum(ByteBuffer.allocate(12).putLong(offset).putInt(size).array());
+    /** Returns the length of a block's content, or 0 if this length is damaged or exceeds the file. */
+    private int sizeAt(byte[] bytes, int offset) {
+        int left = bytes.length - offset - BLOCK_HEADER_BYTES;
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        int size = left > 0 ? in.getInt(offset) : 0;
+        return size > 0 && size <= left && in.getInt(offset + 8) == checksum(offset, size) ? size : 0;
+    }
+
+    /**
+     * Covers the offset and the salt, so that other bytes in a torn write do not look like a block. Suppose a command
+     * contains a copy of a block, or the file system shows sectors of an earlier log after a power loss.
+     */
+    private int checksum(long offset, int size) {
+        return checksum(
+                ByteBuffer.allocate(12).putLong(offset ^ salt).putInt(size).array());
     }
 
     private static int checksum(byte[] content) {

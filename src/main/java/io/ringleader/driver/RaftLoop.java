@@ -12,6 +12,7 @@ import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,6 +26,7 @@ final class RaftLoop implements Transport.Receiver {
     final Mailbox<Task> raftThread = new Mailbox<>(MAILBOX_BYTES);
     final Mailbox<Task> applyThread = new Mailbox<>(MAILBOX_BYTES);
     final Requests requests;
+    final Forwarding forwarding;
     final Voters voters;
 
     private final Created created;
@@ -33,30 +35,48 @@ final class RaftLoop implements Transport.Receiver {
     private final Raft raft;
     private final Snapshots snapshots;
     private boolean isRemoved;
+    private volatile Replica.Status published;
 
     /** The first start and a restart are the same, once the log has its first record. */
     RaftLoop(Path directory, Created created, StateMachine machine, Transport transport, Settings settings)
             throws IOException {
         this.created = created;
         this.transport = transport;
-        log = new LogFile(directory);
+        SecureRandom random = new SecureRandom();
+        log = new LogFile(directory, random);
+        SnapshotFiles files = new SnapshotFiles(directory);
+        if (!log.exists() && !files.isEmpty()) {
+            throw new IOException(
+                    directory + " has a snapshot, but its log is missing. Replace this replica by a new one.");
+        }
         List<Durable> records = log.exists() ? log.read() : List.of(created);
         if (records.isEmpty() || !records.get(0).equals(created)) {
             throw new IOException(directory + " does not belong to " + created
                     + ". Give each replica its own directory, and the same Created at each start.");
         }
-        SnapshotFiles files = new SnapshotFiles(directory);
         PersistentState stored = PersistentState.recover(records, snapshot -> files.load(snapshot.index(), machine));
         log.replace(LogRecords.compact(records));
         raft = new Raft(stored, settings.raft(), new Random(), System.nanoTime());
         requests = new Requests(raft, machine, applyThread);
+        forwarding = new Forwarding(
+                raft, requests, transport::send, transport::canForwardTo, random.nextLong(), System.nanoTime());
         voters = new Voters(raft, transport::send, System.nanoTime());
         snapshots = new Snapshots(raft, files, machine, settings.snapshotLogBytes(), raftThread, applyThread);
+        publishStatus();
     }
 
     @Override
     public void onFrame(Frame frame, int bytes) {
-        raftThread.offer(() -> receive(frame), bytes); // if the mailbox is full, the sender repeats the frame
+        Task task = () -> receive(frame);
+        if (frame instanceof Frame.Forward forward) {
+            if (applyThread.isFull() || !raftThread.offer(task, bytes)) {
+                transport.send(forward.refused());
+            }
+        } else if (frame instanceof Frame.ForwardReply) {
+            raftThread.add(task, bytes); // at most one for each command that this replica has forwarded
+        } else {
+            raftThread.offer(task, bytes); // if the mailbox is full, the sender repeats the frame
+        }
     }
 
     @Override
@@ -71,6 +91,10 @@ final class RaftLoop implements Transport.Receiver {
             transport.send(new Frame.Status(probe.from(), raft.status()));
         } else if (frame instanceof Frame.Status report) {
             voters.onStatus(report.status());
+        } else if (frame instanceof Frame.Forward forward) {
+            forwarding.onForward(forward);
+        } else if (frame instanceof Frame.ForwardReply reply) {
+            forwarding.onReply(reply);
         }
     }
 
@@ -80,7 +104,11 @@ final class RaftLoop implements Transport.Receiver {
             task.run();
         }
         raft.tick(System.nanoTime());
+        publishStatus();
         voters.poll(System.nanoTime());
+        forwarding.announceCommit();
+        forwarding.flush(System.nanoTime());
+        requests.flushReads(System.nanoTime());
         Effects effects;
         do {
             raft.flush(System.nanoTime());
@@ -88,7 +116,34 @@ final class RaftLoop implements Transport.Receiver {
             carryOut(effects);
         } while (!effects.isEmpty() && !isRemoved);
         snapshots.takeIfDue(System.nanoTime());
-        requests.forgetEnded();
+        requests.dropLostProposals();
+    }
+
+    /** Call this before requests complete, so that the status is never older than a result that the program has seen. */
+    private void publishStatus() {
+        published = new Replica.Status(
+                raft.term(),
+                raft.leader(),
+                raft.configuration().servers(),
+                raft.snapshot().index(),
+                requests.appliedIndex(),
+                raft.commitIndex(),
+                raft.lastIndex());
+    }
+
+    /** Any thread may call this method. */
+    Replica.Status status(boolean isRunning) {
+        long applied = requests.appliedIndex(); // first, so that it is not above the commit index
+        Replica.Status last = published;
+        long leader = isRunning ? last.leader() : HardState.NOBODY;
+        return new Replica.Status(
+                last.term(),
+                leader,
+                last.voters(),
+                last.snapshotIndex(),
+                applied,
+                last.commitIndex(),
+                last.lastIndex());
     }
 
     boolean isRemoved() {
@@ -96,6 +151,7 @@ final class RaftLoop implements Transport.Receiver {
     }
 
     private void carryOut(Effects effects) throws IOException {
+        publishStatus();
         effects.messages().stream().filter(m -> !m.waitsForDisk()).forEach(this::send);
         persist(effects.durables()); // returns when they are on disk
         effects.messages().stream().filter(Message::waitsForDisk).forEach(this::send);

@@ -1,7 +1,5 @@
 package io.ringleader.driver;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.ringleader.raft.Created;
@@ -9,16 +7,13 @@ import io.ringleader.raft.HardState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
@@ -32,28 +27,48 @@ public final class Replica implements Closeable {
     /** The largest command or question. */
     public static final int COMMAND_MAX_BYTES = 4 << 20;
 
-    private static final System.Logger LOG = System.getLogger(Replica.class.getName());
     private static final int IN_FLIGHT_MAX_BYTES = 32 << 20;
-    private static final int REQUEST_OVERHEAD_BYTES = 512;
+    private static final int SILENCE_MAX_MILLIS = 10_000;
 
-    private final long id;
+    /**
+     * What a replica knows of its group. The other replicas may have elected another leader meanwhile.
+     *
+     * @param term the current term (§5.1)
+     * @param leader the id of the leader; 0 if the replica knows no leader, or has stopped
+     * @param voters their ids. During a change, these are the old and the new voters. A new learner knows none
+     * @param snapshotIndex the last entry in the newest snapshot; 0 without a snapshot
+     * @param appliedIndex the last entry that the state machine reflects
+     * @param commitIndex the last entry that the replica knows to be committed
+     * @param lastIndex the last entry of the log, committed or not
+     */
+    public record Status(
+            long term,
+            long leader,
+            List<Long> voters,
+            long snapshotIndex,
+            long appliedIndex,
+            long commitIndex,
+            long lastIndex) {
+        /** Copies the voters. */
+        public Status {
+            voters = List.copyOf(voters);
+        }
+    }
+
     private final Settings settings;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
+    private final Threads threads;
     private final Transport transport;
     private final RaftLoop loop;
-    private final Thread applyThread;
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX_BYTES);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private volatile boolean isStopping;
-    private volatile Throwable failure;
 
-    private Replica(long id, Settings settings, FileChannel lock, Transport transport, RaftLoop loop) {
-        this.id = id;
+    private Replica(Settings settings, DirectoryLock lock, Threads threads, Transport transport, RaftLoop loop) {
         this.settings = settings;
         this.lock = lock;
+        this.threads = threads;
         this.transport = transport;
         this.loop = loop;
-        applyThread = new Thread(this::runApplyThread, "replica-" + id + "-apply");
     }
 
     /** Starts a replica with the {@linkplain Settings#defaults default settings}. */
@@ -70,7 +85,8 @@ public final class Replica implements Closeable {
      * @param created the same at each start: {@link Created#voter} for the first replicas of a group, and
      *     {@link Created#learner} for later replicas
      * @param addresses returns the address of the replica with an id, or null. The replica listens at its own address,
-     *     and asks again for each new connection, from several threads
+     *     and asks again for each new connection, from several threads. For other replicas, an exception counts as
+     *     null
      * @param machine in its initial state
      * @throws IOException if the address or the directory is in use, or a file is damaged or of another replica
      * @throws IllegalArgumentException if the replica was removed from its group
@@ -82,19 +98,19 @@ public final class Replica implements Closeable {
             StateMachine machine,
             Settings settings)
             throws IOException {
-        Path absolute = Files.createDirectories(directory.toAbsolutePath());
-        DurableFiles.syncDirectory(absolute.getParent());
-        FileChannel lock = lock(absolute);
+        Path absolute = directory.toAbsolutePath();
+        DurableFiles.createDirectories(absolute);
+        Threads threads = new Threads(created.server());
+        DirectoryLock lock = new DirectoryLock(absolute);
         Transport transport = null;
         try {
-            transport = new Transport(created.server(), addresses);
+            transport = new Transport(created.server(), addresses, threads, SILENCE_MAX_MILLIS);
             RaftLoop loop = new RaftLoop(absolute, created, machine, transport, settings);
-            Replica replica = new Replica(created.server(), settings, lock, transport, loop);
+            Replica replica = new Replica(settings, lock, threads, transport, loop);
             transport.start(loop);
-            replica.applyThread.start();
-            new Thread(replica::runRaftThread, "replica-" + created.server() + "-raft").start();
+            threads.start("raft", replica::runRaftThread);
             return replica;
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             lock.close();
             if (transport != null) {
                 transport.close();
@@ -103,27 +119,30 @@ public final class Replica implements Closeable {
         }
     }
 
-    private static FileChannel lock(Path directory) throws IOException {
-        FileChannel channel = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
-        try {
-            if (channel.tryLock() != null) {
-                return channel;
-            }
-        } catch (OverlappingFileLockException e) {
-            // a replica of this process has the lock
-        }
-        channel.close();
-        throw new IOException("Another replica uses " + directory + ". Stop it, or choose another directory.");
+    /**
+     * At any voter, replicates the command, and returns the result of {@link StateMachine#apply} at this replica. The
+     * replica forwards the command to the leader, and waits for a leader within {@link Settings#requestTimeout}. The
+     * command takes effect at most once. Commands that are in flight together may take effect in any order.
+     *
+     * <p>The future fails with {@code TRY_AGAIN} if the command has no effect, and otherwise with {@code UNKNOWN}.
+     */
+    public CompletableFuture<byte[]> submit(byte[] command) {
+        return begin(command, loop.forwarding::submit);
     }
 
     /** At the leader, replicates the command, and returns the result of {@link StateMachine#apply}. */
     public CompletableFuture<byte[]> propose(byte[] command) {
-        return submit(command, loop.requests::propose);
+        return begin(command, request -> loop.requests.propose(request, request::fail));
     }
 
     /** At any voter, returns the result of {@link StateMachine#query}. It reflects each acknowledged command. */
     public CompletableFuture<byte[]> read(byte[] question) {
-        return submit(question, (copy, result) -> loop.requests.read(copy, result, System.nanoTime()));
+        return begin(question, loop.requests::read);
+    }
+
+    /** Returns at once what this replica knows, without asking other replicas. */
+    public Status status() {
+        return loop.status(!threads.isStopping());
     }
 
     /**
@@ -144,37 +163,37 @@ public final class Replica implements Closeable {
         return done;
     }
 
-    private CompletableFuture<byte[]> submit(byte[] request, BiConsumer<byte[], CompletableFuture<byte[]>> begin) {
-        if (request.length > COMMAND_MAX_BYTES) {
+    private CompletableFuture<byte[]> begin(byte[] content, Consumer<Request> onRaftThread) {
+        if (content.length > COMMAND_MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "The request has " + request.length + " bytes, but may have at most " + COMMAND_MAX_BYTES + ".");
+                    "The request has " + content.length + " bytes, but may have at most " + COMMAND_MAX_BYTES + ".");
         }
-        int bytes = request.length + REQUEST_OVERHEAD_BYTES;
-        if (isStopping || loop.applyThread.isFull() || !room.tryAcquire(bytes)) {
-            String why = isStopping ? "the replica has stopped" : "the replica is overloaded";
+        int bytes = Request.memoryBytes(content);
+        if (threads.isStopping() || loop.applyThread.isFull() || !room.tryAcquire(bytes)) {
+            String why = threads.isStopping() ? "the replica has stopped" : "the replica is overloaded";
             return CompletableFuture.failedFuture(RequestException.tryAgain(why));
         }
-        byte[] copy = request.clone();
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        if (!loop.raftThread.offer(() -> begin.accept(copy, result), bytes)) {
-            result.completeExceptionally(RequestException.tryAgain("the replica is overloaded"));
+        Request request = new Request(content.clone());
+        if (!loop.raftThread.offer(() -> onRaftThread.accept(request), bytes)) {
+            request.fail(RequestException.tryAgain("the replica is overloaded"));
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        result.orTimeout(settings.requestTimeout().toNanos(), NANOSECONDS).whenComplete((value, e) -> {
-            room.release(bytes);
-            if (e == null) {
-                answer.complete(value);
-            } else {
-                answer.completeExceptionally(
-                        e instanceof TimeoutException ? RequestException.unknown("there was no result in time") : e);
-            }
-        });
+        request.result
+                .orTimeout(settings.requestTimeout().toNanos(), NANOSECONDS)
+                .whenComplete((value, e) -> {
+                    room.release(bytes);
+                    if (e == null) {
+                        answer.complete(value);
+                    } else {
+                        answer.completeExceptionally(e instanceof TimeoutException ? request.explainTimeout() : e);
+                    }
+                });
         return answer;
     }
 
     /**
      * Returns a future that completes when the replica has stopped: normally after {@link #close} or its removal from
-     * the group, and exceptionally if its disk or its state machine has failed.
+     * the group, and exceptionally if its disk, its state machine or one of its threads has failed.
      */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();
@@ -183,46 +202,42 @@ public final class Replica implements Closeable {
     /** Stops the replica, and waits until its directory and its address are free. Do not call this in a callback. */
     @Override
     public void close() {
-        isStopping = true;
+        threads.stop();
         stopped.exceptionally(e -> null).join();
     }
 
     private void runRaftThread() {
+        try {
+            threads.runOrStop(this::runUntilStopped);
+        } finally {
+            if (threads.failure() == null) {
+                stopped.complete(null);
+            } else {
+                stopped.completeExceptionally(threads.failure());
+            }
+        }
+    }
+
+    private void runUntilStopped() throws IOException, InterruptedException {
         try (lock;
                 transport) {
+            Thread applyThread = threads.start("apply", this::runApplyThread);
             try {
-                while (!isStopping && !loop.isRemoved()) {
+                while (!threads.isStopping() && !loop.isRemoved()) {
                     loop.runBurst();
                 }
             } finally {
-                isStopping = true;
+                threads.stop();
                 applyThread.join();
             }
-        } catch (Throwable e) {
-            fail(e);
-        }
-        if (failure == null) {
-            stopped.complete(null);
-        } else {
-            stopped.completeExceptionally(failure);
         }
     }
 
-    private void runApplyThread() {
-        try {
-            while (!isStopping) {
-                for (Task task : loop.applyThread.takeAll(50)) {
-                    task.run();
-                }
+    private void runApplyThread() throws IOException, InterruptedException {
+        while (!threads.isStopping()) {
+            for (Task task : loop.applyThread.takeAll(50)) {
+                task.run();
             }
-        } catch (Throwable e) {
-            fail(e);
         }
-    }
-
-    private void fail(Throwable e) {
-        LOG.log(System.Logger.Level.ERROR, "Replica " + id + " stops.", e);
-        failure = e;
-        isStopping = true;
     }
 }

@@ -10,7 +10,7 @@ public final class RequestException extends RuntimeException {
     public enum Reason {
         /** Send the request to the {@linkplain RequestException#leader leader}. */
         NOT_LEADER,
-        /** The replica is overloaded, behind or stopped. Try again, perhaps at another replica. */
+        /** The replica is overloaded, behind, stopped or has lost its leader. Try again, perhaps at another replica. */
         TRY_AGAIN,
         /** The request has taken effect, will take effect later, or never will. */
         UNKNOWN

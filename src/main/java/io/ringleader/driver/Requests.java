@@ -5,23 +5,35 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Raft;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Follows proposals and reads through Raft, and passes them to the apply thread. It runs on the Raft thread. */
 final class Requests {
-    /** A new leader may put another entry at the index of a proposal, so the term must match, too. */
-    private record Position(long index, long term) {}
+    /** The Raft of a follower refuses a read while this many reads wait. */
+    private static final int BATCHES_MAX = 64;
 
-    private record Query(byte[] question, CompletableFuture<byte[]> result) {}
+    /** A new leader may put another entry at the index of a proposal, so the term must match, too. */
+    record Position(long index, long term) {}
+
+    private record Proposal(Position position, Request request, Consumer<RequestException> onRefused) {}
 
     private final Raft raft;
     private final StateMachine machine;
     private final Mailbox<Task> applyThread;
-    private final Map<Position, CompletableFuture<byte[]>> proposals = new HashMap<>();
-    private final Map<Long, Query> queries = new HashMap<>();
+    private final Map<Position, Proposal> proposals = new LinkedHashMap<>();
+    /** The term of the last entry that was passed to the apply thread. */
+    private long passedTerm;
+
+    private volatile long appliedIndex;
+
+    private final List<Request> nextBatch = new ArrayList<>();
+    private final Map<Long, List<Request>> batches = new HashMap<>();
     private final Queue<Effects.Read> confirmed = new ArrayDeque<>();
     private long lastReadId;
 
@@ -29,67 +41,122 @@ final class Requests {
         this.raft = raft;
         this.machine = machine;
         this.applyThread = applyThread;
+        appliedIndex = raft.lastApplied();
     }
 
-    void propose(byte[] command, CompletableFuture<byte[]> result) {
-        switch (raft.propose(command)) {
-            case ACCEPTED -> proposals.put(new Position(raft.lastIndex(), raft.term()), result);
-            case NOT_LEADER -> result.completeExceptionally(RequestException.notLeader(raft.leader()));
+    /** Returns how far the apply thread has come. Any thread may call this method. */
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Calls {@code onRefused}, now or later, if it is certain that the command will never take effect. */
+    void propose(Request request, Consumer<RequestException> onRefused) {
+        switch (raft.propose(request.bytes)) {
+            case ACCEPTED -> follow(new Position(raft.lastIndex(), raft.term()), request, onRefused);
+            case NOT_LEADER -> onRefused.accept(RequestException.notLeader(raft.leader()));
             case TOO_MUCH_UNCOMMITTED ->
-                result.completeExceptionally(RequestException.tryAgain("too many entries are not committed yet"));
+                onRefused.accept(RequestException.tryAgain("too many entries are not committed yet"));
         }
     }
 
-    void read(byte[] question, CompletableFuture<byte[]> result, long nowNanos) {
-        queries.put(++lastReadId, new Query(question, result));
-        raft.read(lastReadId, nowNanos);
+    /** Waits for the entry in which a leader has put the command. */
+    void follow(Position position, Request request, Consumer<RequestException> onRefused) {
+        if (position.index <= raft.lastApplied()) {
+            request.fail(RequestException.unknown("the answer of the leader came too late"));
+        } else {
+            proposals.put(position, new Proposal(position, request, onRefused));
+        }
+    }
+
+    void read(Request request) {
+        nextBatch.add(request);
+    }
+
+    /** All reads of a burst share one read of Raft (thesis §6.4). */
+    void flushReads(long nowNanos) {
+        nextBatch.removeIf(Request::hasEnded);
+        if (!nextBatch.isEmpty() && batches.size() < BATCHES_MAX) {
+            batches.put(++lastReadId, List.copyOf(nextBatch));
+            nextBatch.clear();
+            raft.read(lastReadId, nowNanos);
+        }
     }
 
     void onEffects(Effects effects) {
+        if (effects.restore() != null) {
+            onRestore(effects.restore().index());
+        }
         confirmed.addAll(effects.reads());
         for (long id : effects.refusedReads()) {
-            queries.remove(id)
-                    .result
-                    .completeExceptionally(RequestException.tryAgain("this replica knows no leader, or is behind"));
+            for (Request read : batches.remove(id)) {
+                read.fail(RequestException.tryAgain("this replica knows no leader, or is behind"));
+            }
         }
+    }
+
+    /** A snapshot does not say which commands it contains. */
+    private void onRestore(long index) {
+        for (Proposal proposal : proposals.values()) {
+            if (proposal.position.index <= index) {
+                proposal.request.fail(RequestException.unknown("this replica has received a snapshot instead"));
+            }
+        }
+        applyThread.add(() -> appliedIndex = index, 0);
     }
 
     /** Passes on committed entries in order (§5.3), and each read behind its read index (thesis §6.4). */
     void passCommitted() {
         while (raft.lastApplied() < raft.commitIndex() && !applyThread.isFull()) {
             Entry entry = raft.entry(raft.lastApplied() + 1);
+            long index = entry.index();
             if (entry.type() == EntryType.COMMANDS) {
-                apply(entry.payload(), proposals.remove(new Position(entry.index(), entry.term())));
+                byte[] command = entry.payload();
+                Proposal proposal = proposals.remove(new Position(index, entry.term()));
+                applyThread.add(() -> apply(index, command, proposal), command.length);
+            } else {
+                applyThread.add(() -> appliedIndex = index, 0);
             }
-            raft.applied(entry.index());
+            raft.applied(index);
+            passedTerm = entry.term();
         }
         while (!confirmed.isEmpty() && confirmed.peek().readIndex() <= raft.lastApplied()) {
-            Query query = queries.remove(confirmed.remove().readId());
-            applyThread.add(() -> answer(query), query.question.length);
+            for (Request read : batches.remove(confirmed.remove().readId())) {
+                applyThread.add(() -> answer(read), read.bytes.length);
+            }
         }
     }
 
-    private void apply(byte[] command, CompletableFuture<byte[]> result) {
-        applyThread.add(
-                () -> {
-                    byte[] outcome = machine.apply(command);
-                    if (result != null) {
-                        result.complete(outcome);
-                    }
-                },
-                command.length);
+    private void apply(long index, byte[] command, Proposal proposal) {
+        machine.beforeApply(index);
+        byte[] outcome = machine.apply(command);
+        appliedIndex = index;
+        if (proposal != null) {
+            proposal.request.result.complete(outcome);
+        }
     }
 
-    private void answer(Query query) {
+    private void answer(Request read) {
         try {
-            query.result.complete(machine.query(query.question));
+            read.result.complete(machine.query(read.bytes));
         } catch (RuntimeException e) {
-            query.result.completeExceptionally(e);
+            read.fail(e);
         }
     }
 
-    /** Forgets the proposals that have timed out, for example because their entries were replaced. */
-    void forgetEnded() {
-        proposals.values().removeIf(CompletableFuture::isDone);
+    /**
+     * Forgets the proposals that have ended, and refuses those of terms before the last committed entry, because the
+     * terms in a log never decrease. It is not enough that a leader has replaced the entry in this replica's log:
+     * another replica may still have the entry, win an election, and commit it (§5.4.2, Figure 8).
+     */
+    void dropLostProposals() {
+        for (var open = proposals.values().iterator(); open.hasNext(); ) {
+            Proposal proposal = open.next();
+            if (proposal.request.hasEnded()) {
+                open.remove();
+            } else if (proposal.position.term < passedTerm) {
+                open.remove();
+                proposal.onRefused.accept(RequestException.tryAgain("a new leader has replaced its entry"));
+            }
+        }
     }
 }

@@ -46,6 +46,12 @@ final class SnapshotFiles {
         return directory.resolve(PREFIX + index);
     }
 
+    boolean isEmpty() throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "[0-9]*")) {
+            return !files.iterator().hasNext();
+        }
+    }
+
     long sizeBytes(long index) throws IOException {
         return index == 0 ? 0 : Files.size(fileOf(index));
     }
@@ -72,6 +78,9 @@ final class SnapshotFiles {
     /** Checks the whole file first, so that the state machine never sees damaged bytes. */
     Configuration load(long index, StateMachine machine) throws IOException {
         Path file = fileOf(index);
+        if (Files.notExists(file)) {
+            throw new IOException(file + " is missing. Replace this replica by a new one.");
+        }
         if (!isIntact(file)) {
             throw new IOException(file + " is damaged, or is no snapshot of format " + FORMAT
                     + ". Replace this replica by a new one.");

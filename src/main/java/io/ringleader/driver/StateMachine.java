@@ -15,6 +15,12 @@ public interface StateMachine {
      */
     byte[] apply(byte[] command);
 
+    /**
+     * Announces the log index of the command that {@link #apply} gets next. The index of a command is the same at all
+     * replicas and after a restart. Indexes grow, with gaps, so they can serve as fencing tokens.
+     */
+    default void beforeApply(long index) {}
+
     /** Answers a question, and changes nothing. An exception fails only this read. */
     byte[] query(byte[] question);
 

@@ -3,16 +3,13 @@ package io.ringleader.driver;
 import static java.lang.System.Logger.Level.WARNING;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,15 +17,12 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongFunction;
 
 /**
- * Carries frames over TCP, each after its length, with a connection and a thread for each direction. It drops frames
- * while a receiver is slow or down, because Raft sends them again. An empty frame only keeps its connection open.
+ * Carries {@link Frame}s over TCP, with a connection for each direction. It drops frames while a receiver is slow or
+ * down, because Raft sends its messages again. It never delivers a frame twice.
  */
 final class Transport implements Closeable {
     private static final System.Logger LOG = System.getLogger(Transport.class.getName());
-    private static final int FRAME_MAX_BYTES = 16 << 20;
     private static final int INCOMING_CONNECTIONS_MAX = 64;
-    private static final int KEEP_ALIVE_MILLIS = 1_000;
-    private static final int SILENCE_MAX_MILLIS = 10_000;
 
     /** The threads of the transport call these methods. */
     interface Receiver {
@@ -40,16 +34,23 @@ final class Transport implements Closeable {
 
     private final long self;
     private final LongFunction<InetSocketAddress> addresses;
-    private final ServerSocket listener = new ServerSocket();
-    private final Map<Long, Mailbox<byte[]>> outboxes = new HashMap<>();
+    private final Threads threads;
+    private final int silenceMillis;
+    private final ServerSocket listener;
+    private final Map<Long, Sender> senders = new HashMap<>();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private Receiver receiver;
     private Thread acceptor;
 
-    Transport(long self, LongFunction<InetSocketAddress> addresses) throws IOException {
+    /** @param silenceMillis each side closes a connection on which nothing has arrived for this time */
+    Transport(long self, LongFunction<InetSocketAddress> addresses, Threads threads, int silenceMillis)
+            throws IOException {
         this.self = self;
         this.addresses = addresses;
+        this.threads = threads;
+        this.silenceMillis = silenceMillis;
         InetSocketAddress own = addresses.apply(self);
+        listener = new ServerSocket();
         try {
             if (own == null) {
                 throw new IOException("it has no address");
@@ -63,55 +64,26 @@ final class Transport implements Closeable {
 
     void start(Receiver receiver) {
         this.receiver = receiver;
-        acceptor = startThread("accept", this::acceptUntilClosed);
+        acceptor = threads.startDaemon("accept", this::acceptUntilClosed);
     }
 
-    /** Never waits, otherwise one dead follower could stop the leader. Only the thread of Raft calls this method. */
-    void send(Frame frame) {
-        Mailbox<byte[]> outbox = outboxes.computeIfAbsent(frame.to(), to -> {
-            Mailbox<byte[]> created = new Mailbox<>(FRAME_MAX_BYTES);
-            startThread("to-" + to, () -> sendUntilClosed(to, created));
-            return created;
-        });
-        byte[] bytes = frame.encode();
-        outbox.offer(bytes, bytes.length);
-    }
-
-    private void sendUntilClosed(long to, Mailbox<byte[]> outbox) {
-        try {
-            while (!listener.isClosed()) {
-                List<byte[]> first = outbox.takeAll(KEEP_ALIVE_MILLIS);
-                InetSocketAddress address = first.isEmpty() ? null : addresses.apply(to);
-                if (address != null) {
-                    sendOnOneConnection(to, address, first, outbox);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** Never waits for the network, otherwise one dead follower could stop the leader. */
+    synchronized void send(Frame frame) {
+        if (!listener.isClosed()) {
+            senders.computeIfAbsent(frame.to(), this::startSender).send(frame.encode());
         }
     }
 
-    private void sendOnOneConnection(long to, InetSocketAddress address, List<byte[]> first, Mailbox<byte[]> outbox)
-            throws InterruptedException {
-        Socket socket = new Socket();
-        sockets.add(socket);
-        try (socket) {
-            socket.setTcpNoDelay(true);
-            socket.connect(address, KEEP_ALIVE_MILLIS);
-            receiver.onConnected(to);
-            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-            for (List<byte[]> frames = first; !listener.isClosed(); frames = outbox.takeAll(KEEP_ALIVE_MILLIS)) {
-                for (byte[] frame : frames.isEmpty() ? List.of(new byte[0]) : frames) {
-                    out.writeInt(frame.length);
-                    out.write(frame);
-                }
-                out.flush();
-            }
-        } catch (IOException e) {
-            // The replica is down. The next frame tries a new connection.
-        } finally {
-            sockets.remove(socket);
-        }
+    /** Returns whether there is a connection to the replica, and the replica understands {@link Frame.Forward}. */
+    synchronized boolean canForwardTo(long replica) {
+        return senders.containsKey(replica) && senders.get(replica).isAnswered();
+    }
+
+    private Sender startSender(long to) {
+        Sender sender =
+                new Sender(to, () -> addresses.apply(to), () -> receiver.onConnected(to), threads, silenceMillis);
+        threads.startDaemon("to-" + to, sender::sendUntilClosed);
+        return sender;
     }
 
     private void acceptUntilClosed() {
@@ -121,7 +93,7 @@ final class Transport implements Closeable {
                 Socket socket = listener.accept();
                 if (places.tryAcquire()) {
                     sockets.add(socket);
-                    startThread("receive", () -> {
+                    threads.startDaemon("receive", () -> {
                         receive(socket);
                         sockets.remove(socket);
                         places.release();
@@ -137,21 +109,24 @@ final class Transport implements Closeable {
 
     private void receive(Socket socket) {
         try (socket) {
-            socket.setSoTimeout(SILENCE_MAX_MILLIS);
+            socket.setSoTimeout(silenceMillis);
             DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-            while (!listener.isClosed()) {
+            for (boolean isFirst = true; !listener.isClosed(); isFirst = false) {
                 int length = in.readInt();
-                if (length < 0 || length > FRAME_MAX_BYTES) {
+                if ((length < 0 && length != Frame.PING) || length > Frame.MAX_BYTES) {
                     throw new IllegalArgumentException(
-                            "A frame has at most " + FRAME_MAX_BYTES + " bytes, not " + length + ".");
+                            "A frame has at most " + Frame.MAX_BYTES + " bytes, not " + length + ".");
                 }
                 if (length > 0) {
                     byte[] bytes = new byte[length];
                     in.readFully(bytes);
                     pass(Frame.decode(bytes), length);
                 }
+                if (isFirst || length == Frame.PING) {
+                    socket.getOutputStream().write(Frame.VERSION);
+                }
             }
-        } catch (IllegalArgumentException e) {
+        } catch (RuntimeException e) {
             String from = String.valueOf(socket.getRemoteSocketAddress());
             LOG.log(WARNING, "Replica " + self + " closes the connection from " + from + ". " + e.getMessage());
         } catch (IOException e) {
@@ -164,13 +139,6 @@ final class Transport implements Closeable {
             throw new IllegalArgumentException("A frame is for replica " + frame.to() + ". Check the addresses.");
         }
         receiver.onFrame(frame, bytes);
-    }
-
-    private Thread startThread(String job, Runnable work) {
-        Thread thread = new Thread(work, "replica-" + self + "-" + job);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     /** Returns when the port is free again. */
@@ -186,6 +154,11 @@ final class Transport implements Closeable {
         }
         for (Socket socket : sockets) {
             socket.close();
+        }
+        synchronized (this) {
+            for (Sender sender : senders.values()) {
+                sender.close();
+            }
         }
     }
 }

@@ -9,18 +9,28 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.CRC32C;
 
 /** Numbered values of random bytes. A repeated command changes nothing, and each query returns a digest of all values. */
 public final class Blobs implements StateMachine {
     private final Map<Integer, byte[]> blobs = new TreeMap<>();
 
+    /** The log index of each command that this object has applied. */
+    final Queue<Long> indexes = new ConcurrentLinkedQueue<>();
+
     public static byte[] put(int number, int bytes) {
         byte[] command = new byte[bytes];
         new SplittableRandom(number).nextBytes(command);
         return ByteBuffer.wrap(command).putInt(number).array();
+    }
+
+    @Override
+    public void beforeApply(long index) {
+        indexes.add(index);
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keeps the bytes of format 1. A change needs a new number, and code that reads the old format. */
+/** Keeps the bytes that this release writes. A change needs a new number, and code that reads the old format. */
 class FormatsTest {
     private static final Configuration VOTERS = new Configuration(0, List.of(1L));
 
@@ -27,8 +27,10 @@ class FormatsTest {
 
     @Test
     void theLogKeepsItsBytes() throws IOException {
-        new LogFile(directory).replace(List.of(new HardState(2, 3)));
-        assertThat(hexOf("log")).isEqualTo("01000000117bc85623f1449e9d0100000000000000020000000000000003");
+        new LogFile(directory, () -> 0x0102030405060708L).replace(List.of(new HardState(2, 3)));
+        assertThat(hexOf("log"))
+                .isEqualTo("0201020304050607080000000000000032db561865"
+                        + "000000117bc856235c6da0a70100000000000000020000000000000003");
     }
 
     @Test
@@ -43,6 +45,18 @@ class FormatsTest {
         assertThat(HexFormat.of().formatHex(report.encode()))
                 .isEqualTo("03000000000000000100000000000000020000000000000003" + "0100000000000000040000000000000005");
         assertThat(Frame.decode(report.encode())).isEqualTo(report);
+    }
+
+    @Test
+    void aForwardedCommandAndItsReplyKeepTheirBytes() {
+        Frame.Forward forward = new Frame.Forward(1, 2, 3, new byte[] {9});
+        Frame reply = forward.accepted(4, 5);
+        assertThat(HexFormat.of().formatHex(forward.encode()))
+                .isEqualTo("0400000000000000010000000000000002000000000000000309");
+        assertThat(HexFormat.of().formatHex(reply.encode()))
+                .isEqualTo("050000000000000001000000000000000300000000000000040000000000000005");
+        assertThat(Frame.decode(forward.encode())).usingRecursiveComparison().isEqualTo(forward);
+        assertThat(Frame.decode(reply.encode())).isEqualTo(reply);
     }
 
     @Test

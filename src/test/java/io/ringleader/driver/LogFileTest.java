@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,7 @@ class LogFileTest {
     @BeforeEach
     void writeThreeBlocks() throws IOException {
         file = directory.resolve("log");
-        log = new LogFile(directory);
+        log = new LogFile(directory, new Random(1));
         log.replace(List.of(CREATED));
         log.append(List.of(new HardState(1, 1)));
         lastBlock = (int) Files.size(file);

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ReplicaTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Settings SETTINGS = new Settings(RaftConfig.defaults(), Duration.ofSeconds(5), 100_000);
 
     @TempDir
     Path directory;
@@ -43,6 +43,7 @@ class ReplicaTest {
     private final int firstPort = Ports.freeRow(4, 0);
     private final Map<Long, Replica> running = new TreeMap<>();
     private final Blobs expected = new Blobs();
+    private Settings settings = new Settings(RaftConfig.defaults(), Duration.ofSeconds(5), 100_000);
     private List<Long> firstVoters = List.of(1L, 2L, 3L);
     /** The replica that has answered the last call of {@link #atAny}. */
     private long answered;
@@ -58,7 +59,7 @@ class ReplicaTest {
 
     private Replica start(long id) throws IOException {
         Created created = firstVoters.contains(id) ? Created.voter(id, firstVoters) : Created.learner(id);
-        running.put(id, Replica.start(directory.resolve("r" + id), created, this::addressOf, new Blobs(), SETTINGS));
+        running.put(id, Replica.start(directory.resolve("r" + id), created, this::addressOf, new Blobs(), settings));
         return running.get(id);
     }
 
@@ -119,6 +120,44 @@ class ReplicaTest {
     void aReplicaThatDoesNotLeadRefusesProposals() throws IOException {
         Throwable thrown = catchThrowable(start(1).propose(new byte[4])::join);
         assertThat(((RequestException) thrown.getCause()).reason()).isEqualTo(RequestException.Reason.NOT_LEADER);
+    }
+
+    @Test
+    void eachReplicaTakesCommandsFromItsStartOn() throws IOException {
+        settings = new Settings(RaftConfig.defaults(), PATIENCE, 100_000);
+        List<CompletableFuture<byte[]>> results = new ArrayList<>();
+        for (long id : firstVoters) {
+            results.add(start(id).submit(Blobs.put((int) id, 10)));
+        }
+        assertThat(results).map(result -> new String(result.join(), UTF_8)).containsExactlyInAnyOrder("1", "2", "3");
+    }
+
+    @Test
+    void theStatusOfEachReplicaNamesTheLeaderAndTheVoters() throws IOException {
+        startGroup(1L, 2L, 3L);
+        Await.untilPasses("all replicas know the leader", PATIENCE, () -> {
+            put(1, 10);
+            for (Replica replica : running.values()) {
+                assertThat(replica.status().leader()).isEqualTo(answered);
+                assertThat(replica.status().voters()).isEqualTo(firstVoters);
+            }
+        });
+        stopAll();
+        assertThat(running.get(answered).status().leader()).isZero();
+    }
+
+    @Test
+    void anErrorInASendingThreadStopsTheReplica() throws IOException {
+        Error error = new NoClassDefFoundError("the client of the service registry");
+        LongFunction<InetSocketAddress> addresses = id -> {
+            if (id != 1) {
+                throw error;
+            }
+            return addressOf(id);
+        };
+        try (Replica replica = Replica.start(directory, Created.voter(1, firstVoters), addresses, new Blobs())) {
+            assertThat(catchThrowable(replica.stopped()::get)).hasCause(error);
+        }
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Compiles and runs the replicated counter with only ringleader-raft.jar and java.base. */
+/** Compiles and runs the examples with only ringleader-raft.jar and java.base. */
 class ExampleIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Integer> IDS = List.of(1, 2, 3);
@@ -68,6 +68,25 @@ class ExampleIT {
         assertThat(filesIn("ringleader-raft-sources.jar")).contains("io/ringleader/raft/Raft.java");
         assertThat(filesIn("ringleader-raft-javadoc.jar"))
                 .contains("io/ringleader/raft/Raft.html", "io/ringleader/driver/Replica.html");
+    }
+
+    @Test
+    void theProgramInTheReadmeRunsAsItIsPrinted() throws IOException {
+        String readme = Files.readString(Path.of("src/main/java/io/ringleader/raft/README.md"));
+        String program = readme.split("```java\n", -1)[1].split("```", -1)[0];
+        Path source = Files.writeString(directory.resolve("Tickets.java"), program);
+
+        Processes.Ended ended = processes.run(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--class-path=" + jar,
+                source.toString(),
+                directory.resolve("data").toString(),
+                Integer.toString(firstPort)));
+
+        assertThat(ended.output())
+                .containsSubsequence("Ada has ticket 1", "Ada has ticket 2", "Ada has ticket 3", "3 tickets");
+        assertThat(ended.exitCode()).isZero();
     }
 
     @Test

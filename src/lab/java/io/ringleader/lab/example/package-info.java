@@ -1,5 +1,5 @@
 /**
- * A replicated counter that needs only ringleader-raft.jar. {@code make example} starts three processes, and the README
- * of the package {@code raft} explains the code.
+ * Two programs that need only ringleader-raft.jar. The README of the package {@code raft} shows {@code Tickets}, and
+ * {@code make example} starts a replicated counter as three processes.
  */
 package io.ringleader.lab.example;
