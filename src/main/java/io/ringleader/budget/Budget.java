@@ -82,6 +82,10 @@ public final class Budget {
     private long shortages;
     private boolean isServeDue;
     private volatile long lentBytes;
+    /** See {@link #borrow}. */
+    private volatile long creditBytes;
+
+    private long mostCreditBytes;
 
     /** @param patienceNanos how long a holder waits until it is {@linkplain Waiter#onOverdue overdue} */
     public Budget(Size size, Loop loop, long patienceNanos) {
@@ -131,7 +135,7 @@ public final class Budget {
 
     /** Returns how much of the common part is free. */
     public long freeBytes() {
-        return Math.max(0, size.commonBytes() - lentBytes - commonBytes);
+        return Math.max(0, size.commonBytes() + creditBytes - lentBytes - commonBytes);
     }
 
     /**
@@ -140,6 +144,37 @@ public final class Budget {
      */
     public void lend(boolean isLent) {
         lentBytes = isLent ? size.loanBytes() : 0;
+    }
+
+    /**
+     * Lets the common part exceed its size by this much, because the items leave heap unused. If the credit falls below what
+     * the holders have taken, the budget is {@linkplain #whileShort short} until they have returned the difference.
+     */
+    public void borrow(long bytes) {
+        creditBytes = bytes;
+        mostCreditBytes = Math.max(mostCreditBytes, bytes);
+        if (isShort()) {
+            looks.start();
+        }
+    }
+
+    /** Returns how much heap of the items the holders take now. */
+    public long borrowedBytes() {
+        return Math.max(0, commonBytes - size.commonBytes());
+    }
+
+    /** Returns the present limit, including the credit. */
+    public long limitBytes() {
+        return size.limitBytes() + Math.max(creditBytes, borrowedBytes());
+    }
+
+    /** Returns the highest value that {@link #limitBytes} has had. */
+    long peakLimitBytes() {
+        return size.limitBytes() + mostCreditBytes;
+    }
+
+    private boolean isShort() {
+        return !waiters.isEmpty() || borrowedBytes() > creditBytes;
     }
 
     public int waiters() {
@@ -195,11 +230,11 @@ public final class Budget {
                 claim.waiter.onOverdue();
             }
         }
-        if (!waiters.isEmpty()) {
+        if (isShort()) {
             whileShort.forEach(Runnable::run);
             serveSoon(); // a lane may no longer be stuck
         }
-        return !waiters.isEmpty();
+        return isShort();
     }
 
     /** The bytes that one holder has of the budget. */
@@ -321,12 +356,12 @@ public final class Budget {
 
         private void used(long bytes) {
             usedBytes += bytes;
-            if (usedBytes > size.limitBytes() && peakBytes <= size.limitBytes()) {
+            if (usedBytes > peakLimitBytes() && peakBytes <= peakLimitBytes()) {
                 log.warn(
                         "The budget \"{}\" is above its limit of {} bytes, because one holder needs {}. Do all nodes have the"
                                 + " same heap and item_max_bytes as when the values were stored?",
                         size.name(),
-                        size.limitBytes(),
+                        peakLimitBytes(),
                         bytes());
             }
             peakBytes = Math.max(peakBytes, usedBytes);

@@ -12,10 +12,10 @@ public record Ledger(List<Budget> budgets) {
     /** Describes the budgets that have ever been above their limits; empty if there are none. */
     public String exceeded() {
         return budgets.stream()
-                .filter(budget -> budget.peakBytes() > budget.size().limitBytes())
+                .filter(budget -> budget.peakBytes() > budget.peakLimitBytes())
                 .map(budget -> " " + budget.peakBytes() + " bytes in the budget "
                         + budget.size().name() + ", whose limit is "
-                        + budget.size().limitBytes() + ";")
+                        + budget.peakLimitBytes() + ";")
                 .collect(Collectors.joining());
     }
 

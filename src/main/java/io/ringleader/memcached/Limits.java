@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * @param itemMaxBytes longest value of a storage command; a longer value is dropped, and the command is refused
  * @param lineMaxBytes how many bytes may come without a newline, except in a {@code get} or {@code gets}. If more bytes
  *     come, the connection is closed. The limit of memcached is 2048
- * @param getLineMaxBytes longest line of a {@code get} or {@code gets}; memcached has no such limit
+ * @param getLineMaxBytes longest line of a {@code get} or {@code gets} that stays in the input, see {@link LongGet}
  * @param keysPerBurst how many keys of a {@code get} are passed to the handler at a time
  * @param rules returns the rules in force, which may change at any time
  */

@@ -26,6 +26,7 @@ public final class Replies {
     public static final byte[] OUT_OF_MEMORY_STORING = line("SERVER_ERROR out of memory storing object");
     public static final String NO_ROOM = "busy, other clients take all memory for this request";
     static final byte[] NO_ROOM_FOR_VALUE = line("SERVER_ERROR not applied: " + NO_ROOM);
+    static final byte[] NO_ROOM_FOR_KEYS = line("SERVER_ERROR not read: " + NO_ROOM);
     public static final byte[] OUT_OF_MEMORY = line("SERVER_ERROR out of memory");
     public static final byte[] OUT_OF_MEMORY_READING = line("SERVER_ERROR out of memory writing get response");
 
@@ -52,6 +53,10 @@ public final class Replies {
     public static final byte[] INVALID_FLAG_DELTA = line("CLIENT_ERROR invalid numeric delta value");
 
     private Replies() {}
+
+    static byte[] getTooLong(long maxBytes) {
+        return line("CLIENT_ERROR the line of a get may have up to " + maxBytes + " bytes; ask for fewer keys at once");
+    }
 
     private static byte[] line(String text) {
         return (text + "\r\n").getBytes(StandardCharsets.US_ASCII);

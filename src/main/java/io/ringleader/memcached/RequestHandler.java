@@ -13,6 +13,11 @@ package io.ringleader.memcached;
  * of every get, {@link #endOfKeys} is called. A wrong request with noreply causes only a call of {@link #suppressedError}.
  */
 public interface RequestHandler {
+    /** A result of {@link #beginLongGet}: the next {@code consume} must ask again. */
+    long NOT_YET = -1;
+    /** A result of {@link #beginLongGet}: the get has waited too long for memory. */
+    long BUSY = -2;
+
     /** What a command needs from the store. */
     enum Kind {
         READ,
@@ -35,6 +40,17 @@ public interface RequestHandler {
      * or a wrong request.
      */
     boolean beginLocal();
+
+    /**
+     * Asks for memory for a get whose line is longer than {@link Limits#getLineMaxBytes}. Returns how long the line may be,
+     * or {@link #NOT_YET}, or {@link #BUSY}.
+     */
+    default long beginLongGet() {
+        return 0;
+    }
+
+    /** Called when this memory is no longer needed, perhaps more than once. */
+    default void endLongGet() {}
 
     /**
      * Receives one command for one key, or flush_all. The request and its bytes are valid only during the call. The

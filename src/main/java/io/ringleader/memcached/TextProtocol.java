@@ -22,6 +22,10 @@ public final class TextProtocol implements Protocol {
         READY,
         /** In a list of keys. {@code keysLeft} keys remain, beginning at {@code nextKey}. */
         KEYS,
+        /** Collecting the keys of a {@link LongGet}. */
+        LONG_LINE,
+        /** Passing the keys of a {@link LongGet} to the handler. Its newline is still in the input. */
+        LONG_KEYS,
         /** Dropping a refused value. {@code swallowBytes} bytes of the value are left to drop. */
         SWALLOW,
         CLOSED
@@ -54,6 +58,8 @@ public final class TextProtocol implements Protocol {
     private int keysLeft;
     private int swallowBytes;
     private int neededBytes;
+    /** Null unless the handler has accepted such a get. */
+    private LongGet longGet;
 
     public TextProtocol(Limits limits) {
         this.limits = limits;
@@ -70,6 +76,8 @@ public final class TextProtocol implements Protocol {
                 case LINE -> readLine(in);
                 case READY -> dispatch(in, handler);
                 case KEYS -> dispatchKeys(in, handler);
+                case LONG_LINE -> collectLongGet(in, handler);
+                case LONG_KEYS -> dispatchLongGet(in, handler);
                 case SWALLOW -> swallow(in);
                 case CLOSED -> discard(in);
             };
@@ -105,8 +113,13 @@ public final class TextProtocol implements Protocol {
         }
         boolean complete = at < end;
         int length = complete ? at + 1 - start : remaining;
+        if (length > limits.getLineMaxBytes() && beginsGet(array, start, end)) {
+            scannedBytes = 0;
+            state = State.LONG_LINE;
+            return true;
+        }
         if (length > limits.getLineMaxBytes()
-                || (!complete && length > limits.lineMaxBytes() && !isLongGet(array, start, end))) {
+                || (!complete && length > limits.lineMaxBytes() && !mayBeLong(array, start, end))) {
             closeForLongLine();
             return true;
         }
@@ -136,9 +149,13 @@ public final class TextProtocol implements Protocol {
         return true;
     }
 
-    private boolean isLongGet(byte[] array, int start, int end) {
+    private boolean mayBeLong(byte[] array, int start, int end) {
         int at = Words.skipSpaces(array, start, Math.min(end, start + INDENT_BYTES_MAX + 1));
-        return at - start <= INDENT_BYTES_MAX && (startsWith(array, at, end, GET) || startsWith(array, at, end, GETS));
+        return at - start <= INDENT_BYTES_MAX && beginsGet(array, at, end);
+    }
+
+    private static boolean beginsGet(byte[] array, int from, int end) {
+        return startsWith(array, from, end, GET) || startsWith(array, from, end, GETS);
     }
 
     /** Returns the index of the first byte that does not belong to a byte-order mark. */
@@ -155,8 +172,7 @@ public final class TextProtocol implements Protocol {
     }
 
     private void closeForLongLine() {
-        line.closeReason = "A line is longer than " + limits.lineMaxBytes() + " bytes, or than "
-                + limits.getLineMaxBytes() + " if it is a get.";
+        line.closeReason = "A line is longer than " + limits.lineMaxBytes() + " bytes, and is no get.";
         line.dataBytes = 0;
         lineBytes = 0;
         action = Action.CLOSE;
@@ -285,6 +301,35 @@ public final class TextProtocol implements Protocol {
         request.keyStart = at - request.base;
         request.keyLength = keyEnd - at;
         return keyEnd;
+    }
+
+    private boolean collectLongGet(ByteBuffer in, RequestHandler handler) {
+        if (longGet == null) {
+            long roomBytes = handler.beginLongGet();
+            if (roomBytes == RequestHandler.NOT_YET) {
+                return false;
+            }
+            request.clear(in.get(in.position() + GET.length - 1) == 's' ? Operation.GETS : Operation.GET);
+            in.position(in.position() + GET.length);
+            longGet = new LongGet(limits, roomBytes, GET.length);
+        }
+        boolean isWhole = longGet.collect(in);
+        if (longGet.isRefused()) {
+            handler.endLongGet();
+        }
+        state = isWhole ? State.LONG_KEYS : State.LONG_LINE;
+        return isWhole;
+    }
+
+    private boolean dispatchLongGet(ByteBuffer in, RequestHandler handler) {
+        if (!longGet.dispatch(request, handler)) {
+            return false;
+        }
+        in.position(in.position() + 1);
+        longGet = null;
+        state = State.LINE;
+        handler.endLongGet();
+        return true;
     }
 
     private boolean swallow(ByteBuffer in) {

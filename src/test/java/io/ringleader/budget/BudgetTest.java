@@ -160,4 +160,26 @@ class BudgetTest {
         assertThat(ledger.exceeded() + ledger.held()).isEmpty();
         assertThat(budget.freeBytes()).isEqualTo(COMMON_BYTES);
     }
+
+    @Test
+    void holdersDoNotWaitWhileTheCreditLasts() {
+        budget.borrow(10_000);
+        IntStream.range(0, 20).forEach(i -> ask(500, Budget.ANY));
+
+        assertThat(budget.waiters()).isZero();
+        assertThat(budget.borrowedBytes()).isEqualTo(10_000 - COMMON_BYTES);
+        assertThat(ledger.exceeded()).isEmpty();
+    }
+
+    @Test
+    void aBudgetThatLosesItsCreditIsShortEvenIfNobodyWaits() {
+        budget.borrow(10_000);
+        budget.whileShort(ask(5_000, Budget.ANY).claim::release);
+        world.runMillis(PATIENCE_MILLIS);
+        assertThat(budget.usedBytes()).isEqualTo(5_000);
+
+        budget.borrow(0);
+        world.runMillis(PATIENCE_MILLIS);
+        assertThat(budget.usedBytes()).isZero();
+    }
 }

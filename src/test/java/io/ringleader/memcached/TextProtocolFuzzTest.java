@@ -57,6 +57,28 @@ class TextProtocolFuzzTest {
                 .isTrue();
     }
 
+    @Property(tries = 500)
+    void aGetThatIsTooLongForTheInputIsReadLikeAnyOtherGet(@ForAll long seed) {
+        Random random = new Random(seed);
+        StringBuilder line = new StringBuilder(random.nextBoolean() ? "get" : "gets");
+        while (line.length() <= LIMITS.getLineMaxBytes()) {
+            line.append(' ').append("ab\rde\r", 0, random.nextInt(random.nextInt(20) == 0 ? 7 : 6));
+        }
+        String input = line + (random.nextBoolean() ? "\r" : "") + "\nversion\r\n";
+        RecordingHandler usual = new RecordingHandler();
+        new Wire(new Limits(5, 20, 60, 1_000, 2), usual, false).feed(input);
+        RecordingHandler roomy = new RecordingHandler() {
+            @Override
+            public long beginLongGet() {
+                return 1_000;
+            }
+        };
+        new Wire(LIMITS, roomy, random.nextBoolean()).feedInPieces(Wire.bytes(input), () -> 1 + random.nextInt(30));
+
+        assertThat(roomy.calls).isEqualTo(usual.calls);
+        assertThat(roomy.begins).isEqualTo(usual.begins);
+    }
+
     private static void survive(byte[] input, long seed) {
         Random random = new Random(seed);
         RecordingHandler handler = new RecordingHandler(() -> random.nextInt(4) > 0);

@@ -328,8 +328,9 @@ class TextProtocolTest {
         String keys = key.repeat(LIMITS.getLineMaxBytes() / 250 - 1);
         List<String> calls = callsOf(LIMITS, "gets " + keys, keys.substring(0, 100) + "\r\n");
         assertThat(calls).hasSize(LIMITS.getLineMaxBytes() / 250 + 1).endsWith("end");
-        assertThat(callsOf(LIMITS, "get " + keys, keys, "\r\n")).containsExactly("close");
-        assertThat(callsOf(LIMITS, "get " + keys + keys + "\r\n")).containsExactly("close");
+        String tooLong = "CLIENT_ERROR the line of a get may have up to 65536 bytes; ask for fewer keys at once";
+        assertThat(callsOf(LIMITS, "get " + keys, keys, "\r\nversion\r\n")).containsExactly(tooLong, "version");
+        assertThat(callsOf(LIMITS, "get " + keys + keys + "\r\n")).containsExactly(tooLong);
         assertThat(callsOf(LIMITS, " ".repeat(100) + "get " + keys, "\r\n")).containsExactly("ERROR");
         assertThat(callsOf(LIMITS, " ".repeat(101) + "get " + keys, "\r\n")).containsExactly("close");
     }

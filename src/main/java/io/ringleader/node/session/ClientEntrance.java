@@ -30,6 +30,7 @@ public final class ClientEntrance {
         services.stops().start(services.sessions());
         closeStalledWhileShort(services, services.memory().commands);
         closeStalledWhileShort(services, services.memory().answers);
+        closeStalledWhileShort(services, services.transactions().open);
         network.inputBudget().ifPresent(budget -> closeStalledWhileShort(services, budget));
         if (idleMillis > 0) {
             new IdleClients(services, idleMillis).start();

@@ -23,6 +23,8 @@ final class SessionInput {
     /** Whether the last call of {@link #consume} has left some bytes. */
     private boolean hasRest;
 
+    private long consumedBytes;
+
     SessionInput(ClientServices services) {
         this.services = services;
     }
@@ -38,7 +40,9 @@ final class SessionInput {
             return 0;
         }
         current = in;
+        int start = in.position();
         int needed = protocol.consume(in, handler);
+        consumedBytes += in.position() - start;
         current = null;
         hasRest = in.hasRemaining();
         if (protocol instanceof TextProtocol parser && parser.isBetweenRequests()) {
@@ -47,6 +51,15 @@ final class SessionInput {
             hasPassedOn = true;
         }
         return needed;
+    }
+
+    long consumedBytes() {
+        return consumedBytes;
+    }
+
+    /** Drops the parser, which may hold the keys of a long get. */
+    void onClosed() {
+        protocol = null;
     }
 
     /** See {@link Protocol#refuseValue}. */

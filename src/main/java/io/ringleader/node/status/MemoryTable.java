@@ -30,8 +30,7 @@ final class MemoryTable {
                         stores.rememberedBytes(),
                         sessions * RouterSettings.of(parts.config()).resultMaxBytes()));
         Stream<NodeFacts.Queue> ofBudgets = ledger.budgets().stream()
-                .map(budget -> new NodeFacts.Queue(
-                        budget.size().name(), budget.usedBytes(), budget.size().limitBytes()));
+                .map(budget -> new NodeFacts.Queue(budget.size().name(), budget.usedBytes(), budget.limitBytes()));
         return Stream.concat(ofStores, ofBudgets).toList();
     }
 }

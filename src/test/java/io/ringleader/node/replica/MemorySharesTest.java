@@ -189,6 +189,40 @@ class MemorySharesTest {
     }
 
     @Test
+    void aNewDiskCostsAFullCacheOfTinyItemsAlmostNothing() {
+        OneThreadCluster cache = OneThreadCluster.running(1, options -> {
+            options.partitions = 8;
+            options.memoryBytes = MUCH;
+            options.itemHeapBytes = MUCH;
+            options.cachePrefixes = List.of("k");
+        });
+        TextClient client = cache.client(1);
+        for (int first = 0; cache.stats(1, "stats").get("evictions").equals("0"); first += 1_000) {
+            for (int key = first; key < first + 1_000; key++) {
+                client.send(TextClient.set("k" + key, 0, "v"), answer -> {});
+            }
+            client.ask("get k");
+        }
+        cache.runMillis(2_000);
+        long items = Long.parseLong(cache.stats(1, "stats").get("curr_items"));
+
+        cache.kill(3);
+        cache.wipe(3);
+        cache.start(3);
+        cache.awaitVoters();
+        cache.runMillis(3_000);
+        assertThat(Long.parseLong(cache.stats(3, "stats").get("curr_items"))).isGreaterThan(items * 97 / 100);
+    }
+
+    @Test
+    void heapThatRequestsHaveBorrowedIsNoRoomForItems() {
+        MemoryShares shares = new MemoryShares(1, MUCH, MUCH, Ring.build(List.of(1), 1, 1, 16, 1.25), List.of());
+        shares.subtract(() -> LITTLE);
+        shares.share();
+        assertThat(shares.own().bytes()).isEqualTo(MUCH - LITTLE);
+    }
+
+    @Test
     void aNodeCountsAReplicaThatHasNotLeftItYet() {
         Ring ring = Ring.build(List.of(1, 2, 3), 1, 3, 16, 1.25);
         MemoryShares shares = new MemoryShares(1, MUCH, MUCH, ring, new ArrayList<>());

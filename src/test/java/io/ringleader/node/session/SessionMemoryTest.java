@@ -89,6 +89,15 @@ class SessionMemoryTest extends SessionHarness {
         assertThat(side.asked).isEmpty();
     }
 
+    @Test
+    void aLongGetWhoseKeysFindNoRoomIsBusyAfterTheTimeout() {
+        ClientSide.exhaust(open);
+        client.says("get" + " key".repeat(300_000) + "\r\nversion\r\n");
+        assertThat(client.heard()).isEmpty();
+        runPastTheTimeout();
+        assertThat(client.heard()).isEqualTo("SERVER_ERROR not read: " + BUSY + "VERSION 1.2.3\r\n");
+    }
+
     /** The network reports the end of a connection only in a later task. */
     @Test
     void aDroppedSessionWaitsForNoRoom() {
