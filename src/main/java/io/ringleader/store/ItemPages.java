@@ -67,6 +67,7 @@ final class ItemPages {
 
     private final CapturePins pins;
     private final CapturePins cachedPins;
+    private final SparePieces spare = new SparePieces();
     /** The pages that have only cached items. */
     private final BitSet onlyCached = new BitSet();
 
@@ -158,7 +159,7 @@ final class ItemPages {
         if (largeValues[page] == null) {
             largeValues[page] = new LargeValue();
         }
-        largeValues[page].setLength(length);
+        largeValues[page].setLength(length, spare);
         allExtraBytes += heapBytes(page);
     }
 
@@ -419,7 +420,10 @@ final class ItemPages {
         allExtraBytes -= heapBytes(page) - pages[page].length;
         allHoleBytes -= filledBytes[page];
         pages[page] = null;
-        largeValues[page] = null;
+        if (largeValues[page] != null) {
+            largeValues[page].giveBack(spare, pinsOf(page).mayChange(madeIn[page]));
+            largeValues[page] = null;
+        }
         onlyCached.clear(page);
         if (clearing >>> OFFSET_BITS == page) {
             clearing = 0;

@@ -31,18 +31,31 @@ final class LargeValue {
     }
 
     /** Cuts the value, or extends it by undefined bytes. */
-    void setLength(int newLength) {
+    void setLength(int newLength, SparePieces spare) {
         int count = (newLength + PIECE_BYTES - 1) / PIECE_BYTES;
         int firstChanged = Math.max(0, Math.min(count, pieces.length) - 1);
+        for (int i = count; i < pieces.length; i++) {
+            spare.giveBack(pieces[i], true);
+        }
         pieces = count == pieces.length ? pieces : Arrays.copyOf(pieces, count);
         length = newLength;
         for (int i = firstChanged; i < count; i++) {
             int capacity = Math.min(PIECE_BYTES, (lengthOf(i) + STEP_BYTES - 1) & -STEP_BYTES);
             if (pieces[i] == null) {
-                pieces[i] = new byte[capacity];
+                pieces[i] = spare.take(capacity);
             } else if (pieces[i].length != capacity) {
-                pieces[i] = Arrays.copyOf(pieces[i], capacity);
+                byte[] old = pieces[i];
+                pieces[i] = spare.take(capacity);
+                System.arraycopy(old, 0, pieces[i], 0, Math.min(old.length, capacity));
+                spare.giveBack(old, true);
             }
+        }
+    }
+
+    /** Called when the store removes this value. The bytes stay as they are until another value takes the pieces. */
+    void giveBack(SparePieces spare, boolean isReusable) {
+        for (byte[] piece : pieces) {
+            spare.giveBack(piece, isReusable);
         }
     }
 

@@ -86,6 +86,7 @@ class LargeValueTest {
 
     @Test
     void changesReachTheValueButNoCapture() {
+        driver.given(set("source of spare pieces", text(1_000_000)));
         String value = text(70_000);
         driver.given(set("k", value));
         for (int step = 0; step < 400; step++) {
@@ -99,6 +100,7 @@ class LargeValueTest {
 
             value = List.of(text, value + text, text + value, value).get(kind);
             assertThat(value.equals(driver.value("k"))).as("step %d", step).isTrue();
+            driver.given(set("taker of spare pieces", text(step % 2 * 70_000)));
             if (capture != null) {
                 assertThat(capture.digest()).isEqualTo(digest);
                 capture.release();
