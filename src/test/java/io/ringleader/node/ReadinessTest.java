@@ -62,6 +62,25 @@ class ReadinessTest {
         assertThat(version(cluster, 1)).startsWith("SERVER_ERROR this node serves nothing now");
     }
 
+    @Test
+    void aSingleNodeInvitesClientsOnlyWhenAllPartitionsHaveAppliedTheirLogs() {
+        OneThreadCluster cluster = ready(new OneThreadCluster(95, options -> {
+            options.nodes = 1;
+            options.replicas = 1;
+            options.partitions = 8;
+        }));
+        TextClient client = cluster.client(1);
+        for (int i = 0; i < 200; i++) {
+            client.ask("set k" + i + " 0 0 1\r\nv");
+        }
+        cluster.kill(1);
+        cluster.start(1);
+
+        cluster.runUntil(() -> cluster.facts(1).trouble().isEmpty(), 5_000, "node 1 invites clients");
+
+        assertThat(cluster.node(1).storeHost.items()).isEqualTo(200);
+    }
+
     /** Nodes 4 and 5 are dead. Some partitions have lost their majority, and others have not. */
     private static OneThreadCluster withDeadPartitions() {
         OneThreadCluster cluster = ready(new OneThreadCluster(94, options -> {

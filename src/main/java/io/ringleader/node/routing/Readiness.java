@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether clients should use this node. They should use it if at least one partition answers the commands of
@@ -20,6 +21,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Suppose one of 16 partitions has lost its majority. Then no node can serve it. If all nodes sent their clients
  * away for this reason, the other 15 partitions would not be served either. So one partition that answers is enough.
+ * A single node that starts is the exception: it waits for all partitions, because they only have to apply their logs.
  */
 public final class Readiness implements ClusterListener {
     private static final long LOOK_NANOS = 1_000_000_000L;
@@ -49,6 +51,8 @@ public final class Readiness implements ClusterListener {
     private long lastResultNanos;
     private int lastRead;
     private boolean stopping;
+    /** Whether {@link #awaited} has been empty once. */
+    private boolean hasStarted;
 
     /**
      * @param isReplaced whether another process has taken over the identity of this node
@@ -71,8 +75,21 @@ public final class Readiness implements ClusterListener {
             if (!hasNewResults()) {
                 readNext();
             }
+            awaited().forEach(this::read);
             start();
         });
+    }
+
+    /** Returns the partitions that a single node still waits for after its start. */
+    private List<Integer> awaited() {
+        List<Integer> silent = hasStarted || !others().isEmpty()
+                ? List.of()
+                : IntStream.range(0, router.partitions())
+                        .filter(partition -> router.knownIndex(partition) == 0)
+                        .boxed()
+                        .toList();
+        hasStarted = silent.isEmpty();
+        return silent;
     }
 
     private boolean hasNewResults() {
@@ -167,7 +184,9 @@ public final class Readiness implements ClusterListener {
         hasNewResults();
         long silentNanos = clock.monotonicNanos() - lastResultNanos;
         if (resultCount > 0 && silentNanos < graceNanos) {
-            return Optional.empty();
+            return awaited().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("this node is starting: partitions " + awaited() + " do not serve yet");
         }
         return Optional.of("this node serves nothing now: no partition has answered it "
                 + (resultCount > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
