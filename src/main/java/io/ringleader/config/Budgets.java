@@ -51,15 +51,16 @@ public record Budgets(Limits limits) {
 
     /** Results that wait for their turn, counted in regions, and replies that the clients have not read. */
     public Size answers() {
-        long wholeGetBytes = Math.max(256 * KIB, Math.min(quarterBytes(), WHOLE_GET_MAX_BYTES));
+        long wholeGetBytes = Math.max(256 * KIB, Math.min(limits.transactionQueueBytes(), WHOLE_GET_MAX_BYTES));
         return new Size("answers", 2 * quarterBytes(), Math.max(Regions.of(largestBytes()), wholeGetBytes));
     }
 
     /** Transactions between {@code begin} and {@code commit}. */
     public Size openTransactions() {
-        long oneBytes = Math.min((TRANSACTION_VALUES + 1) * largestBytes(), quarterBytes() * 3 / 4);
+        long queueBytes = limits.transactionQueueBytes();
+        long oneBytes = Math.min((TRANSACTION_VALUES + 1) * largestBytes(), queueBytes * 3 / 4);
         long leastBytes = Math.max(limits.batchMaxBytes(), largestBytes()) + 16 * KIB;
-        return new Size("open_transactions", Math.max(64 * KIB, quarterBytes() / 4), Math.max(oneBytes, leastBytes));
+        return new Size("open_transactions", Math.max(64 * KIB, queueBytes / 4), Math.max(oneBytes, leastBytes));
     }
 
     /** Transactions and runs that this node coordinates, until all their partitions know the outcome. */

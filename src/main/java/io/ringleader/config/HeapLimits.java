@@ -47,7 +47,7 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     /** A lowered limit for values is this much below a power of two, so that a batch needs no further region. */
     private static final long HEADERS_BYTES = 8 << 10;
 
-    /** Items take up to 1 / HOLES_SHARE more heap than their size, unless their values are very large. */
+    /** Items take 1 / HOLES_SHARE more heap than their size, because removed items leave holes. */
     private static final int HOLES_SHARE = 7;
 
     /** From this heap on, each batch takes one more region, so a slightly smaller heap has more room for items. */
@@ -59,6 +59,11 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
                 config.ring().replicaCount(node),
                 config.nodes().size() - 1,
                 !config.get(Schema.CACHE_PREFIXES).isEmpty());
+    }
+
+    /** See {@link Limits#withFullTransactions}. */
+    public HeapLimits withFullTransactions() {
+        return new HeapLimits(written.withFullTransactions(), partitions, peers, evicts);
     }
 
     /**
@@ -107,7 +112,9 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     /** The largest frame stays as it is, because nodes refuse each other if their largest frames differ. */
     private Limits lowered(long itemMax, long heapBytes, long connections, long itemHeap, long loanBytes) {
         long commandMax = itemMax + Limits.COMMAND_OVERHEAD_BYTES;
-        long batchMax = Math.min(written.batchMaxBytes(), Math.max(commandMax, heapBytes / 128));
+        long batchMax = written.hasFullTransactions()
+                ? written.batchMaxBytes()
+                : Math.min(written.batchMaxBytes(), Math.max(commandMax, heapBytes / 128));
         long appendMax = Math.min(written.maxAppendBytes(), Math.max(batchMax, heapBytes / 256));
         long buffersMax =
                 Math.min(written.clientBuffersMaxBytes(), Math.min(heapBytes / 16, 24 * MIB + heapBytes / 52));

@@ -14,6 +14,7 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
     /** The limits that no file sets. The method with the same name says what each of them means. */
     public enum Size {
         CONNECTION_OUTPUT,
+        TRANSACTION_QUEUE,
         BATCH,
         APPEND,
         INFLIGHT_BYTES,
@@ -141,6 +142,23 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
     /** The {@link Budgets} for clients follow from this size. */
     public long clientQueueMaxBytes() {
         return clientBuffersMaxBytes() / 4;
+    }
+
+    /** Like {@link #clientQueueMaxBytes}, for transactions and for gets that are read at one moment. */
+    long transactionQueueBytes() {
+        return size(Size.TRANSACTION_QUEUE, clientQueueMaxBytes());
+    }
+
+    /**
+     * Returns limits whose transactions {@link HeapLimits} does not make smaller. A node refuses a transaction that has no
+     * room, while other requests only wait.
+     */
+    public Limits withFullTransactions() {
+        return with(Size.TRANSACTION_QUEUE, clientQueueMaxBytes());
+    }
+
+    boolean hasFullTransactions() {
+        return chosen.containsKey(Size.TRANSACTION_QUEUE);
     }
 
     // ---- replication

@@ -20,8 +20,12 @@ import picocli.CommandLine;
  * @param javaHeapBytes the heap that Java has chosen with these flags
  */
 public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes) {
-    /** With {@code -m}, the process may take this much more than one and a half times {@code -m}. */
+    /** Without full transactions, a process with {@code -m} may take this much more than one and a half times {@code -m}. */
     private static final long SIZED_EXTRA_BYTES = 200 * MIB;
+    /** In the small pages of a small node, values of 50 KB take two fifths more than their size, but at most this much. */
+    private static final long SMALL_PAGES_EXTRA_BYTES = 48 * MIB;
+    /** Java does not start if one of these flags is above {@code -Xmx}. */
+    private static final List<String> LEAST_HEAP_FLAGS = List.of("-Xms", "-XX:InitialHeapSize=", "-XX:MinHeapSize=");
     /** With this heap, a node can still say how much memory it needs. */
     private static final long HEAP_MIN_BYTES = 24 * MIB;
     /** A larger heap does not shrink below this size. Otherwise G1 would shrink it and let it grow all the time. */
@@ -46,10 +50,13 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
             flags.add("-XX:MaxRAM=" + machine.memoryBytes());
             heapBytes = Math.min(javaHeapBytes, machine.usualHeapBytes());
         } else if (serves && !hasHeapSize() && !has("-XX:MaxRAMPercentage=")) {
-            long usualBytes = Math.min(javaHeapBytes, machine.usualHeapBytes());
-            heapBytes = single.flatMap(this::sizedHeapBytes).orElse(usualBytes);
-            heapBytes = Math.max(HEAP_MIN_BYTES, heapBytes);
+            Optional<Long> wantedBytes = single.flatMap(Launch::wantedHeapBytes);
+            long roomBytes = wantedBytes.isPresent() ? machine.largestHeapBytes() : machine.usualHeapBytes();
+            heapBytes = Math.max(leastHeapBytes(), Math.min(wantedBytes.orElse(javaHeapBytes), roomBytes));
             flags.add("-Xmx" + heapBytes / MIB + "m");
+            if (wantedBytes.isPresent()) {
+                flags.add((heapBytes >= wantedBytes.get() ? Sizing.FULL : Sizing.LIMITED).javaFlag());
+            }
         }
         flags.add(heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m");
         return List.of(
@@ -57,6 +64,14 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
                 single.filter(node -> !node.printsConfig)
                         .flatMap(node -> node.daemon.user())
                         .orElse(""));
+    }
+
+    private long leastHeapBytes() {
+        long bytes = HEAP_MIN_BYTES;
+        for (String flag : LEAST_HEAP_FLAGS) {
+            bytes = Math.max(bytes, Machine.lastSize(javaFlags, flag).orElse(0));
+        }
+        return (bytes + MIB - 1) / MIB * MIB;
     }
 
     private boolean hasHeapSize() {
@@ -83,20 +98,33 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
     }
 
     /** Returns the heap for {@code -m}; empty without {@code -m}, or if the directory may need any heap. */
-    private Optional<Long> sizedHeapBytes(SingleNode node) {
+    private static Optional<Long> wantedHeapBytes(SingleNode node) {
         Limits written = node.limits();
         OptionalLong storedBytes = HeapNote.read(node.data());
         if (written.memoryBytes() == 0 || storedBytes.isEmpty()) {
             return Optional.empty();
         }
-        HeapLimits limits = new HeapLimits(written, ClusterConfig.DEFAULT_PARTITIONS, 0, node.evicts());
-        long heapBytes = Math.max(
-                Machine.heapWithin(written.memoryBytes() * 3 / 2 + SIZED_EXTRA_BYTES),
-                Math.max(limits.heapMiBFor(limits.configuredHeapBytes()), limits.heapMiBForConnections()) * MIB);
-        long itemHeapBytes = limits.fit(heapBytes).itemHeapBytes();
-        if (storedBytes.getAsLong() > itemHeapBytes + itemHeapBytes / 8) { // a restart may exceed the limit a little
-            heapBytes = limits.heapMiBFor(storedBytes.getAsLong()) * MIB;
-        }
-        return Optional.of(Math.min(heapBytes, machine.largestHeapBytes()));
+
+        return Optional.of(fullHeapMiB(written, storedBytes.getAsLong()) * MIB);
+    }
+
+    /**
+     * Returns the heap of {@link Sizing#FULL}. The room for full transactions comes on top, so that the items lose nothing.
+     *
+     * @param storedBytes see {@link HeapNote}
+     */
+    static long fullHeapMiB(Limits written, long storedBytes) {
+        // Calculate as for a cache. Otherwise the items would borrow the room of the transactions.
+        HeapLimits limits = new HeapLimits(written, ClusterConfig.DEFAULT_PARTITIONS, 0, true);
+        long memoryBytes = written.memoryBytes();
+        long neededBytes = Math.max(
+                limits.configuredHeapBytes(), memoryBytes + Math.min(memoryBytes * 2 / 5, SMALL_PAGES_EXTRA_BYTES));
+        long allowedBytes = limits.fit(Machine.heapWithin(memoryBytes * 3 / 2 + SIZED_EXTRA_BYTES))
+                .itemHeapBytes();
+        long itemHeapBytes = Math.max(neededBytes, allowedBytes);
+        boolean hasHeldMore =
+                storedBytes > itemHeapBytes + itemHeapBytes / 8; // a restart may exceed the limit a little
+        HeapLimits full = limits.withFullTransactions();
+        return Math.max(full.heapMiBFor(hasHeldMore ? storedBytes : itemHeapBytes), full.heapMiBForConnections());
     }
 }

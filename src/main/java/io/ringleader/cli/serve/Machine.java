@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,14 +21,14 @@ record Machine(long memoryBytes) {
     /** Without {@code -m}, the heap takes this share of the memory. The rest is mostly for the page cache. */
     private static final double USUAL_SHARE = 0.6;
     /** {@code -m} may raise the heap to this share. */
-    private static final double LARGEST_SHARE = 0.8;
+    private static final double LARGEST_SHARE = 0.85;
     /** Java needs this much outside any heap, for its code, classes, compiler and threads. */
     private static final long OUTSIDE_BYTES = 100 * MIB;
     /** The heap gets this share of the remaining memory. The collector's tables and the output for clients need the rest. */
     private static final double HEAP_SHARE = 0.93;
 
     private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
-    private static final Pattern MAX_RAM = Pattern.compile("-XX:MaxRAM=(\\d+)([kmgt]?)", Pattern.CASE_INSENSITIVE);
+    private static final Pattern SIZE = Pattern.compile("(\\d+)([kmgt]?)", Pattern.CASE_INSENSITIVE);
 
     static Machine real() {
         return read(Path.of("/"), ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -39,14 +40,7 @@ record Machine(long memoryBytes) {
      * @param flags the flags of Java. The last {@code -XX:MaxRAM} is a limit, too
      */
     static Machine read(Path root, List<String> flags) {
-        long bytes = Long.MAX_VALUE;
-        for (String flag : flags) {
-            Matcher size = MAX_RAM.matcher(flag);
-            if (size.matches()) {
-                String unit = size.group(2).toLowerCase(Locale.ROOT);
-                bytes = Long.parseLong(size.group(1)) << (unit.isEmpty() ? 0 : 10 * ("kmgt".indexOf(unit) + 1));
-            }
-        }
+        long bytes = lastSize(flags, "-XX:MaxRAM=").orElse(Long.MAX_VALUE);
         Matcher total = TOTAL.matcher(text(root.resolve("proc/meminfo")));
         bytes = total.find() ? Math.min(bytes, Long.parseLong(total.group(1)) << 10) : bytes;
         for (String line : text(root.resolve("proc/self/cgroup")).lines().toList()) {
@@ -59,6 +53,20 @@ record Machine(long memoryBytes) {
             }
         }
         return new Machine(bytes);
+    }
+
+    /** Returns the size in the last flag with this beginning, such as {@code -Xms} for {@code -Xms512m}. */
+    static OptionalLong lastSize(List<String> flags, String beginning) {
+        OptionalLong bytes = OptionalLong.empty();
+        for (String flag : flags) {
+            Matcher size = SIZE.matcher(flag.startsWith(beginning) ? flag.substring(beginning.length()) : "");
+            if (size.matches()) {
+                String unit = size.group(2).toLowerCase(Locale.ROOT);
+                bytes = OptionalLong.of(
+                        Long.parseLong(size.group(1)) << (unit.isEmpty() ? 0 : 10 * ("kmgt".indexOf(unit) + 1)));
+            }
+        }
+        return bytes;
     }
 
     /** Returns the lowest limit of this control group and the groups above it. */
@@ -96,12 +104,8 @@ record Machine(long memoryBytes) {
         return Math.min((long) (memoryBytes * LARGEST_SHARE), heapWithin(memoryBytes));
     }
 
-    /** Returns how a node gets this heap, as the beginning of a sentence. */
-    String adviceFor(long heapMiB) {
-        if (heapMiB * MIB <= largestHeapBytes()) {
-            return "Start the node with -Xmx" + heapMiB + "m";
-        }
-        long neededMiB = (long) Math.max(heapMiB / USUAL_SHARE, heapMiB / HEAP_SHARE + OUTSIDE_BYTES / MIB) + 1;
-        return "Give the machine or container " + neededMiB + " MiB instead of " + memoryBytes / MIB;
+    /** Returns the least memory whose {@link #largestHeapBytes} is this heap. */
+    static long memoryMiBFor(long heapMiB) {
+        return (long) Math.max(heapMiB / LARGEST_SHARE, heapMiB / HEAP_SHARE + OUTSIDE_BYTES / MIB) + 1;
     }
 }

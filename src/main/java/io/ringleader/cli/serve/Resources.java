@@ -1,5 +1,6 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
@@ -40,16 +41,58 @@ final class Resources {
         Limits limits = toDescriptors(written.limits(), descriptors);
         HeapLimits heap = HeapLimits.of(written.withLimits(limits), self.id());
         long heapBytes = Runtime.getRuntime().maxMemory();
-        Limits inForce = toHeap(heap, heapBytes, Machine.real());
+        Sizing sizing = Sizing.ofThisProcess();
+        Limits inForce = toHeap(sizing == Sizing.FULL ? heap.withFullTransactions() : heap, heapBytes);
+        if (sizing == Sizing.LIMITED) {
+            warnOfTransactions(
+                    written.limits(), inForce, HeapNote.read(self.data()).orElse(0));
+        }
         lowered(written.settings(), inForce, heapBytes).forEach(log::warn);
         return written.withLimits(inForce);
     }
 
+    private static void warnOfTransactions(Limits written, Limits inForce, long storedBytes) {
+        Budget.Size open = inForce.budgets().openTransactions();
+        Budget.Size full = written.budgets().openTransactions();
+        if (!open.equals(full)) {
+            log.warn(
+                    "A transaction may take {} KiB on this node instead of {}, and all open transactions {} KiB instead of {}."
+                            + " {} if clients need more.",
+                    open.reserveBytes() >> 10,
+                    full.reserveBytes() >> 10,
+                    open.limitBytes() >> 10,
+                    full.limitBytes() >> 10,
+                    adviceFor(Launch.fullHeapMiB(written, storedBytes)));
+        }
+    }
+
+    private static String adviceFor(long heapMiB) {
+        return Sizing.ofThisProcess().adviceFor(heapMiB, Machine.real());
+    }
+
     /** Says which heap a node needs for its data. */
     static String describe(ItemHeap.TooSmall failure, ClusterConfig written, NodeConfig self) {
-        long heapMiB = HeapLimits.of(written, self.id()).heapMiBFor(failure.neededBytes);
-        return "Its data does not fit into its heap of " + (Runtime.getRuntime().maxMemory() >> 20)
-                + " MiB. Nothing is lost. " + Machine.real().adviceFor(heapMiB) + ".";
+        long presentMiB = Runtime.getRuntime().maxMemory() >> 20;
+        long heapMiB = heapMiBForData(
+                HeapLimits.of(written, self.id()),
+                failure.neededBytes,
+                HeapNote.read(self.data()).orElse(0),
+                presentMiB);
+        boolean isPureCache = written.nodes().size() == 1
+                && written.get(Schema.CACHE_PREFIXES).contains("")
+                && written.get(Schema.CACHE_KEEP).isEmpty();
+        return "Its data does not fit into its heap of " + presentMiB + " MiB. Nothing is lost. " + adviceFor(heapMiB)
+                + "."
+                + (isPureCache ? " If you need none of the cached items, delete " + self.data() + " instead." : "");
+    }
+
+    /**
+     * @param estimatedBytes follows from the size of the files. It is often too high, because the log has removed items, too
+     * @param notedBytes see {@link HeapNote}. It must be out of date if the present heap has room for it
+     */
+    static long heapMiBForData(HeapLimits limits, long estimatedBytes, long notedBytes, long presentMiB) {
+        boolean isNoted = notedBytes > limits.fit(presentMiB << 20).itemHeapBytes();
+        return limits.heapMiBFor(isNoted ? Math.min(notedBytes, estimatedBytes) : estimatedBytes);
     }
 
     /** Lowers the limit for clients to what the file descriptors allow. */
@@ -75,18 +118,18 @@ final class Resources {
     }
 
     /** Lowers the limits for memory to what the heap allows. */
-    static Limits toHeap(HeapLimits heap, long heapBytes, Machine machine) throws IOException {
+    private static Limits toHeap(HeapLimits heap, long heapBytes) throws IOException {
         Limits limits = heap.written();
         if (heapBytes < ITEMS_PER_HEAP * limits.itemMaxBytes()) {
             throw new IOException("An item may have " + (limits.itemMaxBytes() >> 20)
                     + " MiB (limits.item_max_bytes), and the heap may grow to " + (heapBytes >> 20)
-                    + " MiB, which a few such items would fill. " + machine.adviceFor(heap.heapMiBFor(0))
+                    + " MiB, which a few such items would fill. " + adviceFor(heap.heapMiBFor(0))
                     + ", or lower item_max_bytes.");
         }
         Limits inForce = heap.fit(heapBytes);
         if (inForce.memoryBytes() == 0) {
             throw new IOException("The heap may grow to " + (heapBytes >> 20) + " MiB, which leaves no room for items. "
-                    + machine.adviceFor(heap.heapMiBFor(0)) + ".");
+                    + adviceFor(heap.heapMiBFor(0)) + ".");
         }
         if (inForce.maxConnections() < limits.maxConnections()) {
             log.warn(
@@ -95,7 +138,7 @@ final class Resources {
                     inForce.maxConnections(),
                     limits.maxConnections(),
                     heapBytes >> 20,
-                    machine.adviceFor(heap.heapMiBForConnections()));
+                    adviceFor(heap.heapMiBForConnections()));
         }
         if (inForce.itemMaxBytes() < limits.itemMaxBytes()) {
             log.warn(
@@ -104,7 +147,7 @@ final class Resources {
                     inForce.itemMaxBytes(),
                     limits.itemMaxBytes(),
                     heapBytes >> 20,
-                    machine.adviceFor(heap.heapMiBFor(0)));
+                    adviceFor(heap.heapMiBFor(0)));
         }
         if (inForce.memoryBytes() < limits.memoryBytes()) {
             log.warn(
@@ -113,7 +156,7 @@ final class Resources {
                     inForce.memoryBytes() >> 20,
                     limits.memoryBytes() >> 20,
                     heapBytes >> 20,
-                    machine.adviceFor(heap.heapMiBFor(heap.configuredHeapBytes())));
+                    adviceFor(heap.heapMiBFor(heap.configuredHeapBytes())));
         } else {
             log.info(
                     "Items may take {} MiB on this node; the heap may grow to {} MiB.",

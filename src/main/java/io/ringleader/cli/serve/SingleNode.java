@@ -54,7 +54,7 @@ final class SingleNode {
             paramLabel = "MIB",
             description =
                     "Memory for items, in MiB (as much as the heap has room for). The process takes up to one and a"
-                            + " half times as much, plus 200 MiB.")
+                            + " half times as much, plus 300 MiB.")
     private String memory;
 
     @Option(
@@ -238,10 +238,6 @@ final class SingleNode {
 
     Path data() {
         return Path.of(data);
-    }
-
-    boolean evicts() {
-        return !cachePrefixes.isEmpty();
     }
 
     private long memoryBytes() {

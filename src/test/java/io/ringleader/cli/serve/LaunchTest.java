@@ -36,7 +36,7 @@ class LaunchTest {
     void theHeapHasRoomForAllItemsAndClients(int memoryMiB) {
         HeapLimits limits = new HeapLimits(Limits.usual(memoryMiB * MIB, MIB, 10_000), 16, 0, true);
 
-        Limits inForce = limits.fit(heapMiB(LARGE_MIB, "--cache-prefix= -m " + memoryMiB) * MIB);
+        Limits inForce = limits.withFullTransactions().fit(heapMiB(LARGE_MIB, "--cache-prefix= -m " + memoryMiB) * MIB);
 
         assertThat(inForce.itemHeapBytes()).isGreaterThanOrEqualTo(limits.configuredHeapBytes());
         assertThat(inForce.maxConnections()).isEqualTo(10_000);
@@ -47,7 +47,37 @@ class LaunchTest {
     @ValueSource(ints = {2, 16, 64, 128, 256, 512, 1_024, 8_192})
     void theHeapLeavesRoomForTheRestOfTheProcess(int memoryMiB) {
         assertThat(heapMiB(LARGE_MIB, "--cache-prefix= -m " + memoryMiB) * 105 / 100 + 90)
-                .isLessThan(memoryMiB * 3L / 2 + 200);
+                .isLessThan(memoryMiB * 3L / 2 + 300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 64, 256, 1_024})
+    void transactionsHaveAsMuchRoomAsInAHugeHeap(int memoryMiB) {
+        HeapLimits limits = new HeapLimits(Limits.usual(memoryMiB * MIB, MIB, 1_024), 16, 0, false);
+        Limits huge = limits.fit(LARGE_MIB * MIB);
+        String options = "-c 1024 -m " + memoryMiB;
+
+        Limits inForce = limits.withFullTransactions().fit(heapMiB(LARGE_MIB, options) * MIB);
+
+        assertThat(flags(LARGE_MIB, List.of(), options)).contains(Sizing.FULL.javaFlag());
+        assertThat(inForce.batchMaxBytes()).isEqualTo(huge.batchMaxBytes());
+        assertThat(inForce.budgets().openTransactions())
+                .isEqualTo(huge.budgets().openTransactions());
+        assertThat(inForce.budgets().answers().reserveBytes())
+                .isEqualTo(huge.budgets().answers().reserveBytes());
+        assertThat(inForce.needsLoan(limits.configuredHeapBytes(), 100)).isFalse();
+    }
+
+    @Test
+    void inASmallContainerTheItemsComeBeforeTheTransactions() {
+        assertThat(flags(300, List.of(), "-m 64")).contains("-Xmx186m", Sizing.LIMITED.javaFlag());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xms512m", "-Xms524287K", "-XX:InitialHeapSize=536870912", "-XX:MinHeapSize=512m"})
+    void theHeapIsNoSmallerThanTheInitialHeapOfTheUser(String flag) {
+        assertThat(flags(LARGE_MIB, List.of(flag), "-m 64")).contains("-Xmx512m");
+        assertThat(flags(700, List.of(flag), "--config cluster.toml")).contains("-Xmx512m");
     }
 
     @Test
@@ -75,14 +105,31 @@ class LaunchTest {
 
         new HeapNote(data, HeapNote.read(data), 64 * MIB).look(70 * MIB);
 
-        assertThat(heapMiB(LARGE_MIB, "-m 64")).isLessThan(200);
+        assertThat(heapMiB(LARGE_MIB, "-m 64")).isLessThan(250);
     }
 
     @Test
     void adviceNamesNoHeapThatTheMachineLacks() {
-        assertThat(new Machine(256 * MIB).adviceFor(300))
-                .isEqualTo("Give the machine or container 501 MiB instead of 256");
-        assertThat(new Machine(512 * MIB).adviceFor(300)).isEqualTo("Start the node with -Xmx300m");
+        assertThat(Sizing.NONE.adviceFor(300, new Machine(256 * MIB)))
+                .isEqualTo("Give the machine or container 423 MiB instead of 256 and start the node with -Xmx300m");
+        assertThat(Sizing.NONE.adviceFor(300, new Machine(512 * MIB))).isEqualTo("Start the node with -Xmx300m");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 458, 1_000, 5_000})
+    void adviceNamesTheSmallestContainerThatHasTheHeap(int heapMiB) {
+        String advice = Sizing.LIMITED.adviceFor(heapMiB, new Machine(256 * MIB));
+        long containerMiB = Long.parseLong(advice.replaceFirst("\\D+(\\d+) MiB instead of 256", "$1"));
+
+        assertThat(heapMiB(containerMiB, "-m 8192")).isEqualTo(heapMiB);
+    }
+
+    @Test
+    void adviceForDataFollowsTheNoteUnlessItIsOutOfDate() {
+        HeapLimits limits = new HeapLimits(Limits.usual(64 * MIB, MIB, 10_000), 16, 0, true);
+
+        assertThat(Resources.heapMiBForData(limits, 600 * MIB, 293 * MIB, 186)).isEqualTo(limits.heapMiBFor(293 * MIB));
+        assertThat(Resources.heapMiBForData(limits, 600 * MIB, 73 * MIB, 186)).isEqualTo(limits.heapMiBFor(600 * MIB));
     }
 
     @Test
