@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * What a run may evict. Only {@link Caches} and the crowds have keys with these prefixes. So the checks of all other
@@ -26,12 +27,15 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode, boolea
     /** Draws the prefixes, and puts them into the options of the plan. May also make its memory small. */
     static CachePlan draw(Random random, Plan plan) {
         ClusterOptions options = plan.cluster;
+        if (plan.mode == Mode.ORDINARY_DAY) {
+            return ofOrdinaryDay(options);
+        }
         boolean keepsRing = !plan.faults.changeRing();
         // In a tight run, no write may be refused, so it can have the workloads that do not bear a full memory.
         boolean isTight = !plan.load.mayFill()
                 && options.itemMaxBytes <= 8 << 10
                 && !plan.workloads.contains(Workload.HISTORY)
-                && random.nextBoolean();
+                && random.nextInt(plan.isShort ? 6 : 2) == 0;
         boolean overfills = isTight || plan.load.mayFill();
         if (!isTight && random.nextInt(6) >= (overfills ? 4 : 1)) {
             return new CachePlan(List.of(), false, 0, false);
@@ -48,6 +52,17 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode, boolea
         boolean hasWrongFile = keepsRing && options.nodes > 1 && random.nextBoolean();
         return new CachePlan(
                 prefixes, overfills, hasWrongFile ? 1 + random.nextInt(options.nodes) : 0, random.nextBoolean());
+    }
+
+    /** If the file limits the memory, all large items are cached, so no write may be refused. */
+    private static CachePlan ofOrdinaryDay(ClusterOptions options) {
+        boolean isCache = options.settings.has(Schema.MEMORY);
+        if (isCache) {
+            options.cachePrefixes =
+                    Stream.concat(Stream.of(Caches.PREFIX), OF_CROWDS.stream()).toList();
+            options.keptPrefixes = List.of(Caches.KEPT);
+        }
+        return new CachePlan(options.cachePrefixes, isCache, 0, false);
     }
 
     /** Called before the nodes start, and again after they have founded the cluster. */

@@ -134,11 +134,11 @@ public final class ClusterOptions implements Cloneable {
 
     private Limits realLimitsOfCache;
 
-    /** Gives the nodes the timeouts and limits that a real node with this heap has if its file sets none of them. */
+    /** Gives the nodes the timeouts and limits that a real node with this heap has if its file has only {@link #settings}. */
     public void useDefaults(long heapBytes) {
         ClusterConfig defaults = Draws.defaults();
-        realLimits = new HeapLimits(defaults.limits(), partitions, nodes - 1, false).fit(heapBytes);
-        realLimitsOfCache = new HeapLimits(defaults.limits(), partitions, nodes - 1, true).fit(heapBytes);
+        realLimits = new HeapLimits(Limits.of(settings), partitions, nodes - 1, false).fit(heapBytes);
+        realLimitsOfCache = new HeapLimits(Limits.of(settings), partitions, nodes - 1, true).fit(heapBytes);
         itemMaxBytes = realLimits.itemMaxBytes();
         heartbeatMillis = defaults.timeouts().heartbeatMillis();
         electionTimeoutMillis = defaults.timeouts().electionTimeoutMinMillis();

@@ -45,10 +45,6 @@ final class DrawnSizes implements Marks.Simulator {
         });
     }
 
-    boolean isSmall(String name) {
-        return smaller.contains(name);
-    }
-
     @Override
     public String toString() {
         return smaller.stream()

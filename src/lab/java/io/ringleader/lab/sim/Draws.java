@@ -3,6 +3,7 @@ package io.ringleader.lab.sim;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.config.ReadPolicy;
 import io.ringleader.config.Schema;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +46,21 @@ public final class Draws {
         }
     }
 
+    /** Gives the options the cluster of a file that names three nodes, and sets nothing else. */
+    static void useDefaultCluster(ClusterOptions options) {
+        ClusterConfig defaults = defaults();
+        options.nodes = 3;
+        options.replicas = 3;
+        options.partitions = defaults.partitions();
+        options.virtualNodes = defaults.get(Schema.VIRTUAL_NODES).intValue();
+        options.loadFactor = defaults.get(Schema.LOAD_FACTOR);
+        options.layout = defaults.ringRecord().layout();
+        options.reads = ReadPolicy.of(defaults.settings());
+        options.trashMillis = defaults.get(Schema.TRASH);
+        options.zones = 0;
+        options.reluctant = List.of();
+    }
+
     /** Draws settings that no client should notice, and the speed of the disks. */
     public static void drawForNodes(Random random, ClusterOptions options) {
         options.peerSecret = pick(random, Optional.empty(), Optional.of("a secret of all nodes"));
@@ -53,7 +69,7 @@ public final class Draws {
         options.zones = pick(random, 0, 2, 3, 3);
         options.oneMachine = random.nextBoolean();
         options.loopThreads = pick(random, 1, 2, 3, 3, 3);
-        options.heartbeatMillis = pick(random, 30, 50, 50, 70);
+        options.heartbeatMillis = pick(random, 30, 50, 50, 60);
         options.stopMillis = pick(random, 300, 3_000);
         options.writeNanosPerByte = pick(random, 0, 0, 2, 20);
         options.readNanosPerByte = pick(random, 0, 0, 2, 200);

@@ -1,9 +1,12 @@
 package io.ringleader.lab.sim;
 
 import static io.ringleader.lab.sim.Draws.pick;
+import static io.ringleader.lab.sim.OrdinaryDay.Victims.MINORITY;
+import static io.ringleader.lab.sim.OrdinaryDay.Victims.NOBODY;
+import static io.ringleader.lab.sim.OrdinaryDay.Victims.QUORUM;
 
 import io.ringleader.config.ReadPolicy;
-import io.ringleader.config.ReadPolicy.Mode;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
@@ -19,8 +22,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The random choices that are made before a run begins. The cluster, its speed, its memory, the workloads and the
- * faults are drawn independently of each other, except where a check could not hold.
+ * The random choices that are made before a run begins. First come the {@link Mode} and the {@link Theme}. Within these,
+ * the cluster, its speed, its memory, the workloads and the faults are drawn independently of each other, except where a
+ * check could not hold.
  */
 final class Plan {
     /** By how much items may expire too early if the clocks of a machine run too fast or jump ahead. */
@@ -34,8 +38,13 @@ final class Plan {
     /** More than enough space for everything in a command or transaction except its large value. */
     private static final int COMMAND_BYTES = 1 << 10;
 
-    private static final int GROWS_ONE_IN = 12;
-    private static final int DISASTER_ONE_IN = 3;
+    private static final int DISASTER_ONE_IN = 2;
+
+    /** The modes of the long runs take turns, so any range of seeds has the same mixture. */
+    private static final List<Mode> LONG_RUNS = List.of(
+            Mode.ORDINARY_DAY, Mode.STORM, Mode.OVERLOAD, Mode.STORM, Mode.ORDINARY_DAY, Mode.STORM, Mode.STORM);
+    /** All other runs are short. They take about half of the time. */
+    private static final int LONG_ONE_IN = 5;
 
     private static final long MIB = 1 << 20;
     /** About the heap that a store takes in addition to its items. */
@@ -48,6 +57,12 @@ final class Plan {
         AFTER_HEALING
     }
 
+    final Mode mode;
+    /** A short run is a storm in a small cluster, without the expensive clients and phases. */
+    final boolean isShort;
+
+    final Theme theme;
+    final OrdinaryDay.Victims victims;
     final ClusterOptions cluster = new ClusterOptions();
     /**
      * Stretches the time with faults, and the pauses between faults and commands. With 6, partitions are often idle.
@@ -85,32 +100,38 @@ final class Plan {
 
     Plan(long seed) {
         Random random = Draws.randomOf(seed);
-        Random ofAccidents = Draws.randomOf(~seed);
-        boolean grows = ofAccidents.nextInt(GROWS_ONE_IN) == 0;
-        tempo = Math.max(pick(random, 1, 1, 6), grows ? 6 : 1);
-        faultMillis = 1_000L * pick(random, 1, 2, 4) * tempo;
-        faults = new Faults(random, faultMillis, tempo);
+        isShort = Math.floorMod(seed, LONG_ONE_IN) != 1;
+        mode = isShort ? Mode.STORM : LONG_RUNS.get(Math.floorMod(seed / LONG_ONE_IN, LONG_RUNS.size()));
+        boolean isLongStorm = mode == Mode.STORM && !isShort;
+        theme = mode == Mode.STORM ? Theme.draw(random, isShort) : Theme.ANYTHING;
+        victims =
+                mode == Mode.ORDINARY_DAY ? pick(random, NOBODY, MINORITY, MINORITY, MINORITY, QUORUM, QUORUM) : NOBODY;
+        tempo = theme == Theme.GROWTH ? 6 : mode == Mode.STORM ? pick(random, 1, 1, isShort ? 3 : 6) : 1;
+        faultMillis = 1_000L * pick(random, 1, 2, mode == Mode.STORM ? 4 : 2) * tempo;
+        faults = switch (mode) {
+            case ORDINARY_DAY -> Faults.ofOrdinaryDay(random, faultMillis);
+            case OVERLOAD -> Faults.none(random);
+            case STORM -> Faults.ofStorm(random, theme.faults, faultMillis, tempo);
+        };
         downMeanMillis = pick(random, 50, 300, 1_500);
-        lasting = random.nextInt(5) > 0
-                ? Lasting.NEVER
-                : pick(random, Lasting.BEFORE_HEALING, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING);
-        clocksApart = random.nextInt(4) == 0;
+        lasting = theme == Theme.LEAKS
+                        || (victims == QUORUM && random.nextBoolean())
+                        || (isLongStorm && random.nextInt(6) == 0)
+                ? pick(random, Lasting.BEFORE_HEALING, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING)
+                : Lasting.NEVER;
+        clocksApart = random.nextInt(theme == Theme.CLOCKS ? 2 : 4) == 0;
         drawCluster(random);
-        if (grows) {
-            beginWithOneReplica(ofAccidents);
+        boolean isFast = true;
+        if (mode == Mode.ORDINARY_DAY) {
+            drawRealFile(random);
+        } else {
+            drawLimits(random);
+            isFast = drawSpeed(random);
         }
-        cluster.trashMillis = pick(ofAccidents, 0L, 3_000L, Draws.DAY_MILLIS, Draws.DAY_MILLIS);
-        drawLimits(random);
-        boolean isFast = drawSpeed(random);
         steady = lasting != Lasting.NEVER || random.nextInt(4) == 0
                 ? Crowd.Habits.steady(random, (int) cluster.itemMaxBytes)
                 : null;
-        boolean isSmallHeap = cluster.smallHeapBytes > 0;
-        long trafficBytes = isSmallHeap ? heapBytes : Math.max(MIB / 2, 12 * cluster.itemMaxBytes);
-        greedy = isSmallHeap || random.nextInt(mayFill ? 2 : 4) == 0
-                ? Crowd.Habits.greedy(
-                        random, (int) cluster.itemMaxBytes, mayFill ? pick(random, 0, 90, 100) : 0, trafficBytes)
-                : null;
+        greedy = drawCrowd(random);
         mix = drawWorkloads(random);
         smallShare = heapBytes > 0 || syncMillis > 0 ? 0 : pick(random, 0.0, 0.2, 0.6);
         boolean isLight = greedy == null || (heapBytes > 0 && greedy.clients() <= 30 && !greedy.isRude());
@@ -126,42 +147,88 @@ final class Plan {
                                 Math::max));
         cache = CachePlan.draw(random, this);
         loadsHealing = random.nextInt(3) == 0;
-        hasDisaster = !mayFill && ofAccidents.nextInt(DISASTER_ONE_IN) == 0;
+        hasDisaster = isLongStorm && !mayFill && random.nextInt(DISASTER_ONE_IN) == 0;
     }
 
     private void drawCluster(Random random) {
-        cluster.nodes = pick(random, 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5, 3, 6 + random.nextInt(4));
+        cluster.nodes = pick(random, 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5, 3, isShort ? 3 : 6 + random.nextInt(4));
         cluster.spares = random.nextInt(4);
-        cluster.partitions = 1 + random.nextInt(pick(random, 2, 3, 4, 8));
+        cluster.partitions = 1 + random.nextInt(pick(random, 2, 3, 4, isShort ? 4 : 8));
         cluster.replicas = pick(random, 1, 2, 3, 3, 3, 3, 3, 5, 7);
+        if (theme == Theme.GROWTH) {
+            beginWithOneReplica(random);
+        } else if (theme == Theme.DISKS) {
+            cluster.nodes = pick(random, 3, 5, 5, 5);
+            cluster.replicas = cluster.nodes;
+        } else if (theme == Theme.TRANSACTIONS) {
+            cluster.partitions = Math.max(2, cluster.partitions);
+        } else if (victims != NOBODY) { // only with more nodes than replicas can other partitions keep their quorum
+            cluster.nodes = victims == QUORUM ? pick(random, 4, 5) : pick(random, 3, 3, 4, 5);
+            cluster.replicas = victims == QUORUM ? pick(random, 1, 3, 3) : pick(random, 3, 3, 5);
+            cluster.partitions += victims == QUORUM ? 4 : 0;
+        }
+        cluster.trashMillis = pick(random, 0L, 3_000L, Draws.DAY_MILLIS, Draws.DAY_MILLIS);
         cluster.layout = cluster.nodes > cluster.replicas ? pick(random, Layout.values()) : Layout.SPREAD;
         cluster.reads = random.nextInt(3) == 0
-                ? new ReadPolicy(Mode.INDEX, ANY_DRIFT_PERCENT)
-                : new ReadPolicy(pick(random, Mode.LEASE, Mode.LOCAL, Mode.LOCAL), pick(random, 10, 50, 100));
+                ? new ReadPolicy(ReadPolicy.Mode.INDEX, ANY_DRIFT_PERCENT)
+                : new ReadPolicy(
+                        pick(random, ReadPolicy.Mode.LEASE, ReadPolicy.Mode.LOCAL, ReadPolicy.Mode.LOCAL),
+                        pick(random, 10, 50, 100));
         if (faults.changeSettings() && (cluster.reads.reliesOnClocks() || !faults.has(Fault.Trait.BREAKS_LEASES))) {
             cluster.changesReads = true;
             cluster.reads = new ReadPolicy(cluster.reads.mode(), Math.min(100, cluster.reads.clockDriftMaxPercent()));
         }
-        cluster.commandTimeoutMillis = pick(random, 700, 1_000, 1_500, 4_000);
+        cluster.commandTimeoutMillis = pick(random, 1_200, 1_200, 1_500, 4_000);
         cluster.writesIdentity = random.nextBoolean();
         Draws.drawForNodes(random, cluster);
         cluster.reluctant =
                 random.nextInt(4) > 0 ? List.of() : Draws.some(random, List.of(1, 2, 3, 4), 1 + random.nextInt(2));
     }
 
-    /** The cluster begins with one node or one replica, grows, and its machines are put back to the time before. */
     private void beginWithOneReplica(Random random) {
         cluster.nodes = pick(random, 1, 1, 2, 3);
         cluster.spares = pick(random, 3, 3, 4) - cluster.nodes;
         cluster.replicas = 1;
-        cluster.layout = Layout.SPREAD;
         faults.addGrowthAndReverts(faultMillis);
     }
 
+    /** Draws a file that {@code check} accepts, and machines that are fast enough. */
+    private void drawRealFile(Random random) {
+        if (victims != QUORUM && random.nextBoolean()) {
+            Draws.useDefaultCluster(cluster);
+        } else {
+            cluster.settings = cluster.settings.with(Schema.SNAPSHOT_LOG, pick(random, 16L, 64L) << 10);
+        }
+        if (random.nextInt(3) == 0) {
+            cluster.settings = cluster.settings.with(Schema.MEMORY, 2 * MIB);
+        }
+        heapBytes = pick(random, 512, 2_048) * MIB;
+        cluster.useDefaults(heapBytes);
+        cluster.readNanosPerByte = Math.min(cluster.readNanosPerByte, 2);
+        cluster.writeNanosPerByte = Math.min(cluster.writeNanosPerByte, 2);
+        syncMillis = pick(random, 0, 0, 1, 4);
+    }
+
+    /** Returns null if the run has no such clients. */
+    private Crowd.Habits drawCrowd(Random random) {
+        int itemBytes = (int) cluster.itemMaxBytes;
+        if (mode == Mode.ORDINARY_DAY) {
+            return random.nextBoolean()
+                    ? Crowd.Habits.polite(random, cluster.settings.has(Schema.MEMORY) ? 8 << 10 : itemBytes)
+                    : null;
+        }
+        boolean isSmallHeap = cluster.smallHeapBytes > 0;
+        long trafficBytes = isSmallHeap ? heapBytes : Math.max(MIB / 2, 12L * itemBytes);
+        return mode == Mode.OVERLOAD || isSmallHeap || (!isShort && random.nextInt(mayFill ? 2 : 4) == 0)
+                ? Crowd.Habits.greedy(random, itemBytes, mayFill ? pick(random, 0, 90, 100) : 0, trafficBytes)
+                : null;
+    }
+
     private void drawLimits(Random random) {
-        int dice = random.nextInt(40);
-        if (dice < 6) {
-            mayFill = dice < 2;
+        boolean isSmallHeap = theme == Theme.MEMORY || (mode == Mode.OVERLOAD && random.nextInt(4) == 0);
+        int dice = isShort ? Integer.MAX_VALUE : random.nextInt(20);
+        if (isSmallHeap || dice == 0) {
+            mayFill = isSmallHeap;
             heapBytes = (mayFill ? pick(random, 64, 64, 128) : 2_048) * MIB;
             if (mayFill) { // all simulated heaps must fit into the real one
                 cluster.nodes = Math.min(cluster.nodes, heapBytes > 64 * MIB ? 1 : 3);
@@ -173,7 +240,7 @@ final class Plan {
             cluster.useDefaults(heapBytes);
             return;
         }
-        int itemBytes = dice < 8 ? pick(random, 128 << 10, 128 << 10, 1 << 20) : pick(random, 2 << 10, 8 << 10);
+        int itemBytes = dice < 3 ? pick(random, 128 << 10, 128 << 10, 1 << 20) : pick(random, 2 << 10, 8 << 10);
         boolean isLarge = itemBytes > 8 << 10;
         mayFill = random.nextInt(isLarge ? 2 : 6) == 0;
         cluster.itemMaxBytes = itemBytes;
@@ -202,11 +269,11 @@ final class Plan {
         }
         if (!isFast) {
             cluster.storeDelayNanos = pick(random, 50_000, 5_000_000, 60_000_000);
-            cluster.loadMaxMillis = pick(random, 0, 0, 300, 5_000);
+            cluster.loadMaxMillis = pick(random, 0, 0, 300, isShort ? 0 : 5_000);
             cluster.lookUpMillis =
-                    pick(random, 0, 0, 0, 0, 500, ALL_LOOK_UPS_MILLIS) / (cluster.nodes + cluster.spares);
+                    pick(random, 0, 0, 0, 0, 500, isShort ? 0 : ALL_LOOK_UPS_MILLIS) / (cluster.nodes + cluster.spares);
             int slowestMillis = pick(random, 1_100, (5 + random.nextInt(5)) * (int) cluster.electionTimeoutMillis);
-            syncMillis = heapBytes > 0 ? 0 : pick(random, 0, 0, 0, 0, 0, 50, 120, 700, slowestMillis);
+            syncMillis = heapBytes > 0 || isShort ? 0 : pick(random, 0, 0, 0, 50, 120, 700, slowestMillis);
             if (syncMillis > 0) { // with one small entry for each sync, even a healthy cluster would fall behind
                 cluster.maxInflightMessages = 1_024;
                 cluster.maxAppendBytes = 64 << 10;
@@ -220,9 +287,17 @@ final class Plan {
 
     private Mix drawWorkloads(Random random) {
         List<Workload> all = List.of(Workload.values());
-        workloads.addAll(Draws.some(random, all, pick(random, 1, 1, 1, 2, 2, 3, 5, all.size())));
+        workloads.addAll(
+                Draws.some(random, all, pick(random, 1, 1, 1, 2, 2, 3, isShort ? 1 : 5, isShort ? 2 : all.size())));
+        workloads.addAll(Draws.some(random, theme.workloads, pick(random, 1, 2)));
         if (random.nextInt(3) == 0) {
             workloads.add(pick(random, Workload.HISTORY, Workload.OWN_KEYS));
+        }
+        if (mode == Mode.ORDINARY_DAY && random.nextInt(4) == 0) {
+            workloads.add(Workload.BACKUPS);
+        }
+        if (cluster.settings.has(Schema.MEMORY)) {
+            workloads.remove(Workload.HISTORY); // its largest values are durable, and would not fit
         }
         if (workloads.contains(Workload.BACKUPS)) {
             workloads.add(pick(random, Workload.BANK, Workload.WHOLE_TRANSACTIONS));
@@ -259,7 +334,8 @@ final class Plan {
 
     @Override
     public String toString() {
-        return Draws.describe(cluster) + ", " + cluster.spares + " spare machines, "
+        return (isShort ? "short " : "") + mode + " of " + (mode == Mode.ORDINARY_DAY ? victims : theme) + ": "
+                + Draws.describe(cluster) + ", " + cluster.spares + " spare machines, "
                 + (heapBytes > 0
                         ? "heaps of " + heapBytes / MIB + " MiB"
                         : "memory of " + cluster.memoryBytes + " bytes")

@@ -529,11 +529,6 @@ public class SimCluster implements Target {
         machines.get(id).syncNanos = millis * Clock.NANOS_PER_MILLI;
     }
 
-    /** Returns whether the disk of the running node does some work now that takes longer than this. */
-    public boolean hasDiskWorkAbove(int id, long millis) {
-        return machines.get(id).process.hasDiskWorkAbove(millis * Clock.NANOS_PER_MILLI);
-    }
-
     /** Ends the work that the disk of the node has begun while it was slow. */
     public void finishDiskWork(int id) {
         if (isUp(id)) {

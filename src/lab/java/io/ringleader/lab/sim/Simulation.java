@@ -2,6 +2,7 @@ package io.ringleader.lab.sim;
 
 import static io.ringleader.lab.sim.Draws.pick;
 
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.check.FlippedBit;
 import io.ringleader.lab.sim.check.HeapWatch;
@@ -20,6 +21,8 @@ import io.ringleader.lab.sim.workload.Clients;
 import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Ears;
 import io.ringleader.lab.sim.workload.MixedWorkload;
+import io.ringleader.lab.sim.workload.Regulars;
+import io.ringleader.lab.sim.workload.Rush;
 import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.lab.trace.TraceRecorder;
 import io.ringleader.mark.Marks;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -35,8 +39,9 @@ import java.util.stream.Stream;
  * phases:
  *
  * <ol>
- *   <li>Faults: clients work while faults begin and end.
- *   <li>Progress: only a majority is healed, and all other faults stay. The cluster must serve, see {@link Progress}.
+ *   <li>Work: clients work. In a storm, faults begin and end meanwhile.
+ *   <li>The verdict of the {@link Mode}: one fault hits an {@link OrdinaryDay}, an overload ends, or only a majority is
+ *       healed after a storm, see {@link Progress}. Short runs omit this phase.
  *   <li>Rest: all nodes are healed, and the clients stop. All replicas must become equal, a leader must be able to
  *       transfer its leadership, every node must have given back all that it took, and a damaged replica must be
  *       replaced.
@@ -85,7 +90,8 @@ public final class Simulation {
         plan = new Plan(seed);
         sizes = new DrawnSizes(seed, plan.smallShare, coverage);
         List<NodeObserver> checks = new ArrayList<>(List.of(new SafetyChecks(coverage)));
-        if (plan.heapBytes == 0) { // with a real heap, logs are long, and the specification compares them at each step
+        // The specification compares whole logs at each step, which is too slow for logs of the default length.
+        if (plan.heapBytes == 0 || plan.cluster.settings.has(Schema.SNAPSHOT_LOG)) {
             checks.add(spec);
         }
         if (!plan.faults.has(Fault.Trait.FAST_CLOCK)) {
@@ -97,7 +103,7 @@ public final class Simulation {
         cluster = new SimCluster(seed, plan.cluster, recorder, checks.toArray(NodeObserver[]::new));
         scene = new Scene(cluster);
         random = new Random(cluster.world().random().nextLong());
-        answers = new Answers(scene, plan.load, sizes::isSmall, plan.faults::commandSent);
+        answers = new Answers(scene, plan.load, plan.faults::commandSent);
         heaps = new HeapWatch(cluster);
         history = new MixedWorkload(cluster, plan.mix, coverage, ears);
         cluster.clientHost().judgeWith(answers::at);
@@ -151,8 +157,11 @@ public final class Simulation {
         try {
             Marks.simulate(sizes, () -> {
                 begin();
-                injectFaults();
-                requireProgress();
+                switch (plan.mode) {
+                    case ORDINARY_DAY -> runOrdinaryDay();
+                    case OVERLOAD -> runOverload();
+                    case STORM -> runStorm();
+                }
                 requireRest();
                 requireDurability();
                 requireFlushUndo();
@@ -188,14 +197,68 @@ public final class Simulation {
         zones = new ZoneWatch(cluster);
         zones.watch();
         heaps.keepBudgets();
+    }
+
+    private void runOrdinaryDay() {
+        OrdinaryDay day = new OrdinaryDay(plan, scene, answers, random, coverage);
+        day.begin();
+        work();
+        day.strike(this::unload);
+        stopClients();
+        answers.endPromise();
+    }
+
+    private void runOverload() {
+        setSyncs(plan.syncMillis);
+        new Rush(cluster, random).run();
+        setSyncs(0);
+        work();
+        stopClients();
+        // The nodes may still execute the commands of clients that have left.
+        long timeoutMillis = plan.cluster.commandTimeoutMillis;
+        cluster.runMillis(2 * timeoutMillis);
+        List<Integer> partitions =
+                IntStream.range(0, plan.cluster.partitions).boxed().toList();
+        Regulars regulars = new Regulars(
+                cluster,
+                random,
+                cluster.nodes().size(),
+                cluster.nodes(),
+                partitions,
+                timeoutMillis,
+                plan.load.mayFill());
+        regulars.start(1);
+        cluster.runMillis(CONNECTED_MILLIS);
+        regulars.finish();
+        coverage.saw(Sight.OVERLOAD_ENDED);
+    }
+
+    private void runStorm() {
+        work();
+        if (!plan.isShort) {
+            requireProgress();
+        }
+    }
+
+    /** Stops all clients except the steady crowd. */
+    private void unload() {
+        clients.stream().filter(each -> each != steady).forEach(Clients::stop);
+    }
+
+    private void stopClients() {
+        clients.forEach(Clients::stop);
+        long maxMillis = COMMANDS_IN_A_ROW * (plan.cluster.commandTimeoutMillis + CONNECTED_MILLIS);
+        for (Clients each : clients) {
+            cluster.runUntil(
+                    each::isAnswered,
+                    maxMillis,
+                    "all commands of " + each.getClass().getSimpleName() + " are answered");
+        }
+    }
+
+    private void startClients() {
         clients.addAll(Workload.create(
-                plan.workloads,
-                scene,
-                coverage,
-                history,
-                plan.letterBytes(),
-                plan.load.keepsUp(),
-                plan.load.mayFill()));
+                plan.workloads, scene, coverage, history, plan.letterBytes(), plan.load, plan.mode != Mode.STORM));
         clients.addAll(plan.cache.clients(cluster, random, coverage, plan.mix.flushes() > 0));
         if (plan.steady != null) {
             steady = new Crowd(cluster, new Random(random.nextLong()), "steady", plan.steady);
@@ -208,7 +271,8 @@ public final class Simulation {
         clients.forEach(each -> each.start(each == steady ? 5 : plan.tempo));
     }
 
-    private void injectFaults() {
+    private void work() {
+        startClients();
         setSyncs(plan.syncMillis);
         if (plan.cluster.smallHeapBytes > 0) {
             heaps.keepWithin(plan.heapBytes);
@@ -223,8 +287,8 @@ public final class Simulation {
 
     /** Heals a majority twice. The second time, the new faults hit a cluster that has settled. */
     private void requireProgress() {
-        Progress progress = new Progress(
-                scene, answers, plan.syncMillis, plan.load.keepsUp(), () -> clients.forEach(Clients::stop));
+        Progress progress =
+                new Progress(scene, plan.syncMillis, plan.load.keepsUp(), () -> clients.forEach(Clients::stop));
         for (int round = 1; round <= 2; round++) {
             progress.end();
             for (int faults = pick(random, 0, 1, 1, 2, 3); faults > 0; faults--) {
@@ -232,7 +296,7 @@ public final class Simulation {
                 cluster.runMillis(pick(random, 0, 20, 500));
             }
             if (round == 2 || !plan.loadsHealing) {
-                clients.stream().filter(each -> each != steady).forEach(Clients::stop);
+                unload();
             }
             if (round == 2 && plan.lasting == Plan.Lasting.BEFORE_HEALING) {
                 heaps.requireNoGrowth(cluster::runMillis);
@@ -258,13 +322,7 @@ public final class Simulation {
         cluster.whenEndedByDisk = node -> cluster.world().after(1, () -> start(node));
         clients.forEach(Clients::stop);
         scene.operators().correctAddresses();
-        long maxMillis = COMMANDS_IN_A_ROW * (plan.cluster.commandTimeoutMillis + CONNECTED_MILLIS);
-        for (Clients each : clients) {
-            cluster.runUntil(
-                    each::isAnswered,
-                    maxMillis,
-                    "all commands of " + each.getClass().getSimpleName() + " are answered");
-        }
+        stopClients();
         scene.operators().putAwayUnaware();
         cluster.awaitLeaders().awaitPlacement();
         if (cluster.ring().version() > 1) {

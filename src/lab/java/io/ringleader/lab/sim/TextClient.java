@@ -38,9 +38,6 @@ public final class TextClient implements ConnectionHandler {
         /** Called instead of the other methods by clients that match answers to commands themselves. */
         default void answered(String command, int silentBefore, long sentMillis, String answer, long waitedMillis) {}
 
-        /** Called by such clients whenever their unanswered commands have changed. */
-        default void inFlight(List<String> commands) {}
-
         /** @param isAnswered whether a consumer waits for an answer to this text */
         default void sent(String text, boolean isAnswered) {}
 

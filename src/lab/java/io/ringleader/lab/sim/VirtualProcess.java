@@ -140,12 +140,6 @@ public final class VirtualProcess {
                 .forEach(wait -> world.at(0, this, wait));
     }
 
-    /** Returns whether a call to the disk, or the delay of a loop, is under way and takes longer than this. */
-    boolean hasDiskWorkAbove(long nanos) {
-        return diskWaits.stream().anyMatch(wait -> wait.nanos > nanos)
-                || loops.stream().anyMatch(loop -> loop.plannedDelayNanos > nanos);
-    }
-
     private void afterDisk(long nanos, Runnable task) {
         DiskWait wait = new DiskWait(nanos, task);
         diskWaits.add(wait);
@@ -154,12 +148,10 @@ public final class VirtualProcess {
 
     /** Runs its task only once, even if {@link #finishDiskWork} has planned it a second time. */
     private final class DiskWait implements Runnable, Keeper {
-        final long nanos;
         final long untilNanos;
         private Runnable task;
 
         DiskWait(long nanos, Runnable task) {
-            this.nanos = nanos;
             untilNanos = world.elapsedNanos() + nanos;
             this.task = task;
         }
@@ -261,8 +253,6 @@ public final class VirtualProcess {
         private final List<Runnable> hooks = new ArrayList<>();
         /** Whether a burst is planned or running. */
         private boolean busy;
-        /** The delay of the planned burst; 0 if there is none. */
-        private long plannedDelayNanos;
 
         VirtualLoop(String name, LongSupplier maxDelayNanos) {
             this.name = name;
@@ -300,12 +290,10 @@ public final class VirtualProcess {
             busy = true;
             long boundNanos = maxDelayNanos.getAsLong();
             long delayNanos = boundNanos == 0 ? 0 : world.random().nextLong(boundNanos);
-            plannedDelayNanos = delayNanos;
             world.at(delayNanos, VirtualProcess.this, this::burst);
         }
 
         private void burst() {
-            plannedDelayNanos = 0;
             long stalledNanos = stalls.getOrDefault(name, 0L) - world.elapsedNanos();
             if (stalledNanos > 0) {
                 world.at(Math.min(stalledNanos, STALL_STEP_NANOS), VirtualProcess.this, this::burst);

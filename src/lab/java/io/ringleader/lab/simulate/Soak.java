@@ -3,7 +3,6 @@ package io.ringleader.lab.simulate;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Outcome;
 import io.ringleader.lab.sim.Simulation;
-import io.ringleader.lab.sim.check.Excuse;
 import io.ringleader.lab.trace.TraceRecorder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /** Runs simulations on several threads, prints the progress, and reports every seed that fails. */
 final class Soak {
@@ -58,11 +56,6 @@ final class Soak {
         synchronized (this) {
             out.print(coverage);
             coverage.missing(Simulation.expectedCoverage()).forEach(missing -> out.println("  never: " + missing));
-            long answers = Stream.of(Excuse.values())
-                    .mapToLong(excuse -> coverage.count(excuse.ofAnswers()))
-                    .sum();
-            long strictPercent = 100 * coverage.count(Excuse.NONE.ofAnswers()) / Math.max(1, answers);
-            out.println(strictPercent + " % of " + answers + " answers were judged strictly.");
             kinds.forEach((kind, failed) -> out.println("failed: " + kind + ": " + failed));
             out.flush();
             return failures == 0;

@@ -11,11 +11,10 @@ final class Seeds {
     static LongStream withHistory() {
         return LongStream.iterate(1, seed -> seed + 1).filter(seed -> {
             Plan plan = new Plan(seed);
-            return plan.workloads.contains(Workload.HISTORY)
+            return plan.isShort
+                    && plan.workloads.contains(Workload.HISTORY)
                     && plan.workloads.size() <= 2
                     && plan.tempo == 1
-                    && plan.lasting == Plan.Lasting.NEVER
-                    && plan.greedy == null
                     && plan.cluster.nodes == 3
                     && plan.cluster.replicas >= 3
                     && plan.cluster.partitions > 1

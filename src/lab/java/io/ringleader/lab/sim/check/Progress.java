@@ -11,14 +11,12 @@ import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -54,11 +52,8 @@ public final class Progress {
 
     private static final String NO_SERVICE = " does not serve: ";
 
-    private static final Pattern OVERLOADED = Pattern.compile("is behind with what was asked|earlier commands for it");
-
     private final Scene scene;
     private final SimCluster cluster;
-    private final Answers answers;
     private final long syncMillis;
     private final boolean keepsUp;
     private final Set<Integer> core = new TreeSet<>();
@@ -67,8 +62,6 @@ public final class Progress {
     private final Runnable unload;
     private int underWay;
     private boolean isUnloaded;
-    /** Whether a node was behind with the commands of its clients in the latest round. */
-    private boolean isOverloaded;
 
     /** What went wrong in the latest round of commands; empty if all went well. */
     private String wrong = "";
@@ -77,17 +70,16 @@ public final class Progress {
      * @param syncMillis how long each healthy disk needs for a sync
      * @param unload stops all other clients
      */
-    public Progress(Scene scene, Answers answers, long syncMillis, boolean keepsUp, Runnable unload) {
+    public Progress(Scene scene, long syncMillis, boolean keepsUp, Runnable unload) {
         this.unload = unload;
         this.scene = scene;
         this.cluster = scene.cluster();
-        this.answers = answers;
         this.syncMillis = syncMillis;
         this.keepsUp = keepsUp;
     }
 
     /** Returns within what time a healthy majority serves, by docs/failover.md. */
-    static long promisedMillis(ClusterOptions options, long syncMillis) {
+    private static long promisedMillis(ClusterOptions options, long syncMillis) {
         return PROMISED_TIMEOUTS * options.electionTimeoutMillis + options.slowWorkMillis() + BOUND_SYNCS * syncMillis;
     }
 
@@ -98,7 +90,6 @@ public final class Progress {
         cluster.note("only " + core + " are healed, and these troubles stay: " + scene.harm());
         long boundMillis = BOUND_MILLIS + cluster.options().slowWorkMillis() + BOUND_SYNCS * syncMillis;
         long changedMillis = cluster.nowMillis();
-        Map<Raft, Long> lagged = lagging();
         boolean isUsual = isUsualFailover();
         long usualMillis = promisedMillis(cluster.options(), syncMillis);
         for (long wellMillis = changedMillis; cluster.nowMillis() - wellMillis < SETTLED_MILLIS; ) {
@@ -119,16 +110,14 @@ public final class Progress {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }
             if (!wrong.isEmpty() && askedMillis > changedMillis + boundMillis) {
-                Map<Raft, Long> lagging = lagging();
-                boolean isFilled = !lagging.isEmpty() && Collections.disjoint(lagging.entrySet(), lagged.entrySet());
-                if (keepsUp || !(isOverloaded || isFilled) || isUnloaded) {
+                if (keepsUp || isUnloaded) {
                     throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
                 }
                 // Suppose a sync takes 120 ms, and a batch holds one value. Then six clients are too many. They are
                 // also too many if the log grows faster than a lagging voter receives it.
                 isUnloaded = true;
                 unload.run();
-                cluster.world().runUntil(() -> lagging().isEmpty(), boundMillis); // the probes are load, too
+                cluster.world().runUntil(() -> !hasLaggingVoter(), boundMillis); // the probes are load, too
                 changedMillis = cluster.nowMillis();
             }
             // A leader outside the core may serve for a while before it steps down, for example with a hanging disk.
@@ -137,13 +126,12 @@ public final class Progress {
                     && !IntStream.range(0, terms.size()).map(cluster::leaderOf).allMatch(core::contains);
             wellMillis = wrong.isEmpty() && !mayStepDown ? wellMillis : cluster.nowMillis();
         }
-        answers.promise(core);
     }
 
     /** Whether the manual promises ten election timeouts. It allows more if disks are slow, or voters must catch up. */
     private boolean isUsualFailover() {
         return keepsUp
-                && lagging().isEmpty()
+                && !hasLaggingVoter()
                 && cluster.ring().version() == 1
                 && scene.harmSince(cluster.nowMillis() - BOUND_MILLIS).stream()
                         .noneMatch(trouble -> trouble.is(Fault.Trait.SLOW_FAILOVER));
@@ -168,7 +156,6 @@ public final class Progress {
 
     /** Called before anything else changes in the cluster. */
     public void end() {
-        answers.promise(Set.of());
         probes.values().forEach(TextClient::close);
         probes.clear();
     }
@@ -195,7 +182,6 @@ public final class Progress {
         List<Integer> up = up();
         core.forEach(scene::start);
         wrong = "";
-        isOverloaded = false;
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             for (int node : cluster.nodes()) {
                 if (mustServe(node, partition)) {
@@ -211,17 +197,14 @@ public final class Progress {
         return up.equals(up());
     }
 
-    /** Returns the voters of the core that lack committed entries or replay their logs, with a measure of progress. */
-    private Map<Raft, Long> lagging() {
-        Map<Raft, Long> lagging = new HashMap<>();
-        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
+    /** Returns whether a voter of the core lacks committed entries, or replays its log. */
+    private boolean hasLaggingVoter() {
+        return IntStream.range(0, cluster.config().partitions()).anyMatch(partition -> {
             List<Raft> rafts = voters(partition).map(Map.Entry::getValue).toList();
             long commitIndex = rafts.stream().mapToLong(Raft::commitIndex).max().orElse(0);
-            rafts.stream()
-                    .filter(each -> each.lastIndex() < commitIndex || each.lastApplied() + REPLAYED < commitIndex)
-                    .forEach(each -> lagging.put(each, each.lastIndex() + each.lastApplied()));
-        }
-        return lagging;
+            return rafts.stream()
+                    .anyMatch(each -> each.lastIndex() < commitIndex || each.lastApplied() + REPLAYED < commitIndex);
+        });
     }
 
     private List<Integer> up() {
@@ -277,7 +260,6 @@ public final class Progress {
             underWay++;
             client.sendWithin(4 * cluster.options().commandTimeoutMillis, command, answer -> {
                 underWay--;
-                isOverloaded |= OVERLOADED.matcher(answer).find();
                 long waitedMillis = cluster.nowMillis() - askedMillis;
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";

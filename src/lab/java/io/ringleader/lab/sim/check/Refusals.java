@@ -1,18 +1,16 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.Limits;
+import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.lab.sim.fault.Fault;
-import io.ringleader.lab.sim.fault.Trouble;
 import io.ringleader.node.Node;
 import io.ringleader.ring.Ring;
 import java.util.Arrays;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether a write may be refused for lack of memory. In a run with cache prefixes, it may be refused only if
- * it would not fit even after evicting all cached items of the partitions whose leaders can evict. And a leader may evict only if a node is nearly full.
+ * Decides whether a healthy cluster may refuse a write for lack of memory: only if the write would not fit even after
+ * evicting all cached items. And a leader may evict only if a node is nearly full.
  */
 final class Refusals {
     /** More than a set takes in addition to the bytes of its command. */
@@ -22,9 +20,6 @@ final class Refusals {
      * holes, and the only partition needs room for a copy.
      */
     private static final double HEAP_PER_BYTE = 2 * (2 + 1.0 / 7);
-
-    /** Nodes wait for the evictions of a leader with a trouble for at least this long. */
-    private static final long PATIENCE_MILLIS = 2_000;
 
     private static final int FULL_PERCENT = 90;
     /** Leaders also evict for the writes that wait, which want about this many batches. */
@@ -39,6 +34,10 @@ final class Refusals {
     private final long[] sizes;
     /** When a node was last nearly full. */
     private long fullMillis = -REPORTS_MILLIS;
+
+    private RingRecord inForce;
+    /** The placement of {@link #inForce}, which is expensive to compute. */
+    private Ring ring;
 
     Refusals(SimCluster cluster) {
         this.cluster = cluster;
@@ -66,15 +65,12 @@ final class Refusals {
         fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
     }
 
-    /** @param recent the troubles of the last seconds */
-    boolean isJustified(String command, List<Trouble> recent) {
+    boolean isJustified(String command) {
         Limits limits = cluster.config().limits();
         long neededBytes = command.startsWith("set ") || command.startsWith("add ")
                 ? command.length() + OVERHEAD_BYTES
                 : limits.batchMaxBytes() + limits.itemMaxBytes();
-        return !hasCaches()
-                || mayLackLeader(recent)
-                || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes();
+        return !hasCaches() || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes();
     }
 
     private long roomBytes() {
@@ -95,7 +91,10 @@ final class Refusals {
 
     /** Returns the most that a node holds or will hold, if each replica is as large as the largest replica of its partition. */
     private long fullestBytes() {
-        Ring ring = cluster.ring().ring();
+        if (!cluster.ring().equals(inForce)) {
+            inForce = cluster.ring();
+            ring = inForce.ring();
+        }
         return cluster.nodes().stream()
                 .mapToLong(node -> IntStream.range(0, sizes.length)
                         .filter(each -> ring.replicas(each).contains(node)
@@ -104,15 +103,5 @@ final class Refusals {
                         .sum())
                 .max()
                 .orElse(0);
-    }
-
-    /** Returns whether one leader may have missed the reports of another leader. One dead node of three is no reason. */
-    private boolean mayLackLeader(List<Trouble> recent) {
-        boolean isMasked = cluster.config().replicas() >= 3
-                && cluster.options().lookUpMillis == 0
-                && recent.stream().allMatch(each -> each.is(Fault.Trait.MASKED) && each.hit == recent.get(0).hit);
-        return mostDurableBytes.length > 1
-                && !isMasked
-                && recent.stream().anyMatch(each -> each.beganMillis + PATIENCE_MILLIS < cluster.nowMillis());
     }
 }

@@ -19,12 +19,10 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
     public enum Trait {
         /** The fault is no reason for any error, so a healed majority keeps it. */
         HARMLESS,
-        /** If the fault hits one of three replicas, clients of the other nodes get no error. */
+        /** If the fault hits a minority of the replicas, clients of the other nodes get no error. */
         MASKED,
-        /** The fault harms only by ending a process or by changing leaders and voters, which the checks observe. */
-        INDIRECT,
-        /** A backup prevents new transactions. This is no reason for errors of other commands. */
-        HOLDS,
+        /** Operators do this on an ordinary day, and clients get no error. */
+        ROUTINE,
         /** A fail-over may take more than the usual ten election timeouts, see docs/failover.md. */
         SLOW_FAILOVER,
         /** The node may answer its clients late. */

@@ -77,19 +77,51 @@ public final class Faults {
     private Coverage coverage;
 
     /**
+     * Draws the faults of a storm.
+     *
+     * @param ofTheme most of these kinds happen, and often. If the list is empty, any kinds happen
      * @param millis for how long faults happen
      * @param tempo stretches the times between faults by this factor
      */
-    public Faults(Random random, long millis, int tempo) {
-        int count = pick(random, 0, 1, 1, 2, 2, 3, 3, 5, 5, 8, 16, ALL.size());
-        List<Fault> kinds = new ArrayList<>(Draws.some(random, ALL, count));
-        // Other faults would excuse the errors that a harmless fault causes, so some runs have only harmless faults.
-        List<Fault> harmless =
-                ALL.stream().filter(kind -> kind.is(Fault.Trait.HARMLESS)).toList();
-        kinds.addAll(Draws.some(random, count == 0 ? harmless : COMMON, random.nextInt(count == 0 ? 5 : 4)));
+    public static Faults ofStorm(Random random, List<Fault> ofTheme, long millis, int tempo) {
+        if (!ofTheme.isEmpty()) {
+            List<Fault> kinds = new ArrayList<>(Draws.some(random, ofTheme, 2 + random.nextInt(3)));
+            kinds.addAll(Draws.some(random, ALL, random.nextInt(2)));
+            return new Faults(random, kinds, SELDOM_MILLIS / 4, millis, tempo);
+        }
+        List<Fault> kinds =
+                new ArrayList<>(Draws.some(random, ALL, pick(random, 1, 1, 2, 2, 3, 3, 5, 5, 8, 16, ALL.size())));
+        kinds.addAll(Draws.some(random, COMMON, random.nextInt(4)));
+        return new Faults(random, kinds, SELDOM_MILLIS, millis, tempo);
+    }
+
+    /** Draws events that no client may notice. */
+    public static Faults ofOrdinaryDay(Random random, long millis) {
+        List<Fault> kinds = new ArrayList<>(Draws.some(random, with(Fault.Trait.HARMLESS), random.nextInt(5)));
+        kinds.addAll(Draws.some(random, with(Fault.Trait.ROUTINE), pick(random, 0, 0, 1, 2)));
+        return new Faults(random, kinds, SELDOM_MILLIS / 4, millis, 2);
+    }
+
+    public static Faults none(Random random) {
+        return new Faults(random, List.of(), SELDOM_MILLIS, 0, 1);
+    }
+
+    public static List<Fault> with(Fault.Trait trait) {
+        return ALL.stream().filter(kind -> kind.is(trait)).toList();
+    }
+
+    public static Fault named(String name) {
+        return ALL.stream()
+                .filter(kind -> kind.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("No kind of fault has the name \"" + name + "\"."));
+    }
+
+    private Faults(Random random, List<Fault> kinds, long seldomMillis, long millis, int tempo) {
+        int count = kinds.size();
         double expected = 0;
         for (Fault kind : kinds) {
-            double rarity = StrictMath.pow((double) SELDOM_MILLIS / OFTEN_MILLIS, random.nextDouble());
+            double rarity = StrictMath.pow((double) seldomMillis / OFTEN_MILLIS, random.nextDouble());
             long meanMillis = (long) (OFTEN_MILLIS * rarity * tempo * Math.max(1, count / 8));
             planned.add(new Planned(kind, meanMillis));
             expected += (double) millis / meanMillis;
@@ -173,6 +205,11 @@ public final class Faults {
             scene.reseed("fault without an end");
             hit(anyKind(), victims(anyVictim()), Hit.FOREVER);
         }
+    }
+
+    /** Lets this fault hit these nodes until it is healed. */
+    public void strikeForEver(Fault fault, List<Integer> victims) {
+        hit(fault, victims, Hit.FOREVER);
     }
 
     private void strike(Fault fault, int node) {

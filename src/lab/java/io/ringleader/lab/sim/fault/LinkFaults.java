@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 
 /** Faults of the links between a node and {@link Hit#others}. */
 final class LinkFaults {
-    static final Fault CUT = between("cut", LinkFaults::cutBothWays);
+    static final Fault CUT = between("cut", LinkFaults::cutBothWays).and(MASKED);
 
-    static final Fault ONE_WAY_CUT = Fault.of("cut in one direction", LinkFaults::cutOneWay);
+    static final Fault ONE_WAY_CUT = Fault.of("cut in one direction", LinkFaults::cutOneWay, MASKED);
 
     static final List<Fault> ALL = List.of(
             CUT,

@@ -1,7 +1,6 @@
 package io.ringleader.lab.sim.fault;
 
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
-import static io.ringleader.lab.sim.fault.Fault.Trait.INDIRECT;
 
 import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.MemoryDisk;
@@ -16,10 +15,10 @@ import java.util.List;
  */
 final class MachineCopies {
     static final Fault REVERTED =
-            Fault.of("machine put back to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES, INDIRECT);
+            Fault.of("machine put back to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES);
 
     static final List<Fault> ALL = List.of(
-            Fault.of("copy of a machine", MachineCopies::startCopy, GLOBAL, INDIRECT)
+            Fault.of("copy of a machine", MachineCopies::startCopy, GLOBAL)
                     .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS))
                     .onlyIf(hit -> hit.cluster().ring().has(hit.node())
                             && hit.scene().atlas().isWhole(hit.node())),

@@ -4,7 +4,6 @@ import static io.ringleader.lab.sim.Draws.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.ALONE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.HARMLESS;
-import static io.ringleader.lab.sim.fault.Fault.Trait.INDIRECT;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
 import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_FAILOVER;
@@ -30,7 +29,7 @@ public final class NodeFaults {
     static final List<Fault> ALL = List.of(
             KILLED,
             PAUSED,
-            Fault.ofProcess("pause", hit -> pause(hit, hit.cluster()::pause), LATE),
+            Fault.ofProcess("pause", hit -> pause(hit, hit.cluster()::pause), LATE, MASKED),
             STORE_HANGS,
             Fault.ofProcess(
                     "one loop stands still",
@@ -39,18 +38,18 @@ public final class NodeFaults {
                     SLOW_FAILOVER),
             Fault.ofProcess("stop in good order", hit -> down(hit, hit.cluster()::stop), MASKED),
             Fault.ofProcess("restart", NodeFaults::restart, MASKED),
-            Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly, SLOW_FAILOVER),
+            Fault.ofProcess("restart with a long log to read", NodeFaults::restartSlowly, SLOW_FAILOVER, MASKED),
             Fault.ofProcess("power loss", hit -> down(hit, hit.cluster()::crash), MASKED),
             Fault.ofProcess("power loss without resets", hit -> down(hit, hit.cluster()::crashSilently), MASKED, LATE),
-            Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange, INDIRECT),
-            Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL, INDIRECT)
+            Fault.of("power loss at a write or in recovery", NodeFaults::losePowerAtChange),
+            Fault.of("leadership transfer", NodeFaults::transfer, GLOBAL, Fault.Trait.ROUTINE)
                     .onlyIf(hit -> !hit.others().isEmpty() && hit.cluster().leaderOf(hit.partition()) != 0),
             Fault.ofProcess("snapshot now", NodeFaults::takeSnapshots, HARMLESS),
             Fault.ofProcess(
                     "replicas compared", hit -> hit.cluster().node(hit.node()).compareReplicas(), HARMLESS),
             Fault.ofProcess("second process with the same id", NodeFaults::startTwin, HARMLESS, ALONE, GLOBAL)
                     .onlyIf(NodeFaults::isWellConnected),
-            Fault.of("second process amid other faults", NodeFaults::startTwin, SLOW_FAILOVER, GLOBAL, INDIRECT)
+            Fault.of("second process amid other faults", NodeFaults::startTwin, SLOW_FAILOVER, GLOBAL)
                     .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS)),
             OtherConfiguration.FAULT);
 

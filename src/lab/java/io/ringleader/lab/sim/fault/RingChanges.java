@@ -26,8 +26,7 @@ final class RingChanges {
                 name,
                 hit -> change.of(hit.scene(), hit.cluster().ring())
                         .ifPresent(hit.scene().operators()::order),
-                Fault.Trait.GLOBAL,
-                Fault.Trait.INDIRECT);
+                Fault.Trait.GLOBAL);
     }
 
     /** Returns the next version of the ring, with these nodes and the present addresses of their machines. */
@@ -41,7 +40,8 @@ final class RingChanges {
     }
 
     /** Adds one or two machines. */
-    static final Fault NODES_ADDED = ordered("nodes added", RingChanges::withMore);
+    static final Fault NODES_ADDED =
+            ordered("nodes added", RingChanges::withMore).and(Fault.Trait.ROUTINE);
 
     private static Optional<RingRecord> withMore(Scene scene, RingRecord now) {
         List<Integer> spares = scene.cluster().spares().stream()
@@ -61,8 +61,9 @@ final class RingChanges {
 
     /** Removes one machine from the ring. The machine stays in use until it has no replicas any more. */
     static final Fault NODE_REMOVED = ordered(
-            "node removed",
-            (scene, now) -> without(scene, now, scene.oneOf(now.nodes()).id()));
+                    "node removed",
+                    (scene, now) -> without(scene, now, scene.oneOf(now.nodes()).id()))
+            .and(Fault.Trait.ROUTINE);
 
     private static Optional<RingRecord> without(Scene scene, RingRecord now, int node) {
         if (now.nodes().size() == now.replicas()) {
@@ -114,7 +115,8 @@ final class RingChanges {
             .and(Fault.Trait.COSTS_FILES);
 
     /** Changes the number of replicas of each partition, and adds machines if the ring has too few. */
-    static final Fault OTHER_REPLICAS = ordered("another number of replicas", RingChanges::withOtherReplicas);
+    static final Fault OTHER_REPLICAS = ordered("another number of replicas", RingChanges::withOtherReplicas)
+            .and(Fault.Trait.ROUTINE);
 
     private static Optional<RingRecord> withOtherReplicas(Scene scene, RingRecord now) {
         int replicas = scene.oneOf(NUMBERS_OF_REPLICAS);
@@ -129,9 +131,10 @@ final class RingChanges {
 
     /** Changes the placement from spread to copysets, or back. */
     static final Fault OTHER_PLACEMENT = ordered("another placement", (scene, now) -> {
-        Layout other = now.layout() == Layout.SPREAD ? Layout.COPYSETS : Layout.SPREAD;
-        return Optional.of(withTrueAddresses(scene, now).withLayout(other));
-    });
+                Layout other = now.layout() == Layout.SPREAD ? Layout.COPYSETS : Layout.SPREAD;
+                return Optional.of(withTrueAddresses(scene, now).withLayout(other));
+            })
+            .and(Fault.Trait.ROUTINE);
 
     /**
      * Cancels a change of the ring, usually before the replicas have moved: applies the former ring again, with a
@@ -153,8 +156,7 @@ final class RingChanges {
                     });
                 });
             },
-            Fault.Trait.GLOBAL,
-            Fault.Trait.INDIRECT);
+            Fault.Trait.GLOBAL);
 
     /** Two operators apply different rings without knowing of each other. */
     static final Fault TWO_AT_ONCE = Fault.of(
@@ -166,8 +168,7 @@ final class RingChanges {
                 one.ifPresent(scene.operators()::order);
                 other.filter(ring -> !other.equals(one)).ifPresent(scene.operators()::order);
             },
-            Fault.Trait.GLOBAL,
-            Fault.Trait.INDIRECT);
+            Fault.Trait.GLOBAL);
 
     private static Optional<RingRecord> any(Scene scene, RingRecord now) {
         return switch (scene.random().nextInt(3)) {

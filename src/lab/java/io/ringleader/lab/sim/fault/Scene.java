@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -39,8 +38,6 @@ public final class Scene {
     final Map<RingRecord.Member, List<MachineSnapshot>> snapshots = new HashMap<>();
 
     private boolean isFrozen;
-    /** Whether the hold of a backup may still keep transactions from beginning. */
-    public BooleanSupplier mayBeHeld = () -> false;
 
     public Scene(SimCluster cluster) {
         this.cluster = cluster;
@@ -93,9 +90,9 @@ public final class Scene {
         end(troubles.get(troubles.size() - 1));
     }
 
-    /** Records that clients or the simulation have given other clients a reason for errors, such as a hold. */
-    public void disturb(String name, Fault.Trait... traits) {
-        record(new Hit(this, Fault.of(name, hit -> {}, traits), 0, List.of(), 0, 0));
+    /** Records that the simulation has disturbed all nodes, for example by a power loss. */
+    public void disturb(String name) {
+        record(new Hit(this, Fault.of(name, hit -> {}), 0, List.of(), 0, 0));
     }
 
     private void end(Trouble trouble) {

@@ -2,7 +2,7 @@ package io.ringleader.lab.sim.fault;
 
 import static io.ringleader.lab.sim.Draws.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.COSTS_FILES;
-import static io.ringleader.lab.sim.fault.Fault.Trait.INDIRECT;
+import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
 import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_FAILOVER;
 
 import io.ringleader.lab.sim.DiskFault;
@@ -15,23 +15,23 @@ import java.util.stream.Stream;
 /** Faults of disks. */
 final class StorageFaults {
     /** Tasks that need the disk must wait, and all other work of the node must continue. */
-    static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang, SLOW_FAILOVER);
+    static final Fault HANGING = Fault.ofProcess("hanging disk", StorageFaults::hang, SLOW_FAILOVER, MASKED);
 
-    static final Fault FULL = Fault.of("full disk", StorageFaults::fill, COSTS_FILES);
-    static final Fault FAILED_READ = Fault.of("failed read", StorageFaults::failRead, INDIRECT);
+    static final Fault FULL = Fault.of("full disk", StorageFaults::fill, COSTS_FILES, MASKED);
+    static final Fault FAILED_READ = Fault.of("failed read", StorageFaults::failRead);
     static final List<Fault> ALL = List.of(
             HANGING,
-            Fault.of("slow syncs", StorageFaults::slowSyncs, SLOW_FAILOVER),
+            Fault.of("slow syncs", StorageFaults::slowSyncs, SLOW_FAILOVER, MASKED),
             Fault.of("disk with delays", StorageFaults::delay, SLOW_FAILOVER),
             FULL,
             Fault.of("no file descriptors", StorageFaults::useUpDescriptors),
-            Fault.of("failed sync", StorageFaults::failSync, INDIRECT),
+            Fault.of("failed sync", StorageFaults::failSync),
             FAILED_READ,
-            Fault.of("failed write", hit -> strike(hit, DiskFault.FAILED_WRITE), INDIRECT),
-            Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ), INDIRECT),
-            Fault.of("damage of what is durable", StorageFaults::damage, COSTS_FILES, INDIRECT)
+            Fault.of("failed write", hit -> strike(hit, DiskFault.FAILED_WRITE)),
+            Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ)),
+            Fault.of("damage of what is durable", StorageFaults::damage, COSTS_FILES)
                     .onlyIf(StorageFaults::mayLoseData),
-            Fault.of("disk lost", StorageFaults::loseDisk, COSTS_FILES).onlyIf(StorageFaults::mayLoseData));
+            Fault.of("disk lost", StorageFaults::loseDisk, COSTS_FILES, MASKED).onlyIf(StorageFaults::mayLoseData));
 
     private StorageFaults() {}
 

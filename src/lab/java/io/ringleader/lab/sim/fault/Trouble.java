@@ -2,10 +2,7 @@ package io.ringleader.lab.sim.fault;
 
 import java.util.List;
 
-/**
- * The state into which a fault has put a node or a link, for a time. The checks use these records to decide whether a
- * node had a reason for an error.
- */
+/** The state into which a fault has put a node or a link, for a time. */
 public final class Trouble {
     public final Hit hit;
     final String state;
@@ -29,11 +26,6 @@ public final class Trouble {
     /** Returns when the trouble has ended; {@link Long#MAX_VALUE} if it still lasts. */
     public long endedMillis() {
         return endedMillis;
-    }
-
-    /** Returns whether the trouble concerns all nodes. */
-    public boolean isGlobal() {
-        return nodes.isEmpty() || hit.node() == 0;
     }
 
     public boolean is(Fault.Trait trait) {

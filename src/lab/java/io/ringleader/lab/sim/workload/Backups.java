@@ -11,7 +11,7 @@ import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.lab.sim.fault.Fault;
+import io.ringleader.lab.sim.fault.Hit;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
 import io.ringleader.lab.sim.workload.PartitionAges.Age;
@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * An operator who runs the real {@code backup} command again and again, on the cluster and on copies of its disks,
@@ -59,6 +60,10 @@ final class Backups extends PausingClients<SimCluster> {
     /** The longest hold of the backup command. */
     private static final long BACKUP_HOLD_MILLIS = 16_000;
 
+    private static final String DATED = "dated";
+    private static final int DATED_SECONDS = 86_400;
+    private static final long ROUNDING_MILLIS = 2_000;
+
     private record Hold(long millis, List<Age> ages) {}
 
     private final Scene scene;
@@ -66,6 +71,8 @@ final class Backups extends PausingClients<SimCluster> {
     private final PartitionAges ages;
     private final List<Witness> witnesses;
     private final boolean mayFillHeap;
+    /** A careful operator kills no backup, and forgets no hold. */
+    private final boolean isCareful;
     /** Holds that may still be in force. Each of them ends by itself after its time. */
     private final List<Hold> forgotten = new ArrayList<>();
     /** The node at which the latest hold was begun. */
@@ -79,14 +86,15 @@ final class Backups extends PausingClients<SimCluster> {
             Coverage coverage,
             PartitionAges ages,
             List<Witness> witnesses,
-            boolean mayFill) {
-        super(scene.cluster(), random, 1);
+            boolean mayFill,
+            boolean isCareful) {
+        super(scene.cluster(), random, isCareful ? 0 : 1);
+        this.isCareful = isCareful;
         this.scene = scene;
         this.coverage = coverage;
         this.ages = ages;
         this.witnesses = witnesses;
         mayFillHeap = mayFill && cluster.config().limits().itemHeapBytes() > 0;
-        scene.mayBeHeld = () -> !forgotten.stream().allMatch(this::isOver);
     }
 
     // ---- backups
@@ -99,22 +107,20 @@ final class Backups extends PausingClients<SimCluster> {
             long beganMillis = cluster.nowMillis();
             backUpDisks();
             List<Consumer<Map<String, Content>>> judges = judges(true);
-            scene.disturb("backup", Fault.Trait.HOLDS);
             try {
-                backup = backUp(new Terminal(cluster, pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000)));
+                long killedMillis = pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000);
+                backup = backUp(new Terminal(cluster, isCareful ? WAIT_MILLIS : killedMillis));
                 judge(backup, judges);
                 coverage.saw(Sight.BACKUP);
             } catch (Terminal.Killed e) {
                 cluster.note("a backup is killed");
             } catch (IOException | InterruptedException | CommandFailedException e) {
                 if (!(mayFillHeap && e.toString().contains("no memory for the old values"))
-                        && scene.harmSince(beganMillis - UNREST_MILLIS).stream()
-                                .allMatch(each -> each.hit.node() == 0)) {
+                        && scene.harmSince(beganMillis - UNREST_MILLIS).isEmpty()) {
                     throw cluster.failure("A backup fails without a reason: " + e);
                 }
             }
             forgotten.add(hold(BACKUP_HOLD_MILLIS)); // each attempt that has failed may have left its hold
-            scene.disturb("backup", Fault.Trait.HOLDS);
         }
     }
 
@@ -184,7 +190,6 @@ final class Backups extends PausingClients<SimCluster> {
             rest(client);
             return;
         }
-        scene.disturb("hold", Fault.Trait.HOLDS);
         Hold hold = hold(1 + random.nextInt(HELD_MAX_MILLIS));
         holderNode = cluster.anyNode(random);
         TextClient holder = cluster.client(holderNode);
@@ -238,7 +243,6 @@ final class Backups extends PausingClients<SimCluster> {
         for (String answer = ""; !answer.equals("STORED"); cluster.runMillis(AGAIN_MILLIS)) {
             ages.look(); // a restart may just have set the time back
             boolean areOver = forgotten.stream().allMatch(this::isOver) || cluster.nowMillis() > deadlineMillis;
-            scene.disturb("hold", Fault.Trait.HOLDS);
             TextClient client = cluster.client(node);
             answer = client.ask(transaction());
             client.close();
@@ -251,6 +255,36 @@ final class Backups extends PausingClients<SimCluster> {
             coverage.saw(Sight.RESTORE);
         }
         backup = null;
+        if (!mayFillHeap && node == cluster.ring().nodeIds().get(0)) {
+            requireExpiryDate(node);
+        }
+    }
+
+    /** A backup has Unix times, although the time of a partition differs from the wall clocks after all the faults. */
+    private void requireExpiryDate(int node) {
+        cluster.nodes().forEach(each -> cluster.skew(each, 0));
+        long earliestMillis = wallClocks().min().orElseThrow() + DATED_SECONDS * 1_000L - ROUNDING_MILLIS;
+        TextClient client = cluster.client(node);
+        boolean isStored = client.ask(TextClient.set(DATED, DATED_SECONDS, "x")).equals("STORED");
+        client.close();
+        Map<String, Long> dates = new TreeMap<>();
+        try {
+            BackupReader.read(
+                    new ByteArrayInputStream(backUp(new Terminal(cluster, Hit.FOREVER))),
+                    item -> dates.put(Restore.text(item.key()), item.expiresAtMillis()));
+        } catch (IOException | InterruptedException | CommandFailedException e) {
+            throw cluster.failure("A healed cluster gives no backup: " + e);
+        }
+        long latestMillis = wallClocks().max().orElseThrow() + DATED_SECONDS * 1_000L + ROUNDING_MILLIS;
+        long dateMillis = dates.getOrDefault(DATED, 0L);
+        if (isStored && (dateMillis < earliestMillis || dateMillis > latestMillis)) {
+            throw cluster.failure("A backup has a wrong expiry date: " + dateMillis + " instead of " + earliestMillis
+                    + " to " + latestMillis);
+        }
+    }
+
+    private LongStream wallClocks() {
+        return cluster.nodes().stream().mapToLong(node -> cluster.clock(node).wallMillis());
     }
 
     private boolean isOver(Hold hold) {

@@ -34,7 +34,6 @@ final class Client implements Conversation.Listener {
     private Conversation conversation;
     private long answeredMillis;
     private int silent;
-    private boolean isAbandoned;
     private TextClient.Listener judge;
 
     Client(MixedWorkload workload, int number, int home, Dialect dialect) {
@@ -55,7 +54,6 @@ final class Client implements Conversation.Listener {
         int node = nodes.contains(home) ? home : nodes.get(workload.draw.below(nodes.size()));
         conversation = new Conversation(dialect, this);
         silent = 0;
-        isAbandoned = false;
         judge = cluster.clientHost().judgeAt(node);
         cluster.connect(node, conversation);
     }
@@ -65,7 +63,6 @@ final class Client implements Conversation.Listener {
     }
 
     private void act() {
-        reportInFlight();
         if (workload.isStopped()) {
             return;
         }
@@ -117,24 +114,6 @@ final class Client implements Conversation.Listener {
         if (!sent.isEmpty()) {
             conversation.send(sent);
             judge.sent("", false);
-            reportInFlight();
-        }
-    }
-
-    private void reportInFlight() {
-        if (conversation.isClosed() && !isAbandoned) { // the node may still execute the commands
-            isAbandoned = true;
-            TextClient.Listener old = judge;
-            workload.cluster
-                    .world()
-                    .after(workload.cluster.options().commandTimeoutMillis, () -> old.inFlight(List.of()));
-        } else if (!conversation.isClosed()) {
-            judge.inFlight(
-                    workload.isStopped()
-                            ? List.of()
-                            : conversation.waiting().stream()
-                                    .map(each -> each.request().bytes())
-                                    .toList());
         }
     }
 
@@ -178,7 +157,6 @@ final class Client implements Conversation.Listener {
     @Override
     public void answered(Sent sent, List<Heard> heard) {
         answeredMillis = workload.cluster.nowMillis();
-        reportInFlight();
         ClientRequest request = sent.request();
         workload.journal.hears(request, sent.operations(), heard);
         boolean unknown = heard.stream().anyMatch(each -> each.outcome() == Outcome.UNKNOWN);

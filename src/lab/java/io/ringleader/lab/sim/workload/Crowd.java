@@ -93,6 +93,20 @@ public final class Crowd extends PausingClients<SimCluster> {
                     acts);
         }
 
+        /** Draws clients that a cluster with real limits serves with ease. */
+        public static Habits polite(Random random, int valueMaxBytes) {
+            return new Habits(
+                    pick(random, 6, 30),
+                    pick(random, 4, 30, 200),
+                    pick(random, 1, 1, 230),
+                    Draws.nearBoundary(random, pick(random, 100, valueMaxBytes)),
+                    pick(random, 4, 4, 70),
+                    0,
+                    false,
+                    Math.max(1 << 19, 12L * valueMaxBytes),
+                    acts(random));
+        }
+
         private static List<Act> acts(Random random) {
             List<Act> all = List.of(Act.values());
             List<Act> acts = new ArrayList<>(Draws.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
@@ -190,9 +204,6 @@ public final class Crowd extends PausingClients<SimCluster> {
         trafficBytes -= text.length() + habits.valueBytes;
         int node = cluster.anyNode(random);
         TextClient careless = cluster.clientHost().unjudgedClient(node, !oneIn(4));
-        TextClient.Listener judge = cluster.clientHost().judgeAt(node);
-        judge.inFlight(text.lines().toList());
-        cluster.world().after(cluster.options().commandTimeoutMillis, () -> judge.inFlight(List.of()));
         careless.sendOnly(text);
         cluster.world().after(random.nextInt(pick(random, 3, 50)), () -> {
             careless.close();

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.fault.Scene;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ public enum Workload {
      *
      * @param history the clients of {@link #HISTORY}
      * @param letterBytes the size of the large values that transfers write; 0 if they write none
+     * @param isCareful whether operators let each backup finish
      */
     public static List<Clients> create(
             Set<Workload> kinds,
@@ -45,8 +47,8 @@ public enum Workload {
             Coverage coverage,
             MixedWorkload history,
             int letterBytes,
-            boolean keepsUp,
-            boolean mayFill) {
+            Answers.Load load,
+            boolean isCareful) {
         SimCluster cluster = scene.cluster();
         Random random = new Random(scene.random().nextLong());
         Mix mix = history.mix;
@@ -63,8 +65,9 @@ public enum Workload {
                         case LISTS -> new SharedLists(cluster, random, coverage);
                         case BANK -> new Accounts(cluster, random, coverage, letterBytes);
                         case LIFETIMES -> new Lifetimes(cluster, random, coverage, ages);
-                        case BACKUPS -> new Backups(scene, random, coverage, ages, witnesses(all), mayFill);
-                        case KEY_LISTS -> new KeyLists(scene, random, coverage, keepsUp);
+                        case BACKUPS ->
+                            new Backups(scene, random, coverage, ages, witnesses(all), load.mayFill(), isCareful);
+                        case KEY_LISTS -> new KeyLists(scene, random, coverage, load.keepsUp());
                         case LOCKS -> new LockTurns(cluster, random, coverage);
                         case ORDERED_WRITES -> new OrderedWrites(cluster, random, coverage);
                         case OWN_KEYS -> new OwnKeys(scene, random, coverage, mix.earlyMillis());

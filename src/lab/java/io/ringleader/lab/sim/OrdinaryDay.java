@@ -1,0 +1,117 @@
+package io.ringleader.lab.sim;
+
+import static io.ringleader.lab.sim.Draws.pick;
+
+import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.lab.sim.check.HeapWatch;
+import io.ringleader.lab.sim.fault.Fault;
+import io.ringleader.lab.sim.fault.Faults;
+import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.workload.PopularPages;
+import io.ringleader.lab.sim.workload.Regulars;
+import io.ringleader.ring.Ring;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * A run with a legal file, real limits, and a load far below the capacity. First operators do their routine work, and
+ * then one fault may happen. Only the nodes that the fault hits, and partitions without a quorum, may give an error.
+ */
+record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Coverage coverage) {
+    private static final long WAIT_MAX_MILLIS = 1_000;
+    /** A fail-over with a split vote, and the end of the transactions of the failed node. */
+    private static final long FAILOVER_MAX_MILLIS = 4_000;
+    /** After this time, preferred leaders have begun to take their partitions back. */
+    private static final long RETURN_MILLIS = 6_500;
+
+    /** The nodes that the fault of the day hits. */
+    enum Victims {
+        NOBODY,
+        MINORITY,
+        QUORUM
+    }
+
+    private SimCluster cluster() {
+        return scene.cluster();
+    }
+
+    /** Called before the clients start. */
+    void begin() {
+        answers.promise(cluster().nodes(), WAIT_MAX_MILLIS);
+        if (plan.cache.overfills()) {
+            new PopularPages(cluster(), random).run();
+            coverage.saw(Sight.POPULAR_PAGES_STAYED);
+        }
+    }
+
+    /**
+     * Called after the routine work.
+     *
+     * @param unload stops most clients, so that the remaining time is cheap to simulate
+     */
+    void strike(Runnable unload) {
+        scene.heal(trouble -> true);
+        cluster().runMillis(100);
+        cluster().awaitPlacement();
+        Ring ring = cluster().ring().ring();
+        List<Integer> victims = drawVictims(ring);
+        List<Integer> others =
+                ring.nodes().stream().filter(node -> !victims.contains(node)).toList();
+        if (victims.isEmpty() || others.isEmpty()) {
+            return;
+        }
+        List<Integer> healthy = IntStream.range(0, ring.partitions())
+                .filter(partition -> 2
+                                * ring.replicas(partition).stream()
+                                        .filter(others::contains)
+                                        .count()
+                        > ring.replicas(partition).size())
+                .boxed()
+                .toList();
+        boolean isMasked = healthy.size() == ring.partitions();
+        // The other clients use all partitions, so only the regulars can be judged if a partition has no quorum.
+        answers.promise(isMasked ? others : List.of(), FAILOVER_MAX_MILLIS);
+        Regulars regulars = regulars(24, others, healthy, 2);
+        cluster().runMillis(random.nextInt(300));
+        plan.faults.strikeForEver(
+                Draws.some(random, Faults.with(Fault.Trait.MASKED), 1).get(0), victims);
+        coverage.saw(isMasked ? Sight.MINORITY_MASKED : Sight.QUORUM_LOST);
+        cluster().runMillis(pick(random, 100, 1_200, 1_200));
+        regulars.finish();
+        unload.run();
+        regulars = regulars(4, others, healthy, 4);
+        cluster().runMillis(pick(random, 0L, RETURN_MILLIS));
+        if (plan.lasting != Plan.Lasting.NEVER) {
+            new HeapWatch(cluster()).requireNoGrowth(cluster()::runMillis);
+        }
+        scene.heal(trouble -> true);
+        cluster().runMillis(RETURN_MILLIS);
+        regulars.finish();
+    }
+
+    /** The leader of a partition is the first victim in most runs. */
+    private List<Integer> drawVictims(Ring ring) {
+        int partition = random.nextInt(ring.partitions());
+        List<Integer> replicas = new ArrayList<>(Draws.some(random, ring.replicas(partition), Integer.MAX_VALUE));
+        if (random.nextBoolean()) {
+            replicas.sort(Comparator.comparing(node -> node != cluster().leaderOf(partition)));
+        }
+        int minority = (replicas.size() - 1) / 2;
+        return replicas.subList(
+                0,
+                switch (plan.victims) {
+                    case NOBODY -> 0;
+                    case MINORITY -> minority;
+                    case QUORUM -> minority + 1;
+                });
+    }
+
+    private Regulars regulars(int count, List<Integer> nodes, List<Integer> partitions, int tempo) {
+        Regulars regulars = new Regulars(cluster(), random, count, nodes, partitions, FAILOVER_MAX_MILLIS, false);
+        regulars.start(tempo);
+        return regulars;
+    }
+}
