@@ -148,8 +148,8 @@ public final class TransactionRecovery implements ClusterListener {
             if (told == Op.SETTLE) {
                 ResultReader result = ResultReader.first(results, offset, end);
                 ballot.vote((int) slot, result.vote());
-                if (ballot.outcome() != Outcome.OPEN) {
-                    sendToAll(ballot.outcome() == Outcome.COMMITTED ? Op.COMMIT : Op.ABORT);
+                if (ballot.outcome() == Outcome.COMMITTED) {
+                    sendToAll(Op.COMMIT);
                     return;
                 }
             }
@@ -172,6 +172,12 @@ public final class TransactionRecovery implements ClusterListener {
         private void answered() {
             missing--;
             if (missing > 0) {
+                return;
+            }
+            // Abort only after the last answer. Suppose a participant has lost its YES in a recovery, and says NO:
+            // another participant may have committed already.
+            if (told == Op.SETTLE && ballot.outcome() == Outcome.DEAD) {
+                sendToAll(Op.ABORT);
                 return;
             }
             if (told == Op.COMMIT && !failed && isForgettable) {

@@ -2,10 +2,12 @@ package io.ringleader.node.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.store.Op;
 import io.ringleader.store.TransactionId;
 import io.ringleader.store.Unsettled;
+import io.ringleader.store.Vote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,5 +27,33 @@ class TransactionRecoveryTest {
             recovery.look(0, List.of(abandoned));
         });
         assertThat(side.next().op()).isEqualTo(Op.SETTLE);
+    }
+
+    /** Partition 0 has lost its YES in a recovery, and answers first. */
+    @Test
+    void aTransactionThatAParticipantHasCommittedIsNotAborted() {
+        side.vote(refuseInFirstOfTwoPartitions(), Vote.COMMITTED);
+        assertThat(side.next().op()).isEqualTo(Op.COMMIT);
+    }
+
+    @Test
+    void aRefusedTransactionIsAbortedEvenIfAParticipantCannotAnswer() {
+        side.fail(refuseInFirstOfTwoPartitions(), BatchResult.Status.DISK_FULL);
+        assertThat(side.next().op()).isEqualTo(Op.ABORT);
+    }
+
+    /** Returns the request to the second partition. */
+    private ClientSide.Asked refuseInFirstOfTwoPartitions() {
+        TransactionRecovery recovery =
+                new TransactionRecovery(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
+        TransactionId id = new TransactionId(1, side.router.incarnation() - 1, 1);
+        side.loop.execute(() -> {
+            side.router.onLeaderChanged(0, 1);
+            recovery.look(0, List.of(new Unsettled(id, true, new int[] {0, 1})));
+        });
+        ClientSide.Asked first = side.next();
+        ClientSide.Asked second = side.next();
+        side.vote(first, Vote.GONE);
+        return second;
     }
 }

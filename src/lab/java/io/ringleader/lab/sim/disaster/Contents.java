@@ -42,7 +42,7 @@ record Contents(Map<String, String> undecided, Map<String, String> decided, Map<
 
     /**
      * Aborts the prepared transactions of which a participant has lost its vote. Even if another participant has committed
-     * such a transaction, a leader aborts it if the NO arrives first.
+     * such a transaction, a leader aborts it if that participant does not answer within the command timeout.
      */
     private static List<PartitionStore> withoutTorn(List<PartitionStore> stores) {
         Map<TransactionId, Long> records = stores.stream()
