@@ -177,7 +177,7 @@ class ClusterCacheTest {
     @Test
     void aWriteDoesNotWaitForEvictionsThatCannotReachItsLeader() {
         start(3, "");
-        cluster.runUntil(() -> !cluster.ledBy(1).isEmpty() && !cluster.ledBy(2).isEmpty(), 20_000, "both lead");
+        cluster.runMillis(10_000); // now the preferred nodes lead
         int withPages = cluster.ledBy(2).get(0);
         store(1, 150, i -> cluster.keyOf(withPages, i));
         cluster.world().cutBetween("node1", "node2");
@@ -244,6 +244,15 @@ class ClusterCacheTest {
         fillDistantPartition().forEach(node -> cluster.world().cutBetween("node" + node, "node" + cluster.leaderOf(0)));
         cluster.runMillis(5_000);
         assertThat(setLargeValueInPartition0()).isEqualTo("STORED");
+    }
+
+    @Tag("long")
+    @Test
+    void aWriteDoesNotWaitForAPartitionThatHasJustLostItsQuorum() {
+        fillDistantPartition().forEach(cluster::kill);
+        long killedMillis = cluster.nowMillis();
+        assertThat(setLargeValueInPartition0()).isEqualTo(FULL);
+        assertThat(cluster.nowMillis() - killedMillis).isLessThan(cluster.options().electionTimeoutMillis);
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.util.TreeSet;
  * <p>A write waits only for evictions that can happen. A leader reports the {@link Usage} of its partition while it can
  * commit, and all items of a partition without recent reports count as durable. Suppose all cached items are in
  * a partition without a majority: without this rule, the writes of all other partitions would wait for it.
+ * If this node has lost its connections to the quorum of a partition, it does not wait until the reports are old.
  *
  * <p>Only the raft loop uses this class.
  */
@@ -74,6 +75,11 @@ public final class Evictions implements StoreCache.Listener {
     private final Map<Integer, Usage> ofLeaders = new TreeMap<>();
     private final Map<Integer, InFlight> inFlight = new TreeMap<>();
     private final Map<Integer, Long> reportedSecond = new TreeMap<>();
+
+    /** The partitions whose last report has arrived although this node is not connected to their quorum. */
+    private final Set<Integer> relayed = new TreeSet<>();
+    /** The partitions whose evictions no write waits for, as of the last {@link #look}. */
+    private final Set<Integer> silent = new TreeSet<>();
 
     /** For how long this node has been able to evict. So after an outage, the other leaders get time to report. */
     private long seconds;
@@ -132,7 +138,7 @@ public final class Evictions implements StoreCache.Listener {
     // ---- news
 
     private boolean age() {
-        seconds += groups.led().stream().anyMatch(this::canEvict) ? 1 : 0;
+        seconds += canEvictAny() ? 1 : 0;
         look();
         return !prefixes.isEmpty();
     }
@@ -155,6 +161,11 @@ public final class Evictions implements StoreCache.Listener {
     /** Called when the leader of a partition has sent its usage. */
     public void onUsage(Usage usage) {
         ofLeaders.put(usage.partition(), usage);
+        if (reachesQuorum(usage.partition())) {
+            relayed.remove(usage.partition());
+        } else {
+            relayed.add(usage.partition());
+        }
         // The report counts only if the evictions would make room on this node, too. Suppose the report has come
         // through another node: then the evictions do not reach the replica here. That does no harm if the replica is
         // still empty.
@@ -193,15 +204,21 @@ public final class Evictions implements StoreCache.Listener {
         return group != null && group.raft.isLeader();
     }
 
-    /** Returns whether this node leads the partition, and a majority of its voters has working disks. */
+    /** Returns whether this node leads the partition, and a majority of its voters is connected and has disks. */
     private boolean canEvict(int partition) {
         long nowNanos = clock.monotonicNanos();
         return leads(partition)
                 && groups.get(partition)
                         .raft
                         .configuration()
-                        .isMajority(voter ->
-                                health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
+                        .isMajority(voter -> health.isConnected(Servers.nodeOf(voter))
+                                && health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
+    }
+
+    private boolean reachesQuorum(int partition) {
+        PartitionGroup group = groups.get(partition);
+        List<Integer> nodes = group == null || group.voters().isEmpty() ? groups.assigned(partition) : group.voters();
+        return 2 * nodes.stream().filter(health::isConnected).count() > nodes.size();
     }
 
     private void look() {
@@ -212,6 +229,7 @@ public final class Evictions implements StoreCache.Listener {
         inFlight.entrySet()
                 .removeIf(each ->
                         !leads(each.getKey()) || groups.get(each.getKey()).raft.term() != each.getValue().term);
+        findSilent();
         Map<Integer, Shortage> shortages = new TreeMap<>();
         shares.rooms().forEach((node, room) -> {
             List<Shortage.Partition> partitions =
@@ -227,7 +245,9 @@ public final class Evictions implements StoreCache.Listener {
                 bytes = Math.min(bytes, mostFree.getOrDefault(node, Long.MAX_VALUE));
             }
             // If a write is committed, its own partition can evict again, even if the partition was silent until now.
-            bytes += isSilent(group.partition) ? asReported(group.partition).cachedBytes() : 0;
+            bytes += silent.contains(group.partition)
+                    ? asReported(group.partition).cachedBytes()
+                    : 0;
             byPartition.put(group.partition, bytes);
         }
         shares.onEvictable(byPartition);
@@ -235,14 +255,28 @@ public final class Evictions implements StoreCache.Listener {
         shortages.values().forEach(this::choose);
     }
 
-    private boolean isSilent(int partition) {
-        return seconds - reportedSecond.getOrDefault(partition, 0L) > validSeconds && !canEvict(partition);
+    /** Suppose this node is cut off: its lost connections then say nothing about the quorum of other partitions. */
+    private void findSilent() {
+        silent.clear();
+        boolean hasLostNodes = !shares.rooms().keySet().stream().allMatch(health::isConnected) && canEvictAny();
+        for (int partition = 0; partition < groups.ring().partitions(); partition++) {
+            boolean isOld = seconds - reportedSecond.getOrDefault(partition, 0L) > validSeconds;
+            boolean lacksQuorum = hasLostNodes && !relayed.contains(partition) && !reachesQuorum(partition);
+            if ((isOld || lacksQuorum) && !canEvict(partition)) {
+                silent.add(partition);
+            }
+        }
+    }
+
+    private boolean canEvictAny() {
+        return groups.led().stream().anyMatch(this::canEvict);
     }
 
     private Shortage.Partition describe(int partition) {
-        Shortage.Partition reported = asReported(partition);
-        long bytes = reported.bytes();
-        return isSilent(partition) ? new Shortage.Partition(partition, false, bytes, bytes, 0) : reported;
+        long bytes = shares.assumedSize(partition);
+        return silent.contains(partition)
+                ? new Shortage.Partition(partition, false, bytes, bytes, 0)
+                : asReported(partition);
     }
 
     private Shortage.Partition asReported(int partition) {
