@@ -20,6 +20,7 @@ import java.util.List;
  * @param changes only for reads: for each answered command, the index of the last log entry in which a transaction
  *     changed the key, see {@link #changedAt}. If there is only one element, it is valid for all commands, see
  *     {@link PartitionStore#changes}
+ * @param writers for each of these changes, a hash of its transaction; empty if the replica did not send them
  */
 public record BatchResult(
         long requestId,
@@ -29,9 +30,11 @@ public record BatchResult(
         byte[] results,
         long appliedIndex,
         long timeMillis,
-        long[] changes) {
+        long[] changes,
+        long[] writers) {
     private static final byte[] NONE = new byte[0];
     public static final long[] NO_CHANGES = {0};
+    private static final long[] NO_WRITERS = {};
 
     /** In messages between nodes, the code of a status is its position in this list. So the order must never change. */
     public enum Status {
@@ -74,7 +77,7 @@ public record BatchResult(
     }
 
     public BatchResult(long requestId, Status status, int leader, int answered, byte[] results) {
-        this(requestId, status, leader, answered, results, 0, 0, NO_CHANGES);
+        this(requestId, status, leader, answered, results, 0, 0, NO_CHANGES, NO_WRITERS);
     }
 
     public static BatchResult ok(long requestId, int answered, byte[] results) {
@@ -86,12 +89,18 @@ public record BatchResult(
      * of the keys, see {@link #changedAt}.
      */
     public BatchResult at(long index, long partitionMillis, long[] lastChanges) {
-        return new BatchResult(requestId, status, leader, answered, results, index, partitionMillis, lastChanges);
+        return new BatchResult(
+                requestId, status, leader, answered, results, index, partitionMillis, lastChanges, writers);
+    }
+
+    public BatchResult withWriters(long[] hashes) {
+        return new BatchResult(requestId, status, leader, answered, results, appliedIndex, timeMillis, changes, hashes);
     }
 
     /** Returns the same result for another request id. */
     public BatchResult to(long otherRequestId) {
-        return new BatchResult(otherRequestId, status, leader, answered, results, appliedIndex, timeMillis, changes);
+        return new BatchResult(
+                otherRequestId, status, leader, answered, results, appliedIndex, timeMillis, changes, writers);
     }
 
     /**
@@ -101,6 +110,11 @@ public record BatchResult(
      */
     public long changedAt(int command) {
         return changes[changes.length == 1 ? 0 : command];
+    }
+
+    /** Returns a hash of the last transaction that has changed the key of this read; 0 if it is unknown. */
+    public long changedBy(int command) {
+        return writers.length == 0 ? 0 : writers[command];
     }
 
     public static BatchResult failed(long requestId, Status status) {

@@ -11,7 +11,7 @@ package io.ringleader.store;
  */
 final class LastChanges {
     private static final int BUCKETS = 1_024;
-    private static final long[] NO_BUCKETS = {};
+    static final long[] NO_BUCKETS = {};
 
     /**
      * The index of the last entry that had been applied when this object was made. This class returns this index for
@@ -25,6 +25,10 @@ final class LastChanges {
      */
     private long[] buckets = NO_BUCKETS;
 
+    /** For each bucket: the hash of that transaction's id, combined with the hash of the key that it has changed. */
+    private long[] writers = NO_BUCKETS;
+
+    private final ByteWriter id = new ByteWriter(32);
     private long index;
 
     LastChanges(long index) {
@@ -38,11 +42,13 @@ final class LastChanges {
     }
 
     /** Called when a transaction changes the key. Remembers the index of the log entry that is being applied. */
-    void changed(long keyHash) {
+    void changed(long keyHash, TransactionId writer) {
         if (buckets.length == 0) {
             buckets = new long[BUCKETS];
+            writers = new long[BUCKETS];
         }
         buckets[bucket(keyHash)] = index;
+        writers[bucket(keyHash)] = hashOf(writer) ^ keyHash;
     }
 
     /** Returns true until a transaction changes a key. Until then, {@link #ofAll} returns the index for all keys. */
@@ -60,6 +66,20 @@ final class LastChanges {
 
     long of(long keyHash) {
         return Math.max(before[0], buckets[bucket(keyHash)]);
+    }
+
+    /**
+     * Returns a hash of the last transaction that has changed the key, which is the same in all partitions; 0 if no change
+     * is known. If another key of the bucket was changed later, the result matches no transaction.
+     */
+    long writerOf(long keyHash) {
+        return buckets[bucket(keyHash)] == 0 ? 0 : writers[bucket(keyHash)] ^ keyHash;
+    }
+
+    private long hashOf(TransactionId writer) {
+        id.clear();
+        writer.writeTo(id);
+        return Hash64.hash(id.array(), 0, id.length());
     }
 
     private static int bucket(long keyHash) {

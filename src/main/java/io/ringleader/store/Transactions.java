@@ -167,7 +167,7 @@ final class Transactions {
             return vote;
         }
         if (participants.length == 1) {
-            write(buffer, partsAt, end);
+            write(id, buffer, partsAt, end);
             counters.count(Counter.TRANSACTIONS_COMMITTED);
             return vote;
         }
@@ -259,7 +259,7 @@ final class Transactions {
                 runs.commit(record.parts, items.timeMillis() - record.timeMillis, counters);
                 counters.count(Counter.RUNS);
             } else {
-                write(record.parts, 0, record.parts.length);
+                write(id, record.parts, 0, record.parts.length);
                 counters.count(Counter.TRANSACTIONS_COMMITTED);
             }
             record.finish(State.COMMITTED);
@@ -501,11 +501,11 @@ final class Transactions {
     }
 
     /** Carries out the changes of a transaction. */
-    private void write(byte[] buffer, int from, int end) {
+    private void write(TransactionId id, byte[] buffer, int from, int end) {
         parts.reset(buffer, from, end - from);
         while (parts.next()) {
             if (parts.changes()) {
-                lastChanges.changed(parts.hash());
+                lastChanges.changed(parts.hash(), id);
             }
             if (parts.has(Part.STORE)) {
                 store(parts);

@@ -205,11 +205,6 @@ public final class StoreCache {
 
     // ---- writes that wait for room
 
-    /** Returns whether a write of the partition waits for evictions. Simulations call this. */
-    public boolean hasWaiters(int partition) {
-        return !waiters.getOrDefault(partition, Map.of()).isEmpty();
-    }
-
     private Map<Integer, Waiter> waitersOf(int partition) {
         return waiters.computeIfAbsent(partition, none -> new TreeMap<>());
     }

@@ -35,7 +35,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -479,8 +478,8 @@ public final class StoreHost {
         BooleanSupplier isApplied =
                 () -> slots.entrySet().stream().allMatch(e -> e.getValue().store.appliedIndex() >= indexes[e.getKey()]);
         loop.execute(() -> await(isApplied, untilNanos, () -> {
-            Set<TransactionId> prepared = prepared(slots.values().stream());
-            await(() -> Collections.disjoint(prepared, prepared(slots.values().stream())), untilNanos, then);
+            Set<TransactionId> prepared = prepared();
+            await(() -> Collections.disjoint(prepared, prepared()), untilNanos, then);
         }));
     }
 
@@ -489,18 +488,9 @@ public final class StoreHost {
         return slots.containsKey(partition) ? storeOf(partition).usedBytes() : 0;
     }
 
-    /** Returns whether the partition refuses new transactions. Simulations may call this, too. */
-    public boolean isHeld(int partition) {
-        return slots.containsKey(partition) && storeOf(partition).isHeld();
-    }
-
-    /** Returns the transactions that lock keys of the partition. Simulations may call this, too. */
-    public Set<TransactionId> prepared(int partition) {
-        return prepared(Stream.ofNullable(slots.get(partition)));
-    }
-
-    private static Set<TransactionId> prepared(Stream<Slot> slots) {
-        return slots.flatMap(slot -> slot.store.unsettled().stream())
+    private Set<TransactionId> prepared() {
+        return slots.values().stream()
+                .flatMap(slot -> slot.store.unsettled().stream())
                 .filter(Unsettled::holdsKeys)
                 .map(Unsettled::id)
                 .collect(Collectors.toSet());

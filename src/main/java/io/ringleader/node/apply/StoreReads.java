@@ -166,7 +166,9 @@ public final class StoreReads {
     private int send(PartitionStore store, BatchRequest request) {
         BatchResult result = BatchResult.ok(request.id(), store.answered(), results.toByteArray());
         sender.sendResult(
-                request.from(), result.at(store.appliedIndex(), times.millis(request.partition()), store.changes()));
+                request.from(),
+                result.at(store.appliedIndex(), times.millis(request.partition()), store.changes())
+                        .withWriters(store.writers()));
         return results.length();
     }
 

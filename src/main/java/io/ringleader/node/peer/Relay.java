@@ -145,10 +145,10 @@ public final class Relay implements Router.Sender {
     }
 
     /**
-     * Answers the requests that this node has passed to the node, because the connection is lost. Their routers cannot
-     * notice this, and would wait for a whole attempt.
+     * Answers the requests that this node has passed to the node, because the node is silent, or one of the two
+     * connections is lost. The routers cannot notice this, and would wait for a whole attempt.
      */
-    void onPeerDown(int node) {
+    void onUnreached(int node) {
         passed.entrySet().stream()
                 .filter(each -> each.getValue().next == node)
                 .map(Map.Entry::getKey)

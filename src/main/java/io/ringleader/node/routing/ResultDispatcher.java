@@ -65,6 +65,7 @@ public final class ResultDispatcher {
                 handler.onRead(
                         slot,
                         result.changedAt(answered),
+                        result.changedBy(answered),
                         result.timeMillis(),
                         result.results(),
                         start,

@@ -21,9 +21,11 @@ public interface ResultHandler {
      *
      * @param changedAt the index of the last log entry in which a transaction changed the key; 0 if the replica did not
      *     send it. The index may be too high, because a replica keeps one index for several keys
+     * @param changedBy a hash of that transaction; 0 if it is unknown
      * @param timeMillis the time of the partition; 0 if the replica did not send it
      */
-    default void onRead(long slot, long changedAt, long timeMillis, byte[] results, int offset, int end) {
+    default void onRead(
+            long slot, long changedAt, long changedBy, long timeMillis, byte[] results, int offset, int end) {
         onResult(false, slot, results, offset, end);
     }
 

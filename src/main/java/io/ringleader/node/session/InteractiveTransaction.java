@@ -406,7 +406,8 @@ final class InteractiveTransaction implements Budget.Waiter {
 
         /** If the replica has not sent the time of the partition, this method uses the wall clock instead. */
         @Override
-        public void onRead(long slot, long changedAt, long timeMillis, byte[] results, int offset, int end) {
+        public void onRead(
+                long slot, long changedAt, long changedBy, long timeMillis, byte[] results, int offset, int end) {
             ResultReader result = ResultReader.first(results, offset, end);
             looking.remove(text(key));
             if (over) {

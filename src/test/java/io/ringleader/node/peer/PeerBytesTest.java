@@ -81,6 +81,11 @@ class PeerBytesTest {
                 "ResponseWithIndexes",
                 out -> PeerCodec.write(
                         out, new BatchResult(20, BatchResult.Status.OK, 2, 2, DATA).at(50, 51, new long[] {48, 50})));
+        messages.put(
+                "ResponseWithWriters",
+                out -> PeerCodec.writeWithWriters(
+                        out,
+                        BatchResult.ok(20, 1, DATA).at(50, 51, new long[] {48}).withWriters(new long[] {7})));
         messages.put("RelayedRequest", out -> PeerCodec.writeRelayed(out, 4, REQUEST));
         messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, false, Health.Syncs.SLOW)));
         messages.put("Clocks", out -> PeerCodec.writeClocks(out, 31));
@@ -135,6 +140,7 @@ class PeerBytesTest {
         Memory              35000000000000002800000029
         Leads               3600000001
         ResponseWithIndexes 23000000000000001400000000020000000200000003010203000000000000003200000000000000330000000200000000000000300000000000000032
+        ResponseWithWriters 24000000000000001400000000000000000100000003010203000000000000003200000000000000330000000100000000000000300000000000000007
         NewestProcess       3700000004000000000000003c0000000b6e6f6465343a3132323131
         Size                38000000010000000000000028
         Versions            390809
