@@ -3,8 +3,22 @@ package io.ringleader.node;
 import static io.ringleader.node.OneThreadCluster.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.backup.BackupReader;
+import io.ringleader.cli.backup.RunningCluster;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.store.ItemRecord;
+import java.io.ByteArrayInputStream;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how nodes answer {@code ringleader backup}. */
 class ClusterBackupTest {
@@ -23,6 +37,25 @@ class ClusterBackupTest {
             assertThat(Long.parseLong(told.substring(told.lastIndexOf(' ') + 1)))
                     .isGreaterThan(1_000_000);
         }
+    }
+
+    /** The time of the partition does not follow the wall clocks, so it is an hour behind them. */
+    @Test
+    void aBackupHasExpiryDatesByTheWallClock(@TempDir Path directory) throws Exception {
+        OneThreadCluster cluster = OneThreadCluster.onePartition(1);
+        cluster.set(1, "key", "v");
+        cluster.nodes().forEach(node -> cluster.skew(node, 3_600_000));
+        cluster.client(1).ask("touch key 100");
+        long expectedMillis = cluster.clock(1).wallMillis() + 100_000;
+        Path path = directory.resolve("backup");
+        try (SeekableByteChannel file =
+                Files.newByteChannel(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            new RunningCluster(cluster.config(), new Terminal(cluster, 60_000))
+                    .backUp(file, new PrintWriter(Writer.nullWriter()));
+        }
+        List<ItemRecord> items = new ArrayList<>();
+        BackupReader.read(new ByteArrayInputStream(Files.readAllBytes(path)), items::add);
+        assertThat(items.get(0).expiresAtMillis()).isBetween(expectedMillis - 1_000, expectedMillis + 1_000);
     }
 
     @Test

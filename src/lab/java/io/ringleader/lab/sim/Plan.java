@@ -95,6 +95,8 @@ final class Plan {
     final CachePlan cache;
     /** The checks after a disaster need room for their writes, so runs with a full memory have no disaster. */
     final boolean hasDisaster;
+    /** The checks after the mistakes of operators need room, too. And no earlier flush may be waiting. */
+    final boolean hasMistakes;
 
     private boolean mayFill;
 
@@ -107,7 +109,9 @@ final class Plan {
         victims =
                 mode == Mode.ORDINARY_DAY ? pick(random, NOBODY, MINORITY, MINORITY, MINORITY, QUORUM, QUORUM) : NOBODY;
         tempo = theme == Theme.GROWTH ? 6 : mode == Mode.STORM ? pick(random, 1, 1, isShort ? 3 : 6) : 1;
-        faultMillis = 1_000L * pick(random, 1, 2, mode == Mode.STORM ? 4 : 2) * tempo;
+        faultMillis = theme == Theme.SECOND_PROCESSES
+                ? 6_000
+                : 1_000L * pick(random, 1, 2, mode == Mode.STORM ? 4 : 2) * tempo;
         faults = switch (mode) {
             case ORDINARY_DAY -> Faults.ofOrdinaryDay(random, faultMillis);
             case OVERLOAD -> Faults.none(random);
@@ -148,6 +152,11 @@ final class Plan {
         cache = CachePlan.draw(random, this);
         loadsHealing = random.nextInt(3) == 0;
         hasDisaster = isLongStorm && !mayFill && random.nextInt(DISASTER_ONE_IN) == 0;
+        hasMistakes = !hasDisaster
+                && !mayFill
+                && !mix.plansFlushes()
+                && mode == Mode.STORM
+                && random.nextInt(isShort ? 12 : 3) == 0;
     }
 
     private void drawCluster(Random random) {
@@ -160,6 +169,10 @@ final class Plan {
         } else if (theme == Theme.DISKS) {
             cluster.nodes = pick(random, 3, 5, 5, 5);
             cluster.replicas = cluster.nodes;
+        } else if (theme == Theme.SECOND_PROCESSES) {
+            cluster.nodes = pick(random, 3, 4);
+            cluster.replicas = 1;
+            cluster.partitions = 2;
         } else if (theme == Theme.TRANSACTIONS) {
             cluster.partitions = Math.max(2, cluster.partitions);
         } else if (victims != NOBODY) { // only with more nodes than replicas can other partitions keep their quorum
@@ -178,7 +191,8 @@ final class Plan {
             cluster.changesReads = true;
             cluster.reads = new ReadPolicy(cluster.reads.mode(), Math.min(100, cluster.reads.clockDriftMaxPercent()));
         }
-        cluster.commandTimeoutMillis = pick(random, 1_200, 1_200, 1_500, 4_000);
+        cluster.commandTimeoutMillis =
+                theme == Theme.SECOND_PROCESSES ? 6_000 : pick(random, 1_200, 1_200, 1_500, 4_000);
         cluster.writesIdentity = random.nextBoolean();
         Draws.drawForNodes(random, cluster);
         cluster.reluctant =
@@ -296,6 +310,9 @@ final class Plan {
         if (mode == Mode.ORDINARY_DAY && random.nextInt(4) == 0) {
             workloads.add(Workload.BACKUPS);
         }
+        if (isShort && workloads.remove(Workload.BACKUPS)) { // their holds take long to end
+            workloads.add(Workload.HISTORY);
+        }
         if (cluster.settings.has(Schema.MEMORY)) {
             workloads.remove(Workload.HISTORY); // its largest values are durable, and would not fit
         }
@@ -347,6 +364,7 @@ final class Plan {
                 + (loadsHealing ? ", healing under load, " : ", ") + workloads
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
-                + (hasDisaster ? ", a disaster" : "") + "; " + faultMillis + " ms of faults: " + faults;
+                + (hasDisaster ? ", a disaster" : "") + (hasMistakes ? ", mistakes" : "") + "; " + faultMillis
+                + " ms of faults: " + faults;
     }
 }

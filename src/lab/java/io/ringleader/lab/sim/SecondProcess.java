@@ -7,6 +7,7 @@ import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
 import io.ringleader.raft.StepObserver;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.IntFunction;
 
 /** A process that an operator has started by mistake: on another machine, with the id of a node. */
@@ -17,21 +18,30 @@ public final class SecondProcess {
     /** A copy has other addresses, because nodes that have accepted a second process keep dialling its address. */
     private static final int REPLACED_FOR_TESTS = REPLACED + 1;
 
+    private static final long PAUSE_MILLIS = 300;
+
     private final SimCluster cluster;
     private final Machine machine;
 
-    /** Starts the process with an empty disk, and with the addresses of the other nodes. If the other nodes accept the process, the operator kills it when it creates its first replica, because the checks know only one disk of each node. */
+    /**
+     * Starts the process with an empty disk, and with the addresses of the other nodes. If the other nodes accept the
+     * process, it lives until it creates its first replica, because the checks know only one disk of each node.
+     */
     public SecondProcess(SimCluster cluster, int id) {
-        this(
-                cluster,
-                id,
-                new MemoryDisk(cluster.world().random().nextLong()),
-                ClusterOptions.on(cluster.options().member(id, REPLACED), cluster.configurationOf(id)),
-                false);
+        this(cluster, id, new MemoryDisk(cluster.world().random().nextLong()), wrongFile(cluster, id), false);
     }
 
     /** Starts the process with a copy of the node's disk, and with a file that names only machines for tests. */
     public static SecondProcess forTests(SimCluster cluster, int id, MemoryDisk copy) {
+        return withFile(cluster, id, copy, fileForTests(cluster));
+    }
+
+    /** Returns the file of the node with the addresses of another machine. All other nodes have their real addresses. */
+    public static ClusterConfig wrongFile(SimCluster cluster, int id) {
+        return ClusterOptions.on(cluster.options().member(id, REPLACED), cluster.configurationOf(id));
+    }
+
+    public static ClusterConfig fileForTests(SimCluster cluster) {
         RingRecord ring = cluster.ring();
         RingRecord elsewhere = ring.withVersion(1)
                 .withNodes(
@@ -39,7 +49,7 @@ public final class SecondProcess {
                         ring.nodeIds().stream()
                                 .map(node -> cluster.options().member(node, REPLACED_FOR_TESTS))
                                 .toList());
-        return withFile(cluster, id, copy, cluster.file(elsewhere));
+        return cluster.file(elsewhere);
     }
 
     /** Starts the process with any disk and any file. */
@@ -76,6 +86,18 @@ public final class SecondProcess {
         ClientHost host = cluster.clientHost();
         NodeConfig node = machine.config.node(machine.id).orElseThrow();
         return () -> host.client(node, 0, TextClient.Listener.NONE, false).sendOnly(text);
+    }
+
+    /** Lets clients send these commands again and again, unseen by all checks, as long as the process lives. */
+    public void keepBusy(List<String> commands) {
+        if (machine.isUp()) {
+            NodeConfig node = machine.config.node(machine.id).orElseThrow();
+            for (String command : commands) {
+                TextClient client = cluster.clientHost().client(node, 0, TextClient.Listener.NONE, true);
+                client.sendWithin(2 * PAUSE_MILLIS, command, answer -> client.close());
+            }
+            cluster.world().after(PAUSE_MILLIS, () -> keepBusy(commands));
+        }
     }
 
     public void kill() {

@@ -13,6 +13,7 @@ import io.ringleader.lab.sim.check.Stamps;
 import io.ringleader.lab.sim.check.ZoneWatch;
 import io.ringleader.lab.sim.disaster.Disaster;
 import io.ringleader.lab.sim.disaster.FlushUndo;
+import io.ringleader.lab.sim.disaster.Mistakes;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
 import io.ringleader.lab.sim.fault.Scene;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
  *       replaced.
  *   <li>Durability: all nodes lose their power at once. Every acknowledged write must be there at every node.
  *   <li>Disaster, in some runs: more is lost than Raft survives, and {@code recover} must help, see {@link Disaster}.
+ *       In other runs, operators make {@link Mistakes}.
  * </ol>
  *
  * <p>Until the disaster, the run checks every step of every replica, every answer ({@link Answers}), the zones
@@ -165,7 +167,7 @@ public final class Simulation {
                 requireRest();
                 requireDurability();
                 requireFlushUndo();
-                requireRecovery();
+                runLastPhase();
             });
         } catch (SimulationFailure e) {
             failure = Optional.of(e);
@@ -388,10 +390,12 @@ public final class Simulation {
         }
     }
 
-    private void requireRecovery() {
+    private void runLastPhase() {
         if (plan.hasDisaster) {
             zones.stop();
             new Disaster(cluster, scene.reseed("disaster"), coverage).run(plan.mix.plansFlushes());
+        } else if (plan.hasMistakes) {
+            new Mistakes(scene, new Random(random.nextLong()), coverage).run();
         }
     }
 

@@ -38,6 +38,12 @@ enum Theme {
             "full disk",
             "snapshot now",
             "damage of what is durable"),
+    /** Most nodes have no replica, so a {@link SecondProcess} lives on. Commands wait for longer than it lives. */
+    SECOND_PROCESSES(
+            List.of(Workload.BANK, Workload.LISTS, Workload.OWN_KEYS),
+            "second process while the node hears nothing",
+            "second process while the node hears nothing",
+            "connection reset"),
     /** Most of these runs have five replicas, so two disks may stay broken. */
     DISKS(List.of(), "hanging disk", "hanging disk", "full disk", "slow syncs", "leadership transfer"),
     /** Clients fill a small real heap. */
@@ -65,7 +71,7 @@ enum Theme {
 
     static Theme draw(Random random, boolean isShort) {
         return isShort
-                ? pick(random, ANYTHING, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, CRASHES)
+                ? pick(random, ANYTHING, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, CRASHES, SECOND_PROCESSES)
                 : pick(random, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, DISKS, DISKS, MEMORY, LEAKS, GROWTH);
     }
 }

@@ -145,7 +145,7 @@ final class Witnesses {
         return written;
     }
 
-    private void store(List<String> some, Map<String, String> written) {
+    void store(List<String> some, Map<String, String> written) {
         String value = "after" + ++values;
         String answer = insist(command(some, value));
         if (!answer.equals("STORED")) {

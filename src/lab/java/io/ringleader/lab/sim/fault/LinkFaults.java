@@ -41,7 +41,7 @@ final class LinkFaults {
         return Fault.of(name, hit -> hit.others().forEach(other -> effect.accept(hit, other)));
     }
 
-    private static void cut(Hit hit, int from, int to) {
+    static void cut(Hit hit, int from, int to) {
         VirtualWorld world = hit.cluster().world();
         hit.cluster().note("nothing arrives from " + from + " at " + to);
         world.cutLink(SimCluster.host(from), SimCluster.host(to));

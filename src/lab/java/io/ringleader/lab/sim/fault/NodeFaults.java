@@ -8,11 +8,15 @@ import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
 import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_FAILOVER;
 
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Faults of machines and processes, and commands of operators. */
 public final class NodeFaults {
@@ -50,6 +54,12 @@ public final class NodeFaults {
             Fault.ofProcess("second process with the same id", NodeFaults::startTwin, HARMLESS, ALONE, GLOBAL)
                     .onlyIf(NodeFaults::isWellConnected),
             Fault.of("second process amid other faults", NodeFaults::startTwin, SLOW_FAILOVER, GLOBAL)
+                    .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS)),
+            Fault.ofProcess(
+                            "second process while the node hears nothing",
+                            NodeFaults::replaceForAWhile,
+                            SLOW_FAILOVER,
+                            GLOBAL)
                     .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS)),
             OtherConfiguration.FAULT);
 
@@ -121,7 +131,23 @@ public final class NodeFaults {
 
     /** The other nodes must keep the process to which they are connected. Amid faults, they may accept the second process. */
     private static void startTwin(Hit hit) {
-        hit.lasts(Scene.SECOND_PROCESS, new SecondProcess(hit.cluster(), hit.node())::kill);
+        SimCluster cluster = hit.cluster();
+        SecondProcess twin = new SecondProcess(cluster, hit.node());
+        hit.lasts(Scene.SECOND_PROCESS, twin::kill);
+        List<String> commands = IntStream.range(0, cluster.config().partitions())
+                .mapToObj(partition -> "delete " + cluster.keyOf(partition, 0)) // no client needs these keys
+                .flatMap(delete -> Stream.of(delete, TextClient.transaction(delete + "\r\n")))
+                .toList();
+        twin.keepBusy(Draws.some(hit.random(), commands, pick(hit.random(), 0, 1, 2, 6)));
+    }
+
+    /** The other nodes accept the second process, while the commands of the first process still wait for their results. */
+    private static void replaceForAWhile(Hit hit) {
+        Hit longer = hit.longer(5 * hit.cluster().options().electionTimeoutMillis);
+        startTwin(longer);
+        hit.cluster().nodes().stream()
+                .filter(other -> other != hit.node())
+                .forEach(other -> LinkFaults.cut(longer, other, hit.node()));
     }
 
     /** Suppose the node has just lost its connections. Then the other nodes would accept the second process instead. */

@@ -92,7 +92,7 @@ public final class Operators {
         send(node, RingOrder.of(next, cluster.config().name(), cluster.config().peerSecret()), answer);
     }
 
-    void send(int node, byte[] order, Consumer<String> answer) {
+    public void send(int node, byte[] order, Consumer<String> answer) {
         // A login, and the refusal of a node with too many clients, need the text protocol.
         if (cluster.options().logsIn || cluster.options().maxConnections == Draws.FEW_CONNECTIONS) {
             String value = new String(order, StandardCharsets.ISO_8859_1);
