@@ -104,7 +104,7 @@ class LauncherScriptTest {
     @Test
     void theFlagsOfMemcachedSizeTheHeap() throws Exception {
         assertThat(run(script, Map.of("JAVA_HOME", home), "memcached", "-m 64", "--data", directory + "/new").output)
-                .containsPattern("<-Xmx1..m>");
+                .containsPattern("<-Xmx2..m>");
     }
 
     @Test

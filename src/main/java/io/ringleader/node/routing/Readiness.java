@@ -186,7 +186,8 @@ public final class Readiness implements ClusterListener {
         if (resultCount > 0 && silentNanos < graceNanos) {
             return awaited().isEmpty()
                     ? Optional.empty()
-                    : Optional.of("this node is starting: partitions " + awaited() + " do not serve yet");
+                    : Optional.of(
+                            "this node serves nothing now: it is starting, and waits for partitions " + awaited());
         }
         return Optional.of("this node serves nothing now: no partition has answered it "
                 + (resultCount > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
