@@ -8,53 +8,50 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
-/** Keeps all other replicas out of a directory, in this process and in other processes. */
+/**
+ * Keeps all other replicas out of a directory. The file "lock" keeps out other processes.
+ *
+ * <p>A second replica in this process must not even open "lock": when it closed the file again, POSIX would release the
+ * lock of the first replica. So each replica first locks "lock.jvm". The JVM itself remembers this lock, for all class
+ * loaders and all paths to the file.
+ */
 final class DirectoryLock implements Closeable {
-    /**
-     * The directories that this process has locked. A second replica must not even open the file "lock": when it closed
-     * the file again, POSIX would release the lock of the first replica.
-     */
-    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+    private final FileChannel inProcess;
+    private final FileChannel betweenProcesses;
 
-    private final Path directory;
-    private FileChannel file;
-
-    DirectoryLock(Path path) throws IOException {
-        directory = path.toRealPath();
-        if (!HELD.add(directory)) {
-            throw inUse(path);
-        }
-        boolean isLocked = false;
+    DirectoryLock(Path directory) throws IOException {
+        inProcess = lock(directory, "lock.jvm");
         try {
-            file = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
-            isLocked = file.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            // A copy of this library in another class loader has the lock.
-        } finally {
-            if (!isLocked) {
-                close();
-            }
-        }
-        if (!isLocked) {
-            throw inUse(path);
+            betweenProcesses = lock(directory, "lock");
+        } catch (IOException e) {
+            inProcess.close();
+            throw e;
         }
     }
 
-    private static IOException inUse(Path path) {
-        return new IOException("Another replica uses " + path + ". Stop it, or choose another directory.");
+    private static FileChannel lock(Path directory, String name) throws IOException {
+        FileChannel file = FileChannel.open(directory.resolve(name), CREATE, WRITE);
+        boolean isLocked = false;
+        try {
+            isLocked = file.tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            // A replica in this process has the lock.
+        } finally {
+            if (!isLocked) {
+                file.close();
+            }
+        }
+        if (!isLocked) {
+            throw new IOException("Another replica uses " + directory + ". Stop it, or choose another directory.");
+        }
+        return file;
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            if (file != null) {
-                file.close();
-            }
-        } finally {
-            HELD.remove(directory);
+        try (inProcess) {
+            betweenProcesses.close();
         }
     }
 }

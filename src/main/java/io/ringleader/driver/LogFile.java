@@ -1,8 +1,6 @@
 package io.ringleader.driver;
 
 import static java.lang.System.Logger.Level.WARNING;
-import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ringleader.raft.Durable;
@@ -53,7 +51,7 @@ final class LogFile {
 
     /** Returns when the records are on disk. Call {@link #replace} once before, to cut off an incomplete block. */
     void append(List<? extends Durable> records) throws IOException {
-        Files.write(file, nextBlock(records), APPEND, SYNC);
+        DurableFiles.append(file, nextBlock(records));
     }
 
     /** After a crash, the log has all its old records or all the new records. */

@@ -155,7 +155,8 @@ final class Requests {
                 open.remove();
             } else if (proposal.position.term < passedTerm) {
                 open.remove();
-                proposal.onRefused.accept(RequestException.tryAgain("a new leader has replaced its entry"));
+                // Replica.submit sends the command again. Replica.propose keeps its answer of release 0.5.0.
+                proposal.onRefused.accept(RequestException.unknown("this replica has lost its leadership"));
             }
         }
     }

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,23 @@ class LogFileTest {
             log.append(List.of(new HardState(3, 1)));
             assertThat(log.read()).containsExactly(CREATED, new HardState(1, 1), new HardState(3, 1));
         }
+    }
+
+    @Test
+    void aLargeBlockIsSyncedOnce() throws IOException {
+        Path events = directory.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            log.append(List.of(new Entry(1, 2, EntryType.COMMANDS, new byte[200_000])));
+            recording.dump(events);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .filteredOn(event -> event.hasField("path"))
+                .extracting(event -> event.getString("path"))
+                .containsOnlyOnce(file.toString());
+        assertThat(log.read()).hasSize(4);
     }
 
     @Test

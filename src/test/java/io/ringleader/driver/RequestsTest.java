@@ -99,6 +99,22 @@ class RequestsTest {
         assertThat(frames).hasSize(1);
     }
 
+    /** Figure 8: the leader of term 2 replaces the entry here, but replica 2 still has it, and wins term 3. */
+    @Test
+    void aReplacedCommandThatALaterLeaderCommitsHasItsResult() throws Exception {
+        forwarding.onReply(forwardToReplica2().accepted(1, 1));
+        burst(entries(2, 1, 0, COMMAND));
+        burst(entries(3, 2, 0, Blobs.put(7, 10)));
+        passTime();
+        List<Entry> log =
+                List.of(new Entry(1, 1, EntryType.COMMANDS, COMMAND), new Entry(2, 3, EntryType.NOOP, new byte[0]));
+        burst(new Message.AppendEntries(2, 1, 3, 0, 0, log, 2));
+        passTime();
+
+        assertThat(request.result.getNow(null)).asString(UTF_8).isEqualTo("1");
+        assertThat(frames).hasSize(1);
+    }
+
     @Test
     void aCommandThatASnapshotMayContainIsNeverSentAgain() throws Exception {
         forwarding.onReply(forwardToReplica2().accepted(1, 1));
@@ -168,7 +184,7 @@ class RequestsTest {
         burst();
         burst(entries(3, 2, 1, Blobs.put(7, 10)));
 
-        assertThat(failure()).isEqualTo(TRY_AGAIN);
+        assertThat(failure()).as("the answer of release 0.5.0").isEqualTo(UNKNOWN);
     }
 
     @Test

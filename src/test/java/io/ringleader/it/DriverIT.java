@@ -3,6 +3,7 @@ package io.ringleader.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.driver.Replica;
 import io.ringleader.lab.common.Await;
@@ -17,9 +18,12 @@ import io.ringleader.lab.linearizability.Verdict;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.reflect.Method;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,6 +132,27 @@ class DriverIT {
         try (Replica first = RegisterServer.start(1, data, port(1, 1))) {
             Path alias = Files.createSymbolicLink(directory.resolve("alias"), data);
             assertThatIOException().isThrownBy(() -> RegisterServer.start(1, alias, port(1, 1)));
+
+            assertThat(processes.run(command(1, Processes.JAR)).output()).contains("Another replica uses");
+            assertThat(first.stopped()).isNotDone();
+        }
+    }
+
+    /** An application server loads the library once for each application. */
+    @Test
+    void aRefusedStartInAnotherClassLoaderLeavesTheDirectoryLocked() throws Exception {
+        Path data = directory.resolve("data-1");
+        URL[] classPath = {
+            Processes.JAR.toUri().toURL(),
+            Path.of("target/test-classes").toUri().toURL()
+        };
+        try (Replica first = RegisterServer.start(1, data, port(1, 1));
+                URLClassLoader loader = new URLClassLoader(classPath, null)) {
+            Method start = loader.loadClass(RegisterServer.class.getName())
+                    .getDeclaredMethod("start", long.class, Path.class, int.class);
+            start.setAccessible(true);
+            assertThatThrownBy(() -> start.invoke(null, 1L, data, port(1, 1)))
+                    .hasStackTraceContaining("Another replica uses");
 
             assertThat(processes.run(command(1, Processes.JAR)).output()).contains("Another replica uses");
             assertThat(first.stopped()).isNotDone();
