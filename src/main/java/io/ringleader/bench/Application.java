@@ -4,7 +4,7 @@ package io.ringleader.bench;
  * The commands of a typical application, in memcached's text protocol. They replace the plain gets and sets of a load.
  * An application knows which answers it can get, and counts every other answer as an error.
  */
-public enum Application {
+public enum Application implements Workload {
     /** Each get is a {@code gat}, which renews a session. Each write is a {@code set}. All keys must exist. */
     SLIDING_SESSIONS,
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
@@ -48,7 +49,9 @@ public final class LoadGenerator {
     private final BenchOptions options;
     private final Observer observer;
     private final Contents contents;
-    private final Application application;
+    private final Workload workload;
+    /** Each dialect that draws commands gets another seed. */
+    private final AtomicLong nextSeed;
 
     /** @throws BenchException if an option has an impossible value */
     public LoadGenerator(BenchOptions options, Observer observer) throws BenchException {
@@ -56,12 +59,13 @@ public final class LoadGenerator {
     }
 
     /**
-     * @param application the commands to send to servers with memcached's protocol; null for plain gets and sets
+     * @param workload the commands to send to servers with memcached's protocol; null for plain gets and sets
      * @throws BenchException if an option has an impossible value
      */
-    public LoadGenerator(BenchOptions options, Application application, Observer observer) throws BenchException {
+    public LoadGenerator(BenchOptions options, Workload workload, Observer observer) throws BenchException {
         options.check();
-        this.application = application;
+        this.workload = workload;
+        nextSeed = new AtomicLong(options.seed());
         this.options = options;
         this.observer = observer;
         contents = new Contents(options.valueMinBytes(), options.valueMaxBytes());
@@ -98,7 +102,10 @@ public final class LoadGenerator {
     }
 
     private Dialect dialect(int pipeline, boolean preload) {
-        if (application != null && !preload) {
+        if (workload instanceof CommandMix mix) {
+            return new CommandMixDialect(mix, contents, options.keys(), preload, nextSeed.getAndIncrement());
+        }
+        if (workload instanceof Application application && !preload) {
             return new ApplicationDialect(application, contents, options.verify(), options.keys());
         }
         // A request to Redis counts as answered only after the next WAIT. Usually, the generator sends a WAIT after

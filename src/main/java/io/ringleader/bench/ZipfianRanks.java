@@ -15,7 +15,7 @@ final class ZipfianRanks {
     private final double hIntegralLast;
     private final double acceptAtOnce;
 
-    /** @param exponent the exponent s, which must be positive and not 1 */
+    /** @param exponent the exponent s, which must be neither negative nor 1 */
     ZipfianRanks(long n, double exponent) {
         this.n = n;
         this.exponent = exponent;

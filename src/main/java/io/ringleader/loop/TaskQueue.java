@@ -12,8 +12,8 @@ import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
  * loops of the {@code net} package use it with their threads.
  *
  * <p>Any thread may call {@link #execute}, {@link #schedule} and {@link #atEndOfBurst}. Only the thread of the loop,
- * the owner, may call the other methods. In each turn, the owner calls {@link #runBurst}, {@link #runHooks} and
- * {@link #beginWait}, then waits, and then calls {@link #endWait}.
+ * the owner, may call the other methods. In each turn, the owner calls {@link #runBurst}, {@link #runHooks},
+ * {@link #endTurn} and {@link #beginWait}, then waits, and then calls {@link #endWait}.
  *
  * <p><b>A new task always wakes a sleeping owner, and only once.</b> Before the owner sleeps, it sets the flag
  * {@code sleeping}, and then looks for tasks in the queue. A thread that submits a task adds it to the queue, and then
@@ -45,6 +45,10 @@ public final class TaskQueue {
     private final AtomicBoolean sleeping = new AtomicBoolean();
     private final Runnable wakeUp;
     private long nextTimerSequence;
+
+    private final LongestDelay longestDelay = new LongestDelay();
+    private boolean isInTurn;
+    private long turnBeganNanos;
 
     /**
      * The end-of-burst hooks. A new hook is added to a copy of this array, so that the loop can read the array without
@@ -118,6 +122,7 @@ public final class TaskQueue {
                 return;
             }
             timers.poll();
+            longestDelay.add(nowNanos - timer.deadlineNanos, nowNanos);
             timer.task.run();
         }
     }
@@ -127,6 +132,21 @@ public final class TaskQueue {
         for (Runnable hook : hooks) {
             hook.run();
         }
+    }
+
+    /** Called when the owner has done all that it has begun since {@link #endWait}. */
+    public void endTurn() {
+        long nowNanos = System.nanoTime();
+        longestDelay.add(nowNanos - turnBeganNanos, nowNanos);
+        isInTurn = false;
+    }
+
+    /**
+     * Returns the longest recent turn, or how late a timer was, if that is more. A late timer also shows a pause of the
+     * whole process while the loop was idle. Any thread may call this.
+     */
+    public long longestDelayNanos() {
+        return longestDelay.nanosAt(System.nanoTime());
     }
 
     /** Whether there are tasks to run now. */
@@ -161,6 +181,10 @@ public final class TaskQueue {
      * Called when the thread of the loop is awake, so that new tasks need not wake it. May be called more than once.
      */
     public void endWait() {
+        if (!isInTurn) {
+            isInTurn = true;
+            turnBeganNanos = System.nanoTime();
+        }
         if (sleeping.get()) {
             sleeping.set(false);
         }

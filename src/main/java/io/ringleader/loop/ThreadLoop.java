@@ -31,6 +31,15 @@ public final class ThreadLoop implements Loop, AutoCloseable {
         tasks = new TaskQueue(() -> LockSupport.unpark(thread));
     }
 
+    /** See {@link TaskQueue#longestDelayNanos}. */
+    public long longestDelayNanos() {
+        return tasks.longestDelayNanos();
+    }
+
+    public String name() {
+        return name;
+    }
+
     /** Starts the thread. May be called once. */
     public ThreadLoop start() {
         thread.start();
@@ -78,8 +87,10 @@ public final class ThreadLoop implements Loop, AutoCloseable {
     private void run() {
         try {
             while (!stopping) {
+                tasks.endWait();
                 tasks.runBurst();
                 tasks.runHooks();
+                tasks.endTurn();
                 park();
             }
         } catch (Throwable cause) { // whatever it is, the state of this loop can no longer be trusted
@@ -97,7 +108,6 @@ public final class ThreadLoop implements Loop, AutoCloseable {
         } else if (waitNanos > 0) {
             LockSupport.parkNanos(this, waitNanos);
         }
-        tasks.endWait();
         // Clears the interrupt flag, because a thread with this flag could never park again. No task uses interrupts.
         Thread.interrupted();
     }

@@ -108,6 +108,15 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         socketLoops.addAll(network.socketLoops());
     }
 
+    /** See {@link TaskQueue#longestDelayNanos}. */
+    public long longestDelayNanos() {
+        return tasks.longestDelayNanos();
+    }
+
+    public String name() {
+        return name;
+    }
+
     /** Starts the thread. May be called once. */
     public SelectorLoop start() {
         thread.start();
@@ -221,6 +230,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
             } while (!hasSocketLoops && bursts < BURSTS_PER_TURN_MAX && tasks.isPending());
             handled = flush();
         } while ((handled || tasks.isPending()) && bursts < BURSTS_PER_TURN_MAX);
+        tasks.endTurn();
         return handled;
     }
 

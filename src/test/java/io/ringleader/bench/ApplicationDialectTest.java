@@ -57,9 +57,12 @@ class ApplicationDialectTest {
         return new String(out.array(), 0, out.position(), US_ASCII);
     }
 
-    /** Feeds the answers byte by byte. */
     private static List<AnswerKind> heard(Application application, boolean areGets, String answers) throws Exception {
-        Dialect dialect = new ApplicationDialect(application, CONTENTS, true, KEYS);
+        return heard(new ApplicationDialect(application, CONTENTS, true, KEYS), areGets, answers);
+    }
+
+    /** Feeds the answers byte by byte. */
+    static List<AnswerKind> heard(Dialect dialect, boolean areGets, String answers) throws Exception {
         Ears ears = new Ears(areGets, new ArrayList<>());
         byte[] in = answers.getBytes(US_ASCII);
         int used = 0;

@@ -85,8 +85,7 @@ final class Comparison implements Callable<Integer> {
             for (String path : old == null ? new String[0] : old.split(",", -1)) {
                 oldPrograms.add(EarlierBuild.copy(path, work.resolve("old" + (oldPrograms.size() + 1))));
             }
-            boolean haveOwnTables =
-                    rows.stream().allMatch(row -> ReadModes.ROWS.contains(row) || Zones.ROWS.contains(row));
+            boolean haveOwnTables = Rows.WITH_OWN_TABLES.containsAll(rows);
             systems = headline ? Summary.systems() : haveOwnTables ? List.of() : systems(rows, oldPrograms);
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
@@ -94,6 +93,17 @@ final class Comparison implements Callable<Integer> {
         }
         if (!Collections.disjoint(rows, Zones.ROWS)) {
             measureZones(rows, oldPrograms);
+        }
+        if (!Collections.disjoint(rows, Production.ROWS)) {
+            new Production(
+                            rows,
+                            oldPrograms,
+                            name -> only.isEmpty() || only.stream().anyMatch((name + ".")::contains),
+                            seconds)
+                    .run(work);
+        }
+        if (rows.contains(SimulatedScale.ROW)) {
+            SimulatedScale.printTable();
         }
         new ReadModes(rows, rounds, seconds, work).run();
         return systems.isEmpty() || compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;

@@ -3,18 +3,22 @@ package io.ringleader.lab.compare;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Draws latency against load, for sets and for gets, on logarithmic axes. The picture has no background, and its colours
- * are readable on light and dark pages. The axes are fixed, so that the charts of two runs can be compared.
+ * Draws latencies on a logarithmic axis, in one panel for writes and one for reads. The picture has no background, and its
+ * colours are readable on light and dark pages. The axes are fixed, so that the charts of two runs can be compared.
  */
 final class LatencySvg {
     record Point(int perSecond, double medianMillis, double p99Millis) {}
 
     /** The points of a system, by rising rate. */
     record Curves(String system, List<Point> sets, List<Point> gets) {}
+
+    /** The p99 of a system under each of many loads, in milliseconds and in rising order. */
+    record Tails(String system, boolean isOldBuild, List<Double> reads, List<Double> writes) {}
 
     private static final int WIDTH = 860;
     private static final int HEIGHT = 430;
@@ -26,7 +30,10 @@ final class LatencySvg {
     private static final int LEGEND_STEP = 150;
     private static final String INK = "#747c86";
     private static final List<String> COLOURS = List.of("#2384d6", "#d9622b", "#1a9a74", "#b565b0");
+    private static final String SOLID = "stroke-width='2.5'";
+    private static final String DASHED = "stroke-width='1.3' stroke-dasharray='4 3'";
 
+    private static final List<String> RANKS = List.of("best", "median", "worst");
     private static final List<String> RATES = List.of("1,000", "10,000", "100,000");
     private static final double LOWEST_RATE = 1e3;
     private static final List<String> LATENCIES = List.of("10 µs", "100 µs", "1 ms", "10 ms", "100 ms", "1 s");
@@ -34,25 +41,46 @@ final class LatencySvg {
 
     private final StringBuilder svg = new StringBuilder();
 
-    private LatencySvg() {}
-
-    /** @param method one line that says how the points were measured */
-    static String render(List<Curves> all, String method) {
-        LatencySvg picture = new LatencySvg();
-        picture.add(
+    private LatencySvg(List<String> systems, String note, String method) {
+        add(
                 "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' width='%1$d' font-family='sans-serif'"
                         + " font-size='13' fill='%s'>",
                 WIDTH, HEIGHT, INK);
-        for (int i = 0; i < all.size(); i++) {
-            picture.legend(LEFT + i * LEGEND_STEP, colour(i), all.get(i).system());
+        for (int i = 0; i < systems.size(); i++) {
+            legend(LEFT + i * LEGEND_STEP, colour(i), systems.get(i));
         }
-        picture.text(LEFT + 2 * PANEL + GAP, 22, "end", "solid: median, dashed: p99");
+        text(LEFT + 2 * PANEL + GAP, 22, "end", note);
+        add("<g font-size='11'>");
+        text(WIDTH / 2.0, HEIGHT - 10, "middle", method);
+        add("</g>");
+    }
+
+    /** @param method one line that says how the points were measured */
+    static String render(List<Curves> all, String method) {
+        LatencySvg picture =
+                new LatencySvg(all.stream().map(Curves::system).toList(), "solid: median, dashed: p99", method);
         picture.panel(LEFT, "sets", all, Curves::sets);
         picture.panel(LEFT + PANEL + GAP, "gets", all, Curves::gets);
-        picture.add("<g font-size='11'>");
-        picture.text(WIDTH / 2.0, HEIGHT - 10, "middle", method);
-        picture.add("</g></svg>");
-        return picture.svg.toString();
+        return picture.svg + "</svg>\n";
+    }
+
+    static String renderTails(List<Tails> all, String method) {
+        List<String> systems = all.stream().map(Tails::system).distinct().toList();
+        LatencySvg picture =
+                new LatencySvg(systems, all.stream().anyMatch(Tails::isOldBuild) ? "dashed: old build" : "", method);
+        picture.axes(LEFT, "p99 of writes", RANKS, "loads, in the order of their p99");
+        picture.axes(LEFT + PANEL + GAP, "p99 of reads", RANKS, "loads, in the order of their p99");
+        for (Tails tails : all) {
+            String colour = colour(systems.indexOf(tails.system));
+            picture.ranked(LEFT, tails.writes, colour, tails.isOldBuild ? DASHED : SOLID);
+            picture.ranked(LEFT + PANEL + GAP, tails.reads, colour, tails.isOldBuild ? DASHED : SOLID);
+        }
+        return picture.svg + "</svg>\n";
+    }
+
+    private void ranked(int left, List<Double> millis, String colour, String style) {
+        double step = (double) PANEL / Math.max(1, millis.size() - 1);
+        line(IntStream.range(0, millis.size()).mapToObj(i -> place(left + i * step, millis.get(i))), colour, style);
     }
 
     private void legend(int x, String colour, String system) {
@@ -60,23 +88,27 @@ final class LatencySvg {
         text(x + 18, 22, "start", system);
     }
 
-    private void panel(int left, String what, List<Curves> all, Function<Curves, List<Point>> curve) {
-        add("<text x='%d' y='%d' font-size='15' font-weight='bold'>Latency of %s</text>", left, TOP - 14, what);
-        for (int i = 0; i < RATES.size(); i++) {
-            double x = left + x(LOWEST_RATE * Math.pow(10, i));
+    private void axes(int left, String title, List<String> marks, String unit) {
+        add("<text x='%d' y='%d' font-size='15' font-weight='bold'>%s</text>", left, TOP - 14, title);
+        for (int i = 0; i < marks.size(); i++) {
+            double x = left + (double) PANEL * i / (marks.size() - 1);
             add("<path d='M%.1f %dV%d' stroke='%s' opacity='0.3'/>", x, TOP, BOTTOM, INK);
-            text(x, BOTTOM + 19, i == RATES.size() - 1 ? "end" : "middle", RATES.get(i));
+            text(x, BOTTOM + 19, i == marks.size() - 1 ? "end" : "middle", marks.get(i));
         }
         for (int i = 0; i < LATENCIES.size(); i++) {
             double y = y(LOWEST_MILLIS * Math.pow(10, i));
             add("<path d='M%d %.1fh%d' stroke='%s' opacity='0.3'/>", left, y, PANEL, INK);
             text(left - 6, y + 4, "end", LATENCIES.get(i));
         }
-        text(left + PANEL / 2.0, BOTTOM + 40, "middle", what + " per second");
+        text(left + PANEL / 2.0, BOTTOM + 40, "middle", unit);
+    }
+
+    private void panel(int left, String what, List<Curves> all, Function<Curves, List<Point>> curve) {
+        axes(left, "Latency of " + what, RATES, what + " per second");
         for (int i = all.size() - 1; i >= 0; i--) { // the first system lies on top
             List<Point> points = curve.apply(all.get(i));
-            line(left, points, Point::p99Millis, colour(i), "stroke-width='1.3' stroke-dasharray='4 3'");
-            line(left, points, Point::medianMillis, colour(i), "stroke-width='2.5'");
+            line(points.stream().map(point -> place(left + x(point.perSecond), point.p99Millis)), colour(i), DASHED);
+            line(points.stream().map(point -> place(left + x(point.perSecond), point.medianMillis)), colour(i), SOLID);
             for (Point point : points) {
                 add(
                         "<circle cx='%.1f' cy='%.1f' r='3.5' fill='%s'/>",
@@ -85,12 +117,14 @@ final class LatencySvg {
         }
     }
 
-    private void line(int left, List<Point> points, ToDoubleFunction<Point> millis, String colour, String style) {
-        String places = points.stream()
-                .map(point -> String.format(
-                        Locale.ROOT, "%.1f,%.1f", left + x(point.perSecond), y(millis.applyAsDouble(point))))
-                .collect(Collectors.joining(" "));
-        add("<polyline points='%s' fill='none' stroke='%s' %s/>", places, colour, style);
+    private static String place(double x, double millis) {
+        return String.format(Locale.ROOT, "%.1f,%.1f", x, y(millis));
+    }
+
+    private void line(Stream<String> places, String colour, String style) {
+        add(
+                "<polyline points='%s' fill='none' stroke='%s' %s/>",
+                places.collect(Collectors.joining(" ")), colour, style);
     }
 
     private static String colour(int system) {

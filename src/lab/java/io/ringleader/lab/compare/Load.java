@@ -16,10 +16,9 @@ import java.util.stream.DoubleStream;
  * A load for a system, and the rows that it fills.
  *
  * @param name the first part of the titles of its rows
- * @param peak if not null, this load has a fixed rate: half of what the system reaches under the load {@code peak}
  * @param quantities what the page shows of the result, each in a row of its own
  */
-record Load(String name, Kind kind, int connections, int pipeline, Load peak, List<Quantity> quantities) {
+record Load(String name, Kind kind, int connections, int pipeline, List<Quantity> quantities) {
     static final int KEYS = 100_000;
     private static final int HOT_KEYS = 100;
     static final int VALUE_BYTES = 100;
@@ -100,7 +99,6 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
         RATE("", "per second", true, meter -> meter.result().perSecond()),
         P50(", p50", "us", false, meter -> latencies(meter).p50Nanos() / 1e3),
         P99(", p99", "us", false, meter -> latencies(meter).p99Nanos() / 1e3),
-        P999(", p99.9", "us", false, meter -> latencies(meter).p999Nanos() / 1e3),
         CPU(", processor time of all its processes", "s per million", false, Meter::cpuMicros),
         MESSAGES(", messages between nodes", "per 100", false, meter -> 100 * meter.perSet("peer_writes")),
         SYNCS(", syncs", "per 100", false, meter -> 100 * meter.perSet("log_syncs")),
@@ -147,7 +145,7 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
     }
 
     static Load of(String name, Kind kind, int connections, int pipeline, Quantity... quantities) {
-        return new Load(name, kind, connections, pipeline, null, List.of(quantities));
+        return new Load(name, kind, connections, pipeline, List.of(quantities));
     }
 
     Row row(Quantity quantity) {
@@ -247,10 +245,5 @@ record Load(String name, Kind kind, int connections, int pipeline, Load peak, Li
             case FULL_CACHE -> options.seconds(BACKUP_LEAD_SECONDS, seconds);
             default -> options;
         };
-    }
-
-    /** The warm-up is longer than at full speed, because Java compiles code again for a different load. */
-    BenchOptions.Builder options(Candidate candidate, double seconds, double ratePerSecond) {
-        return options(candidate, seconds).ratePerSecond(ratePerSecond).seconds(seconds, seconds);
     }
 }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +43,6 @@ final class Rounds {
     private final double seconds;
     private final Path work;
     private final long begunNanos = System.nanoTime();
-    /** For each load that has set a rate in this round, what the first system of a shape has reached. */
-    private final Map<String, Double> peaks = new HashMap<>();
 
     /**
      * @param seconds length of each measurement
@@ -101,7 +98,6 @@ final class Rounds {
         String what = together.stream().map(each -> each.name).collect(Collectors.joining(" and ")) + " in round "
                 + firstRound + (lastRound > firstRound ? " to " + lastRound : "");
         say("\n== " + what + ", after " + (System.nanoTime() - begunNanos) / 1_000_000_000 + " s");
-        peaks.clear();
         try {
             measure(together, firstRound, lastRound);
         } catch (BenchException | IOException e) {
@@ -176,13 +172,7 @@ final class Rounds {
 
     private void measure(Candidate candidate, int round, Load load)
             throws BenchException, IOException, InterruptedException {
-        BenchOptions options = (load.peak() == null
-                        ? load.options(candidate, seconds)
-                        : load.options(
-                                candidate,
-                                seconds,
-                                peaks.get(candidate.shape() + load.peak().name()) / 2))
-                .build();
+        BenchOptions options = load.options(candidate, seconds).build();
         Meter meter = new Meter(candidate, work);
         Application application = load.kind().application();
         Backups backups = load.kind() == Kind.FULL_CACHE ? Backups.begin((Ringleader) candidate, work) : null;
@@ -194,8 +184,6 @@ final class Rounds {
                 problem(candidate.name + ", " + load.name() + ": a backup failed: " + failure);
             }
         }
-        // two builds of Ringleader get the same rate
-        peaks.putIfAbsent(candidate.shape() + load.name(), meter.result().perSecond());
         if (load.quantities().contains(Quantity.BUSIEST_THREAD)) {
             say(meter.threadMicros().stream()
                     .filter(thread -> thread.getValue() >= SHOWN_MICROS_MIN)

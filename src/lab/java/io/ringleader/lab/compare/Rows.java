@@ -9,7 +9,6 @@ import static io.ringleader.lab.compare.Load.Quantity.LOCKED;
 import static io.ringleader.lab.compare.Load.Quantity.MESSAGES;
 import static io.ringleader.lab.compare.Load.Quantity.P50;
 import static io.ringleader.lab.compare.Load.Quantity.P99;
-import static io.ringleader.lab.compare.Load.Quantity.P999;
 import static io.ringleader.lab.compare.Load.Quantity.RATE;
 import static io.ringleader.lab.compare.Load.Quantity.SYNCS;
 import static io.ringleader.lab.compare.Load.Quantity.WAKE_UPS;
@@ -36,19 +35,12 @@ final class Rows {
 
     static final Row FAIL_OVER = new Row("fail-over: from the kill of the leader to the next write", "ms", false);
 
-    private static final Load MOST_SETS =
-            Load.of("set, 50 connections, pipeline 16", Kind.SETS, 50, 16, RATE, P50, P99, CPU);
-    private static final Load MOST_GETS =
-            Load.of("get, 50 connections, pipeline 16", Kind.GETS, 50, 16, RATE, P50, P99, CPU);
-
     private static final List<Load> LOADS = List.of(
             Load.of("set, 1 connection", Kind.SETS, 1, 1, P50),
             Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P50, P99, CPU, MESSAGES, SYNCS, WAKE_UPS),
-            MOST_SETS,
-            new Load("set at half of the peak rate", Kind.SETS, 50, 16, MOST_SETS, List.of(P999)),
+            Load.of("set, 50 connections, pipeline 16", Kind.SETS, 50, 16, RATE, P50, P99, CPU),
             Load.of("get, 50 connections", Kind.GETS, 50, 1, RATE, P50, P99, CPU),
-            MOST_GETS,
-            new Load("get at half of the peak rate", Kind.GETS, 50, 16, MOST_GETS, List.of(P999)),
+            Load.of("get, 50 connections, pipeline 16", Kind.GETS, 50, 16, RATE, P50, P99, CPU),
             Load.of("set, 1 connection, pipeline 400", Kind.SETS, 1, 400, RATE),
             Load.of("mixed writes, 1 connection, pipeline 400", Kind.MIXED_WRITES, 1, 400, RATE),
             Load.of("mixed writes, 50 connections, pipeline 16", Kind.MIXED_WRITES, 50, 16, RATE),
@@ -71,12 +63,16 @@ final class Rows {
             application("gets of 100 keys", Kind.GETS_OF_MANY_KEYS, 50),
             application("full cache during a backup", Kind.FULL_CACHE, 50));
 
+    static final List<Row> WITH_OWN_TABLES = Stream.of(
+                    ReadModes.ROWS, Zones.ROWS, Production.ROWS, List.of(SimulatedScale.ROW))
+            .flatMap(List::stream)
+            .toList();
+
     static final List<Row> ALL = Stream.of(
                     Stream.of(SYNC, SYNC_OF_THREE),
                     LOADS.stream().flatMap(load -> load.rows().stream()),
                     ScaleOut.ROWS.stream(),
-                    ReadModes.ROWS.stream(),
-                    Zones.ROWS.stream())
+                    WITH_OWN_TABLES.stream())
             .flatMap(rows -> rows)
             .toList();
 
@@ -128,11 +124,8 @@ final class Rows {
 
     /** The loads that a system needs for these rows, in the order in which they run. */
     static List<Load> loads(Collection<Row> rows, Candidate candidate) {
-        List<Load> filling = LOADS.stream()
-                .filter(load -> load.suits(candidate) && !Collections.disjoint(load.rows(), rows))
-                .toList();
         return LOADS.stream()
-                .filter(load -> filling.contains(load) || filling.stream().anyMatch(other -> load.equals(other.peak())))
+                .filter(load -> load.suits(candidate) && !Collections.disjoint(load.rows(), rows))
                 .toList();
     }
 }

@@ -130,6 +130,9 @@ final class VirtualConnection implements Connection, Keeper {
             return;
         }
         boolean hadOutput = outputBytes > 0;
+        if (hadOutput) {
+            world.countSocketWrite();
+        }
         while (outputBytes > 0 && inTransitBytes < other.windowBytes) {
             lostPacket |= world.loses(process, other.process, outputBytes);
             byte[] piece = nextPiece();

@@ -68,6 +68,7 @@ public final class VirtualWorld implements Clock, World {
     private long traceHash;
     private long eventCount;
     private long bytesArrived;
+    private long socketWrites;
     private int connectionsMade;
     /** The process of the event that is running; null if it belongs to no process. */
     private VirtualProcess running;
@@ -212,6 +213,15 @@ public final class VirtualWorld implements Clock, World {
 
     public long bytesArrived() {
         return bytesArrived;
+    }
+
+    /** Returns how often processes have passed output to their kernels. */
+    public long socketWrites() {
+        return socketWrites;
+    }
+
+    void countSocketWrite() {
+        socketWrites++;
     }
 
     void traceBytes(byte[] bytes) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.compare.LatencySvg.Curves;
 import io.ringleader.lab.compare.LatencySvg.Point;
+import io.ringleader.lab.compare.LatencySvg.Tails;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,5 +24,13 @@ class LatencySvgTest {
     @Test
     void aLatencyBeyondTheAxisStaysInThePicture() {
         assertThat(chartOf(new Point(1_000, 0, 60_000))).contains("points='62.0,350.0'", "points='62.0,70.0'");
+    }
+
+    @Test
+    void theTailsOfAnOldBuildAreDashedInTheColourOfTheirSystem() {
+        List<Double> writes = List.of(1.0, 10.0);
+        List<Tails> both = List.of(new Tails("a", false, List.of(), writes), new Tails("a", true, List.of(), writes));
+        String line = "points='62.0,238.0 422.0,182.0' fill='none' stroke='#2384d6' stroke-width=";
+        assertThat(LatencySvg.renderTails(both, "method")).contains(line + "'2.5'/>", line + "'1.3' stroke-dasharray");
     }
 }

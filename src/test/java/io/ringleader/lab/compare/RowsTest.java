@@ -56,12 +56,6 @@ class RowsTest {
     }
 
     @Test
-    void aLoadAtHalfOfThePeakNeedsThePeak() {
-        assertThat(loads("^get at half", CLUSTER))
-                .containsExactly("get, 50 connections, pipeline 16", "get at half of the peak rate");
-    }
-
-    @Test
     void aSystemRunsOnlyLoadsThatSuitIt() {
         assertThat(loads("transaction", new Memcached(64))).isEmpty();
         assertThat(loads("^get", Ringleader.withClientsAtLeader(3))).isEmpty();

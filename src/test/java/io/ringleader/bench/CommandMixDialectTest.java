@@ -1,0 +1,51 @@
+package io.ringleader.bench;
+
+import static io.ringleader.bench.AnswerKind.HIT;
+import static io.ringleader.bench.AnswerKind.MISS;
+import static io.ringleader.bench.AnswerKind.REFUSED;
+import static io.ringleader.bench.AnswerKind.STORED;
+import static io.ringleader.bench.ApplicationDialectTest.heard;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CommandMixDialectTest {
+    private static Dialect dialect(String write, boolean isPreload) {
+        CommandMix mix = new CommandMix("7:", 6, 60, 0, List.of("gets"), List.of(write));
+        return new CommandMixDialect(mix, new Contents(5, 5), 100, isPreload, 1);
+    }
+
+    private static String written(String verb, boolean isPreload) {
+        ByteBuffer out = ByteBuffer.allocate(100);
+        dialect(verb, isPreload).set(0, 42, 5, out);
+        return new String(out.array(), 0, out.position(), US_ASCII);
+    }
+
+    @Test
+    void writesHaveTheSizesAndTheTimeToLiveOfTheMix() {
+        assertThat(written("add", false)).matches("add 7:00\\d\\d 0 60 5\r\n[a-z]{5}\r\n");
+        assertThat(written("cas", false)).matches("cas 7:00\\d\\d 0 60 5 1\r\n[a-z]{5}\r\n");
+        assertThat(written("incr", false)).matches("incr 7:00\\d\\d 1\r\n");
+        assertThat(written("delete", false)).matches("delete 7:00\\d\\d\r\n");
+    }
+
+    @Test
+    void aPreloadStoresNumbersIfTheMixHasCounters() {
+        assertThat(written("incr", true)).isEqualTo("set 7:0042 0 60 5\r\n1    \r\n");
+    }
+
+    @Test
+    void aReadMayMissAndAValueMayHaveACasId() throws Exception {
+        String answers = "VALUE 7:0001 0 3 99\r\nEND\r\nEND\r\nEND\r\nVALUE 7:0001 0 1\r\na\r\nEND\r\nSTORED\r\n";
+        assertThat(heard(dialect("set", false), true, answers)).containsExactly(HIT, MISS, HIT, REFUSED);
+    }
+
+    @Test
+    void aConditionThatDoesNotHoldIsNoError() throws Exception {
+        assertThat(heard(dialect("cas", false), false, "EXISTS\r\n12\r\nSERVER_ERROR busy\r\n"))
+                .containsExactly(STORED, STORED, REFUSED);
+    }
+}
