@@ -198,9 +198,14 @@ final class Metrics {
                 "disk_hangs_seconds",
                 "How long a write or an fsync has not returned; 0 if less than a second.",
                 disk.hangsMillis() / 1e3);
+        gauge("trash_bytes", "Size of the earlier states in the trash.", disk.trashBytes());
         if (disk.usableBytes() >= 0) {
-            gauge("disk_usable_bytes", "Free space of the file system with the data.", disk.usableBytes());
-            gauge("disk_wanted_bytes", "If less is free, the disk is nearly full.", disk.wantedBytes());
+            gauge("disk_free_bytes", "Free space of the file system with the data.", disk.freeBytes());
+            gauge(
+                    "disk_usable_bytes",
+                    "Free space plus the trash, which the node deletes if it needs room.",
+                    disk.usableBytes());
+            gauge("disk_wanted_bytes", "If less is usable, the disk is nearly full.", disk.wantedBytes());
         }
     }
 

@@ -11,8 +11,10 @@ import io.ringleader.storage.TrashFile.Cause;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +25,10 @@ import org.slf4j.LoggerFactory;
  * the snapshot and a copy of the entries behind it. So a flush costs nothing until the next snapshot of its partition.
  *
  * <p>The node never needs the trash, so no failure here stops the node. The trash deletes its oldest replicas when
- * their time is over, or when free space becomes short. Only the snapshot loop uses this class, except where a method
- * says otherwise.
+ * their time is over, or when free space becomes short. A <i>cache</i> is a state with nothing but evictable items. It
+ * replaces the previous cache of its partition, is deleted first, and never takes the room of another state.
+ *
+ * <p>Only the snapshot loop uses this class, except where a method says otherwise.
  */
 public final class Trash {
     public static final String DIRECTORY = "trash";
@@ -42,6 +46,20 @@ public final class Trash {
     private static final int BYTES_PER_FREE_BYTE = 4;
     /** A copy checks the free space again after this many bytes. */
     private static final int PIECE_BYTES = 1 << 20;
+    /** A file system such as XFS shows the room of a deleted file only later. The trash expects it within this time. */
+    private static final long FREEING_NANOS = 5_000_000_000L;
+
+    /**
+     * Why the node gives up a state.
+     *
+     * @param flushes the indexes of the last flushes in the state, if the cause is a flush
+     * @param isCache whether these flushes are known to have removed nothing but evictable items
+     */
+    public record Loss(Cause cause, List<Long> flushes, boolean isCache) {
+        public static Loss of(Cause cause) {
+            return new Loss(cause, List.of(), false);
+        }
+    }
 
     /**
      * @param keepMillis how long a replica stays; 0 if the trash is off
@@ -77,6 +95,17 @@ public final class Trash {
     private volatile Summary summary = new Summary(0, 0, 0);
     /** Counts the calls of {@link #tidy}, so that no jump of a clock empties the trash. */
     private long passedMillis;
+    /** The time in the newest name. */
+    private long newestMillis;
+
+    private BooleanSupplier isAllEvictable = () -> false;
+
+    /** The free space that the disk has last shown. */
+    private long shownBytes;
+    /** The room of deleted files that the disk does not show yet. It counts until {@link #expectedUntilNanos}. */
+    private long expectedBytes;
+
+    private long expectedUntilNanos;
 
     /**
      * Finds the replicas in the trash, and deletes incomplete ones. Called before the loops run.
@@ -105,6 +134,7 @@ public final class Trash {
         for (String name : disk.list(DIRECTORY)) { // the names are sorted by time, and ".log" comes before ".snap"
             Optional<TrashFile> file = TrashFile.named(name);
             if (file.isPresent()) {
+                newestMillis = file.get().millis();
                 complete.add(file.get().snapshotName());
                 add(new Kept(file.get(), bytesOf(name) + bytesOf(file.get().snapshotName()), leftMillis(file.get())));
             } else if (name.endsWith(Segment.TEMPORARY_SUFFIX) || (name.endsWith(".snap") && !complete.remove(name))) {
@@ -125,6 +155,11 @@ public final class Trash {
         try (DiskFile file = disk.openToRead(PREFIX + name)) {
             return file.size();
         }
+    }
+
+    /** Sets the function that says whether every key may be evicted. Then every new state is a cache. */
+    public void seeCachesIf(BooleanSupplier everyKeyIsEvictable) {
+        isAllEvictable = everyKeyIsEvictable;
     }
 
     /** Any thread may call this. */
@@ -150,11 +185,14 @@ public final class Trash {
      * @param commitIndex see {@link TrashFile.Head}
      * @return false if no file can be opened now, so that the caller should try again later
      */
-    public boolean keep(Cause cause, StoredReplica replica, long commitIndex) {
-        TrashFile file = nextFile(cause, replica);
+    public boolean keep(Loss loss, StoredReplica replica, long commitIndex) {
+        TrashFile file = nextFile(loss.cause(), replica, loss.isCache() || isAllEvictable.getAsBoolean());
         TrashFile.Head head = new TrashFile.Head(owner.get(), replica.snapshot(), commitIndex);
         for (int attempt = 1; file != null; attempt++) {
             try {
+                if (file.isCache()) {
+                    replaceCache(file, loss.flushes());
+                }
                 add(new Kept(file, write(file, replica, head), passedMillis + options.keepMillis()));
                 Marks.reached("a replica is put into the trash");
                 log.info(
@@ -167,6 +205,9 @@ public final class Trash {
                 delete(file, false);
                 if (e instanceof NoDescriptorException) {
                     return false;
+                } else if (e instanceof DiskFullException && file.isCache()) {
+                    log.info("Partition {}: the trash has no room for its evictable items", file.partition());
+                    break;
                 } else if (e instanceof DiskFullException || attempt == ATTEMPTS) {
                     log.warn(
                             "Partition {}: its earlier state is NOT kept in the trash. {}",
@@ -183,21 +224,37 @@ public final class Trash {
      * Returns null if the trash has this state already, because an earlier snapshot has failed. The names keep their
      * order even if the wall clock goes back.
      */
-    private synchronized TrashFile nextFile(Cause cause, StoredReplica replica) {
+    private synchronized TrashFile nextFile(Cause cause, StoredReplica replica, boolean isCache) {
         boolean isKnown = replicas.stream()
                 .map(Kept::file)
                 .anyMatch(file -> file.partition() == replica.group()
                         && file.cause() == cause
                         && file.last().equals(replica.last()));
-        long afterMillis = replicas.isEmpty() ? 0 : replicas.getLast().file().millis() + 1;
-        return isKnown
-                ? null
-                : new TrashFile(Math.max(clock.wallMillis(), afterMillis), replica.group(), cause, replica.last());
+        newestMillis = Math.max(clock.wallMillis(), newestMillis + 1);
+        return isKnown ? null : new TrashFile(newestMillis, replica.group(), cause, replica.last(), isCache);
+    }
+
+    /** Notes the flushes of a new cache, and deletes the previous cache of its partition with the same cause. */
+    private void replaceCache(TrashFile next, List<Long> flushes) throws IOException {
+        synchronized (this) {
+            replicas.stream()
+                    .filter(kept -> kept.file().isCache()
+                            && kept.file().partition() == next.partition()
+                            && kept.file().cause() == next.cause())
+                    .toList()
+                    .forEach(kept -> remove(kept, true));
+        }
+        if (!flushes.isEmpty()) {
+            tidying.start();
+            Directories.createDurably(disk, DIRECTORY);
+            new CacheFlushes(disk, PREFIX, next.partition())
+                    .add(next.millis(), next.last().term(), flushes);
+        }
     }
 
     /** Returns the size of both files. */
     private long write(TrashFile file, StoredReplica replica, TrashFile.Head head) throws IOException {
-        requireRoom(0);
+        requireRoom(file, 0);
         try (SnapshotWriter writer = file.create(disk, PREFIX, head)) {
             if (!replica.snapshot().equals(SnapshotPoint.NONE)) {
                 SnapshotId snapshot = new SnapshotId(replica.group(), replica.snapshot());
@@ -209,7 +266,7 @@ public final class Trash {
                 long pieces = writer.payloadBytes() / PIECE_BYTES;
                 TrashFile.append(writer, entry);
                 if (writer.payloadBytes() / PIECE_BYTES > pieces) {
-                    requireRoom(snapshotBytes + writer.payloadBytes());
+                    requireRoom(file, snapshotBytes + writer.payloadBytes());
                 }
             });
             writer.commit();
@@ -217,8 +274,8 @@ public final class Trash {
         }
     }
 
-    private void requireRoom(long newBytes) throws DiskFullException {
-        if (!shrink(newBytes)) {
+    private synchronized void requireRoom(TrashFile file, long newBytes) throws DiskFullException {
+        if (!(file.isCache() ? hasRoom(newBytes) : shrink(newBytes))) {
             throw new DiskFullException("The disk has too little room.");
         }
     }
@@ -234,12 +291,29 @@ public final class Trash {
     private synchronized boolean tidy() {
         forgetDeleted();
         passedMillis += TIDY_MILLIS;
-        while (replicas.size() > REPLICAS_MAX
-                || (!replicas.isEmpty() && replicas.getFirst().untilMillis() < passedMillis)) {
-            deleteOldest(true);
+        while (!replicas.isEmpty() && replicas.getFirst().untilMillis() < passedMillis) {
+            remove(replicas.getFirst(), true);
+        }
+        while (replicas.size() > REPLICAS_MAX) {
+            remove(leastNeeded(), true);
         }
         shrink(0);
+        if (replicas.isEmpty()) {
+            deleteCacheFlushes();
+        }
         return !replicas.isEmpty();
+    }
+
+    private void deleteCacheFlushes() {
+        try {
+            for (String name : disk.list(DIRECTORY)) {
+                if (name.endsWith(CacheFlushes.SUFFIX)) {
+                    disk.delete(PREFIX + name);
+                }
+            }
+        } catch (IOException e) {
+            log.debug("The lists of flushes stay in the trash: {}", Reason.of(e));
+        }
     }
 
     /** Forgets the replicas whose files an operator has deleted. */
@@ -258,9 +332,9 @@ public final class Trash {
         }
     }
 
-    /** Deletes the oldest replicas until the trash has room for a new replica of this size. Returns whether it has. */
+    /** Deletes replicas until the trash has room for a new replica of this size. Returns whether it has. */
     private boolean shrink(long newBytes) {
-        while ((summary.bytes() + newBytes) / BYTES_PER_FREE_BYTE > disk.usableBytes() - options.reserveBytes()) {
+        while (!hasRoom(newBytes)) {
             if (!makeRoom()) {
                 return false;
             }
@@ -268,23 +342,50 @@ public final class Trash {
         return true;
     }
 
-    /** Deletes the oldest replica. Returns false if the trash is empty. Any thread may call this. */
+    private boolean hasRoom(long newBytes) {
+        lookAtDisk();
+        return (summary.bytes() + newBytes) / BYTES_PER_FREE_BYTE + options.reserveBytes() - expectedBytes
+                <= shownBytes;
+    }
+
+    private void lookAtDisk() {
+        long beforeBytes = shownBytes;
+        shownBytes = disk.usableBytes();
+        boolean isOverdue = clock.monotonicNanos() - expectedUntilNanos >= 0;
+        expectedBytes = isOverdue ? 0 : Math.max(0, expectedBytes - Math.max(0, shownBytes - beforeBytes));
+    }
+
+    /** Deletes one replica. Returns false if the trash is empty. Any thread may call this. */
     synchronized boolean makeRoom() {
         if (replicas.isEmpty()) {
             return false;
         }
         Marks.reached("the disk needs the room of the trash");
+        Kept kept = leastNeeded();
         log.info(
                 "Deleting {} from the trash, because the disk needs the room",
-                replicas.getFirst().file().logName());
-        deleteOldest(false);
+                kept.file().logName());
+        remove(kept, false);
         return true;
     }
 
-    private void deleteOldest(boolean gradually) {
-        Kept oldest = replicas.removeFirst();
-        summary = summary.plus(oldest, -1);
-        delete(oldest.file(), gradually);
+    /** Returns the oldest cache, or the oldest replica if there is no cache. */
+    private Kept leastNeeded() {
+        return replicas.stream()
+                .filter(kept -> kept.file().isCache())
+                .findFirst()
+                .orElse(replicas.getFirst());
+    }
+
+    private void remove(Kept kept, boolean gradually) {
+        lookAtDisk();
+        // More deletions do not prolong the time, because the room of a file with a second name never appears.
+        expectedUntilNanos = expectedBytes > 0 ? expectedUntilNanos : clock.monotonicNanos() + FREEING_NANOS;
+        expectedBytes += kept.bytes();
+        replicas.remove(kept);
+        summary = summary.plus(kept, -1);
+        delete(kept.file(), gradually);
+        lookAtDisk();
     }
 
     /** @param gradually see {@link Disk#discard} */

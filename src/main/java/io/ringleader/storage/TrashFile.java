@@ -23,14 +23,19 @@ import java.util.regex.Pattern;
  *
  * @param millis the Unix time at which the replica was put into the trash
  * @param last the last entry in the file
+ * @param isCache whether the state has nothing but evictable items
  */
-public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint last) {
+public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint last, boolean isCache) {
     private static final int FORMAT = 1;
     private static final int BLOCK_BYTES = 64 << 10;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS'Z'").withZone(ZoneOffset.UTC);
-    private static final Pattern NAME =
-            Pattern.compile("(.{24})-partition-(\\d{1,9})-(flushed|removed|replaced)-(\\d{1,18})-(\\d{1,18})\\.log");
+    private static final Pattern NAME = Pattern.compile(
+            "(.{24})-partition-(\\d{1,9})-(flushed|removed|replaced)-(\\d{1,18})-(\\d{1,18})(-cache)?\\.log");
+
+    public TrashFile(long millis, int partition, Cause cause, SnapshotPoint last) {
+        this(millis, partition, cause, last, false);
+    }
 
     /** Why the node has given up this state. */
     public enum Cause {
@@ -67,7 +72,8 @@ public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint l
                             TIME.parse(parts.group(1), Instant::from).toEpochMilli(),
                             Integer.parseInt(parts.group(2)),
                             Cause.valueOf(parts.group(3).toUpperCase(Locale.ROOT)),
-                            new SnapshotPoint(Long.parseLong(parts.group(4)), Long.parseLong(parts.group(5)))))
+                            new SnapshotPoint(Long.parseLong(parts.group(4)), Long.parseLong(parts.group(5))),
+                            parts.group(6) != null))
                     : Optional.empty();
         } catch (DateTimeException otherName) {
             return Optional.empty();
@@ -76,7 +82,8 @@ public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint l
 
     private String name() {
         return TIME.format(Instant.ofEpochMilli(millis)) + "-partition-" + partition + "-"
-                + cause.name().toLowerCase(Locale.ROOT) + "-" + last.index() + "-" + last.term();
+                + cause.name().toLowerCase(Locale.ROOT) + "-" + last.index() + "-" + last.term()
+                + (isCache ? "-cache" : "");
     }
 
     public String logName() {

@@ -52,6 +52,9 @@ import java.util.random.RandomGenerator;
  * a sector does not damage its neighbours.
  */
 public final class WriteAheadLog implements Closeable {
+    /** When the log copies old entries to its next segment, all writes wait. So it copies at most this many bytes. */
+    public static final long MOVED_MAX_BYTES = 48L << 20;
+
     private static final long MIN_SEGMENT_BYTES = 2L * SegmentHeader.BYTES;
     private static final long MAX_SEGMENT_BYTES = 1L << 30;
     private static final long MAX_RECORD_BYTES = 1L << 29;
@@ -284,7 +287,7 @@ public final class WriteAheadLog implements Closeable {
      * <p>The log does not copy the entries of a group if
      * <ul>
      *   <li>the group has buffered records when the next segment begins,
-     *   <li>the copies of all groups would fill more than three quarters of a segment,
+     *   <li>the copies of all groups would fill more than three quarters of a segment, and more than half of the log,
      *   <li>an entry is damaged, or
      *   <li>the disk is nearly full.
      * </ul>
@@ -619,11 +622,17 @@ public final class WriteAheadLog implements Closeable {
                     records.add(group.group(), record, group.durableLastIndex());
                 }
                 if (hasSpace && movedGroups.contains(group.group())) {
-                    moved.copy(group, records, options.segmentBytes() / 4 * 3);
+                    moved.copy(group, records, movedMaxBytes());
                 }
             }
         }
         return records;
+    }
+
+    /** A node with little memory for items has small segments, but may have many entries that are not committed. */
+    private long movedMaxBytes() {
+        long halfBytes = Math.min(totalBytes(), disk.usableBytes()) / 2;
+        return Math.max(options.segmentBytes() / 4 * 3, Math.min(halfBytes, MOVED_MAX_BYTES));
     }
 
     private long oldestNeededSegment() {

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A disk on which the space of the {@link Trash} counts as free. If a call finds the disk full, this class deletes the
- * oldest replica in the trash and repeats the call. So the trash never causes a refused write, even if another program
+ * A disk on which the space of the {@link Trash} counts as free. If a call finds the disk full, this class deletes a
+ * replica in the trash and repeats the call. So the trash never causes a refused write, even if another program
  * suddenly fills the disk. A failed sync is never repeated, see {@link WriteAheadLog}.
  */
 record YieldingDisk(Disk disk, Trash trash) implements Disk {

@@ -62,6 +62,10 @@ public final class CachePrefixes {
         return cached.length == 0;
     }
 
+    public boolean matchesAll() {
+        return texts.contains("") && kept.length == 0;
+    }
+
     public boolean matches(byte[] key, int offset, int length) {
         return hasPrefix(cached, key, offset, length) && !hasPrefix(kept, key, offset, length);
     }

@@ -26,6 +26,8 @@ public final class CachedItems {
     /** The shard at which the search for victims continues. */
     private int hand;
 
+    private long durableChanges;
+
     CachedItems(Items items) {
         this.items = items;
     }
@@ -83,9 +85,15 @@ public final class CachedItems {
         return isCounted() ? items.usedBytes() - bytes : UNKNOWN;
     }
 
+    /** Returns how often an item that must not be evicted was stored or removed. */
+    public long durableChanges() {
+        return durableChanges;
+    }
+
     /** Called with 1 for an item that was stored, and with -1 for an item that is removed or replaced. */
     void onChange(Item item, int sign) {
         int shard = contains(item) ? ItemTable.shardOf(item.hash(), ItemTable.SHARDS) : ItemTable.SHARDS;
+        durableChanges += shard == ItemTable.SHARDS ? 1 : 0;
         if (shard < countedShards) {
             bytes += sign * item.sizeBytes();
             counts[shard] += sign;

@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
 final class ProcessCluster {
     static final int NODES = 3;
     static final int PARTITIONS = 8;
+    /** The value of a setting that the file does not have. */
+    static final String UNSET = "";
     /** The limit for processes to start and elect leaders while the machine is busy with other work. */
     private static final Duration READY = Duration.ofSeconds(60);
 
@@ -153,8 +155,10 @@ final class ProcessCluster {
 
     /** Writes a configuration with these nodes. */
     static void writeConfig(Path file, Map<String, Object> settings, List<ProcessNode> nodes) throws IOException {
-        ClusterSetup setup = new ClusterSetup(DEFAULTS);
-        settings.forEach(setup::with);
+        Map<String, Object> all = new HashMap<>(DEFAULTS);
+        all.putAll(settings);
+        all.values().removeIf(UNSET::equals);
+        ClusterSetup setup = new ClusterSetup(all);
         for (ProcessNode node : nodes) {
             setup.node(node.id, loopback(node.clientPort), loopback(node.peerPort), node.data)
                     .and("http", loopback(node.httpPort));

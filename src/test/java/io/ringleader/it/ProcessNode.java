@@ -34,6 +34,8 @@ final class ProcessNode {
     private int heapMiB = HEAP_MIB;
     /** The limit for open files, or 0 for the limit of this process. */
     private int openFiles;
+    /** The size of a file system for the data alone, or 0 for none. */
+    private int diskMiB;
     /** Whether the node logs to a pipe that is full and that nobody reads. */
     private boolean unreadLog;
 
@@ -88,6 +90,12 @@ final class ProcessNode {
     /** Sets {@code ulimit -n} for the process. */
     ProcessNode withOpenFiles(int most) {
         openFiles = most;
+        return this;
+    }
+
+    /** Puts the data on a file system of this size, which only the process sees, and which ends with the process. */
+    ProcessNode withDiskMiB(int size) {
+        diskMiB = size;
         return this;
     }
 
@@ -147,6 +155,18 @@ final class ProcessNode {
         }
         if (openFiles > 0) {
             command.addAll(0, List.of("sh", "-c", "ulimit -n " + openFiles + " && exec \"$@\"", "sh"));
+        }
+        if (diskMiB > 0) {
+            String mount = "mount -t tmpfs -o mode=700,size=" + diskMiB + "m tmpfs \"$0\" && exec \"$@\"";
+            command.addAll(
+                    0,
+                    List.of(
+                            "unshare",
+                            "--mount",
+                            "sh",
+                            "-c",
+                            mount,
+                            Files.createDirectories(data).toString()));
         }
         process = unreadLog ? processes.startUnread(command) : processes.start(command, log);
     }

@@ -45,7 +45,7 @@ class StatusPageIT {
                 assertThat(count(browser, "#memory .now progress")).isEqualTo(count(browser, "#memory [data-row]"));
             });
             assertThat(evaluate(browser, COLOURS_OF_LEADERS)).isEqualTo(1.0);
-            assertThat(text(browser, "#nodes")).doesNotContain("NaN");
+            assertThat(text(browser, "#nodes")).contains("free on disk").doesNotContain("NaN");
             Files.write(Path.of("target", "status.png"), browser.screenshot());
 
             cluster.node(2).kill();

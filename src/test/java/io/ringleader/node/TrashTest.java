@@ -18,6 +18,7 @@ class TrashTest {
         options.replicas = 1;
         options.partitions = 1;
         options.trashMillis = 100_000;
+        options.cachePrefixes = List.of("page");
     });
     private final MemoryDisk disk = cluster.disk(1);
 
@@ -27,6 +28,22 @@ class TrashTest {
         assertThat(client.ask("flush_all")).isEqualTo("OK");
         cluster.node(1).takeSnapshot(0);
         cluster.runMillis(200);
+    }
+
+    private void fillAndFlushCache(int pages) {
+        for (int i = 0; i < pages; i++) {
+            cluster.set(1, "page" + i, "v".repeat(10_000));
+        }
+        assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
+        cluster.node(1).takeSnapshot(0);
+        cluster.runMillis(200);
+    }
+
+    private List<Boolean> statesAreCaches() {
+        return files().stream()
+                .filter(path -> path.endsWith(".log"))
+                .map(path -> path.endsWith("-cache.log"))
+                .toList();
     }
 
     private List<String> files() {
@@ -142,5 +159,50 @@ class TrashTest {
 
         cluster.set(1, "key", "value");
         assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void onlyTheLastCacheStaysEvenAfterARestart() {
+        fillAndFlush();
+        fillAndFlushCache(3);
+        cluster.kill(1);
+        cluster.start(1);
+        fillAndFlushCache(3);
+        fillAndFlushCache(3);
+        assertThat(statesAreCaches()).containsExactly(false, true);
+
+        cluster.runMillis(102_000);
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void oneDurableItemMakesAStateStay() {
+        cluster.set(1, "session", "value");
+        assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
+        fillAndFlushCache(1);
+        fillAndFlushCache(1);
+
+        assertThat(statesAreCaches()).containsExactly(false, true);
+    }
+
+    @Test
+    void aCacheGoesBeforeAnOlderStateIfRoomIsShort() {
+        fillAndFlush();
+        fillAndFlushCache(30);
+        disk.faults().setCapacityBytes(disk.usedBytes() + stat("disk_wanted_bytes"));
+        cluster.runMillis(10_000);
+
+        assertThat(statesAreCaches()).containsExactly(false);
+    }
+
+    @Test
+    void theFreeSpaceDoesNotIncludeTheTrash() {
+        disk.faults().setCapacityBytes(100 << 20);
+        fillAndFlush();
+        cluster.runMillis(2_000);
+
+        assertThat(stat("disk_free_bytes")).isEqualTo(disk.usableBytes());
+        assertThat(cluster.facts(1).disk().freeBytes()).isEqualTo(disk.usableBytes());
+        assertThat(cluster.facts(1).disk().trashBytes()).isGreaterThan(300_000);
     }
 }

@@ -138,6 +138,17 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void entriesThatAreLargerThanASegmentAreMovedOnceTheLogIsTwiceAsLong() throws IOException {
+        WriteAheadLog log = withReplicas(1, 9);
+        persist(log, 1, new Entry(1, 1, EntryType.COMMANDS, new byte[9000]));
+        persist(log, 9, new Entry(1, 1, EntryType.COMMANDS, new byte[9000]));
+        log.moveToNextSegment(List.of(1));
+        persist(log, 9, new Entry(2, 1, EntryType.COMMANDS, new byte[9000]), new SnapshotPoint(2, 1));
+        log.deleteObsoleteSegments();
+        assertThat(disk.paths()).filteredOn(path -> path.endsWith(".log")).hasSize(1);
+    }
+
+    @Test
     void theGroupsThatPinTheOldestSegmentAreThoseWithAnEntryInIt() throws IOException {
         WriteAheadLog log = withReplicas(3, 4, 9);
         append(log, 3, "1..2@1");

@@ -4,11 +4,15 @@ import io.ringleader.backup.StoppedNode;
 import io.ringleader.backup.StoppedNode.End;
 import io.ringleader.backup.TrashedReplica;
 import io.ringleader.loop.Reason;
+import io.ringleader.storage.CacheFlushes;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,16 +22,26 @@ import java.util.TreeMap;
  * any log or trash may be the only one that still has this flush.
  */
 final class FlushSearch {
+    /** @param loader null if the state had nothing but evictable items, and the trash has not kept it */
+    private record Flush(End place, Moment.Loader loader) {
+        /**
+         * Flushes are ordered by term and index, because a recovery may use an index again. A trash knows only the last term
+         * of each file, so two nodes may name different terms for one flush. The higher term keeps the order.
+         */
+        Flush merge(Flush other) {
+            return place.compareTo(other.place) < 0
+                    ? other.merge(this)
+                    : new Flush(place, loader == null ? other.loader : loader);
+        }
+    }
+
     private final int partition;
     private final int number;
     private final PrintWriter terminal;
-    /** The flushes after which some node has the whole history of the partition. */
-    private final NavigableMap<End, Moment.Loader> sure = new TreeMap<>();
-    /**
-     * All flushes, by term and index, because a recovery may use an index again. Between two of these flushes, there may
-     * have been another flush.
-     */
-    private final NavigableMap<End, Moment.Loader> all = new TreeMap<>();
+    /** By index: the flushes after which some node has the whole history of the partition. */
+    private final Map<Long, Flush> sure = new TreeMap<>();
+    /** By index: all flushes. Between two of them, there may have been another flush. */
+    private final Map<Long, Flush> all = new TreeMap<>();
 
     /** @param number 1 for the last flush */
     FlushSearch(int partition, int number, PrintWriter terminal) {
@@ -43,7 +57,10 @@ final class FlushSearch {
     void search(StoppedNode node, boolean isCurrent) throws IOException {
         List<End> logged = isCurrent ? node.flushes(partition) : List.of();
         logged.forEach(flush -> add(flush, () -> node.loadBeforeFlush(partition, flush.index()), true));
-        search(node.trash(), isCurrent, new HashSet<>(logged));
+        search(
+                node.trash(),
+                isCurrent,
+                new HashSet<>(logged.stream().map(End::index).toList()));
     }
 
     /** Searches a trash whose node is not among the directories. */
@@ -56,39 +73,64 @@ final class FlushSearch {
      *
      * @param newer the flushes that this node is already known to have
      */
-    private void search(List<TrashedReplica> trash, boolean isCurrent, Set<End> newer) {
+    private void search(List<TrashedReplica> trash, boolean isCurrent, Set<Long> newer) {
         boolean isUnbroken = isCurrent;
+        Deque<CacheFlushes.Flush> ofCaches = new ArrayDeque<>();
+        try {
+            if (!trash.isEmpty()) {
+                ofCaches.addAll(
+                        new CacheFlushes(trash.get(0).disk(), trash.get(0).prefix(), partition).read());
+            }
+        } catch (IOException e) {
+            terminal.println("The backup may miscount the flushes of partition " + partition + ": " + Reason.of(e));
+            isUnbroken = false;
+        }
         for (TrashedReplica replica : trash) {
             if (replica.file().partition() != partition || newer.size() >= number) {
                 continue;
             }
+            countAfter(replica.file().millis(), ofCaches, isUnbroken);
             isUnbroken &= !replica.wasGivenUp();
             try {
                 for (End flush : replica.flushes()) {
                     add(flush, () -> replica.loadBeforeFlush(flush.index()), isUnbroken);
-                    newer.add(flush);
+                    newer.add(flush.index());
                 }
             } catch (IOException e) {
                 terminal.println(replica + " cannot be read, so the backup does not use it: " + Reason.of(e));
                 isUnbroken = false;
             }
         }
+        if (newer.size() < number) {
+            countAfter(Long.MIN_VALUE, ofCaches, isUnbroken);
+        }
     }
 
-    private void add(End flush, Moment.Loader loader, boolean isSure) {
-        all.put(flush, loader);
+    private void countAfter(long millis, Deque<CacheFlushes.Flush> ofCaches, boolean isSure) {
+        while (!ofCaches.isEmpty() && ofCaches.getLast().millis() > millis) {
+            CacheFlushes.Flush flush = ofCaches.removeLast();
+            add(new End(flush.term(), flush.index()), null, isSure);
+        }
+    }
+
+    private void add(End place, Moment.Loader loader, boolean isSure) {
+        all.merge(place.index(), new Flush(place, loader), Flush::merge);
         if (isSure) {
-            sure.put(flush, loader);
+            sure.merge(place.index(), new Flush(place, loader), Flush::merge);
         }
     }
 
     /** Returns the state before the wanted flush; empty if no node has it. */
     Optional<Moment> found(long nowMillis, boolean hasMajority) {
         boolean isSure = sure.size() >= number;
-        return (isSure ? sure : all)
-                .descendingMap().values().stream()
+        Optional<Flush> found = (isSure ? sure : all)
+                .values().stream()
+                        .sorted(Comparator.comparing(Flush::place).reversed())
                         .skip(number - 1)
-                        .findFirst()
-                        .map(loader -> new Moment(loader, null, nowMillis, isSure && hasMajority));
+                        .findFirst();
+        if (found.isPresent() && found.get().loader() == null) {
+            terminal.println("Partition " + partition + " had only evictable items, and the trash has not kept them.");
+        }
+        return found.map(Flush::loader).map(loader -> new Moment(loader, null, nowMillis, isSure && hasMajority));
     }
 }

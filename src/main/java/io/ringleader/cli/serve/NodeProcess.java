@@ -24,6 +24,7 @@ import io.ringleader.node.cluster.Healing;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.storage.DataDirectory;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -149,6 +150,8 @@ public final class NodeProcess implements AutoCloseable {
                 this::facts,
                 NodeProcess::exit,
                 Environment.UNOBSERVED);
+        File data = directory.path().toFile();
+        DiskSize.warning(data, DiskSize.roomBytes(data), config.limits()).ifPresent(log::warn);
         try {
             node = new Node(config, self.id(), environment);
         } catch (IOException e) {

@@ -77,7 +77,7 @@ public final class StoreCache {
 
     private final Ticker sending;
     private final Ticker counting;
-    private CachePrefixes prefixes = CachePrefixes.NONE;
+    private volatile CachePrefixes prefixes = CachePrefixes.NONE;
     private LoopRef<? extends Listener> raft;
     private int useCount;
     private boolean isReportDue;
@@ -111,6 +111,11 @@ public final class StoreCache {
                         .mapToLong(store -> store.cached().bytes())
                         .sum()
                 : CachedItems.UNKNOWN;
+    }
+
+    /** Returns whether every key may be evicted. Any thread may call this. */
+    public boolean isEverything() {
+        return prefixes.matchesAll();
     }
 
     boolean isOn() {

@@ -14,7 +14,9 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.ByteWriter;
+import io.ringleader.store.CachedItems;
 import io.ringleader.store.CommandBatch;
+import io.ringleader.store.Item;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.StoreCounters;
@@ -57,6 +59,8 @@ public final class StoreHost {
     private static final int REPORT_SHARE = 32;
 
     private static final long REPORT_MIN_BYTES = 4 << 10;
+    /** An item takes this much of a snapshot, apart from its key and its value. */
+    private static final int SNAPSHOT_ITEM_BYTES = 26;
 
     /**
      * A leader appends at most {@link #PURGE_ENTRIES} entries in this time to remove expired items. So it removes up to
@@ -111,13 +115,16 @@ public final class StoreHost {
      * The state of a partition after it has applied the entry at {@code point}.
      *
      * @param flushIndex see {@link PartitionStore#flushIndex}
+     * @param aboutBytes about the size of the snapshot file
      */
-    public record Captured(SnapshotPoint point, SnapshotCapture capture, long flushIndex) {}
+    public record Captured(
+            SnapshotPoint point, SnapshotCapture capture, long flushIndex, Flushes flushes, long aboutBytes) {}
 
     private static final class Slot {
         PartitionStore store;
         long appliedTerm;
         boolean isWithheld;
+        Flushes flushes = Flushes.NONE;
         /** The last entry that was in the log when the node started. */
         long recoveredIndex;
     }
@@ -417,9 +424,16 @@ public final class StoreHost {
         Entry entry = committed.entry();
         results.clear();
         long refusalsBefore = slot.store.counters().get(Counter.OUT_OF_MEMORY);
+        CachedItems cached = slot.store.cached();
+        // A transaction may decide about durable items of other partitions.
+        boolean wasCache = cache.isOn() && cached.durableBytes() == 0 && !slot.store.hasUnsettled();
+        long durableChanges = cached.durableChanges();
         int commandBytes = entry.type() == EntryType.COMMANDS ? entry.length() : 0;
         PartitionStore.Outcome outcome =
                 slot.store.apply(entry.index(), entry.bytes(), entry.offset(), commandBytes, results);
+        if (slot.store.flushIndex() == entry.index()) {
+            slot.flushes = slot.flushes.with(entry.index(), wasCache && cached.durableChanges() == durableChanges);
+        }
         if (entry.index() <= slot.recoveredIndex) {
             slot.store.counters().forgetEntries();
         } else if (slot.store.counters().get(Counter.OUT_OF_MEMORY) > refusalsBefore) {
@@ -463,7 +477,8 @@ public final class StoreHost {
         SnapshotPoint point = new SnapshotPoint(slot.store.appliedIndex(), slot.appliedTerm);
         peaks.forget(partition);
         peaks.onSize(partition, slot.store.itemHeapBytes());
-        return new Captured(point, slot.store.beginCapture(), slot.store.flushIndex());
+        long aboutBytes = slot.store.usedBytes() - slot.store.itemCount() * (Item.OVERHEAD_BYTES - SNAPSHOT_ITEM_BYTES);
+        return new Captured(point, slot.store.beginCapture(), slot.store.flushIndex(), slot.flushes, aboutBytes);
     }
 
     /**

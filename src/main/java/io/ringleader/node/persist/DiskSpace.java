@@ -9,7 +9,7 @@ package io.ringleader.node.persist;
  *     old segments
  * @param logWaits whether the last write to the log did not fit on the disk, or found no free file descriptor for a new
  *     segment. Until this write succeeds, no later write becomes durable
- * @param usableBytes free bytes of the file system
+ * @param usableBytes free bytes of the file system, plus the size of the trash
  * @param wantedBytes how many bytes should be free. If fewer are free, the disk may soon be full
  */
 public record DiskSpace(boolean full, boolean logWaits, long usableBytes, long wantedBytes) {

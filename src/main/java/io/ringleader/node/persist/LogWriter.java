@@ -65,6 +65,9 @@ public final class LogWriter implements Closeable {
      */
     private static final long DISCARD_SHARE = 8;
 
+    /** The free space is reported at once if it has changed by 1 / REPORT_SHARE. */
+    private static final long REPORT_SHARE = 16;
+
     private static final long MIB = 1 << 20;
 
     /**
@@ -86,13 +89,15 @@ public final class LogWriter implements Closeable {
     /**
      * Facts about the log for users and monitoring.
      *
+     * @param freeBytes free bytes of the file system; -1 if they are not known yet
      * @param bytes size of the log on the disk
      * @param syncs how long writes with their fsync took
      * @param setAsideMillis when damaged files were last moved out of the way, see {@link DamagedFiles}; 0 if none of
      *     these files are left on the disk
      */
-    public record LogFacts(DiskSpace space, long bytes, Durations.Histogram syncs, long setAsideMillis) {
-        public static final LogFacts UNKNOWN = new LogFacts(DiskSpace.UNKNOWN, 0, new Durations().copy(), 0);
+    public record LogFacts(
+            DiskSpace space, long freeBytes, long bytes, Durations.Histogram syncs, long setAsideMillis) {
+        public static final LogFacts UNKNOWN = new LogFacts(DiskSpace.UNKNOWN, -1, 0, new Durations().copy(), 0);
     }
 
     /** Is notified when writes are durable, and when the log or the disk gets full. */
@@ -110,15 +115,16 @@ public final class LogWriter implements Closeable {
         void onDiscarded(Map<Integer, Long> lastIndexes);
 
         /**
-         * Called when the log is longer than its limit. The node can shorten the log only after each of these groups
-         * has taken a new snapshot. If a group cannot take a snapshot, {@link LogWriter#moveToNextSegment} copies its
-         * entries instead.
+         * Called when the log is longer than its limit, or too long for the disk. The node can shorten the log only after
+         * each of these groups has taken a new snapshot. If a group cannot take a snapshot,
+         * {@link LogWriter#moveToNextSegment} copies its entries instead.
          */
         void onLogTooLong(List<Integer> partitions);
     }
 
     private final Loop loop;
     private final Clock clock;
+    private final Disk disk;
     private final DamagedFiles damaged;
     private final WriteAheadLog wal;
     private final long maxBytes;
@@ -156,6 +162,7 @@ public final class LogWriter implements Closeable {
             LoopRef<SnapshotKeeper> snapshots) {
         this.loop = loop;
         this.clock = clock;
+        this.disk = disk;
         this.damaged = new DamagedFiles(disk);
         this.wal = wal;
         this.maxBytes = maxBytes;
@@ -169,7 +176,10 @@ public final class LogWriter implements Closeable {
     /** Checks the free space again. Called regularly, because other programs use the disk, too. */
     public LogFacts look() {
         reportSpace();
-        return new LogFacts(space, wal.totalBytes(), syncs.copy(), setAsideMillis());
+        if (space.full()) { // no entries come any more, so tidy() does not run
+            askForSnapshots();
+        }
+        return new LogFacts(space, disk.usableBytes(), wal.totalBytes(), syncs.copy(), setAsideMillis());
     }
 
     /** Returns how many syncs have ended. Any thread may call this. */
@@ -330,11 +340,23 @@ public final class LogWriter implements Closeable {
             snapshots.run(files -> durable.forEach(files::deleteOlder));
             wal.deleteObsoleteSegments();
         }
-        if (wal.totalBytes() > maxBytes / DISCARD_SHARE * (DISCARD_SHARE - 1)) {
+        // On a small disk, the log leaves as much room as it takes, because only new snapshots can shorten it.
+        long usableBytes = wal.usableBytes();
+        long limitBytes = Math.min(maxBytes, wal.totalBytes() / 2 + usableBytes / 2);
+        if (wal.totalBytes() > limitBytes / DISCARD_SHARE * (DISCARD_SHARE - 1)) {
             discardOldest();
         }
-        if (wal.totalBytes() > maxBytes) {
-            List<Integer> partitions = wal.groupsPinningOldestSegment();
+        if (wal.totalBytes() > limitBytes) {
+            askForSnapshots();
+        }
+        if (Math.abs(usableBytes - space.usableBytes()) > usableBytes / REPORT_SHARE) {
+            reportSpace();
+        }
+    }
+
+    private void askForSnapshots() {
+        List<Integer> partitions = wal.groupsPinningOldestSegment();
+        if (!partitions.isEmpty()) {
             listener.run(notified -> notified.onLogTooLong(partitions));
         }
     }

@@ -11,6 +11,7 @@ import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.storage.DiskWork;
+import io.ringleader.storage.Trash;
 import io.ringleader.storage.TrashFile.Cause;
 import java.util.HashSet;
 import java.util.Set;
@@ -117,7 +118,7 @@ final class ReplicaLifecycle {
             groupCommit.whenDurable(groupCommit.token(), () -> deleteData(group.partition));
         };
         Runnable later = () -> loop.schedule(DiskWork.AGAIN_NANOS, () -> recordDeletion(group));
-        trash.keep(group, Cause.REMOVED, Long.MAX_VALUE, record, later);
+        trash.keep(group, Trash.Loss.of(Cause.REMOVED), Long.MAX_VALUE, record, later);
     }
 
     /**

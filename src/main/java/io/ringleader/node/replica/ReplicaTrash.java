@@ -3,7 +3,6 @@ package io.ringleader.node.replica;
 import io.ringleader.loop.Loop;
 import io.ringleader.storage.StoredReplica;
 import io.ringleader.storage.Trash;
-import io.ringleader.storage.TrashFile.Cause;
 import java.util.Optional;
 
 /**
@@ -18,7 +17,7 @@ record ReplicaTrash(RaftLinks links, GroupCommit groupCommit, Loop loop) {
      * @param lastIndex the trash needs no entries after this index
      * @param later runs instead of {@code giveUp} if the process has no file descriptor left
      */
-    void keep(PartitionGroup group, Cause cause, long lastIndex, Runnable giveUp, Runnable later) {
+    void keep(PartitionGroup group, Trash.Loss loss, long lastIndex, Runnable giveUp, Runnable later) {
         Trash trash = links.trash();
         if (!trash.isOn()) {
             giveUp.run();
@@ -32,7 +31,7 @@ record ReplicaTrash(RaftLinks links, GroupCommit groupCommit, Loop loop) {
                 () -> links.log().run(writer -> {
                     Optional<StoredReplica> found = writer.locateReplica(partition, lastIndex);
                     links.snapshots().loop().execute(() -> {
-                        boolean isDone = found.isEmpty() || trash.keep(cause, found.get(), commitIndex);
+                        boolean isDone = found.isEmpty() || trash.keep(loss, found.get(), commitIndex);
                         loop.execute(isDone ? giveUp : later);
                     });
                 }));

@@ -1,6 +1,7 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.config.Limits;
+import io.ringleader.node.persist.DiskSpace;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,9 @@ final class SnapshotSchedule<P> {
      */
     static final double BYTES_PER_LOG_BYTE = Limits.SNAPSHOT_BYTES_PER_LOG_BYTE / 0.9;
 
+    /** Entries wait for one piece of a snapshot at most this long, because the snapshot loop may hang. */
+    private static final long HOLD_NANOS = 1_000_000_000L;
+
     private static final long LARGE_COMMAND_BYTES = 4 << 10;
 
     // The gap after a snapshot is this many times its size, and at most this many times snapshot_log_bytes.
@@ -54,6 +58,12 @@ final class SnapshotSchedule<P> {
     private long writtenBytes;
     /** How many bytes the node has written to its log since the snapshot was begun. */
     private long loggedBytes;
+
+    private SnapshotRoom room = SnapshotRoom.PLENTY;
+    /** The size of the last snapshot. About as much room becomes free when its predecessor is deleted. */
+    private long previousBytes;
+
+    private long holdsUntilNanos;
 
     // The recent entries of the log. Both sums are halved at each snapshot, so older entries count less and less.
     private long recentBytes;
@@ -119,6 +129,7 @@ final class SnapshotSchedule<P> {
         }
         writing = longest;
         beganNanos = nowNanos;
+        holdsUntilNanos = nowNanos + HOLD_NANOS;
         writtenBytes = 0;
         loggedBytes = 0;
         recentBytes /= 2;
@@ -126,12 +137,31 @@ final class SnapshotSchedule<P> {
         return Optional.of(longest);
     }
 
+    /** Called when the size of the new snapshot is known. */
+    void expect(long bytes, DiskSpace space) {
+        room = SnapshotRoom.of(bytes, space, previousBytes);
+    }
+
+    /** Called when the snapshot loop gets the next piece to write. */
+    void continued(long nowNanos) {
+        holdsUntilNanos = nowNanos + HOLD_NANOS;
+    }
+
+    /** Returns whether new entries have to wait, see {@link SnapshotRoom}. */
+    boolean holdsBackLog(long nowNanos) {
+        return isLogAhead() && nowNanos - holdsUntilNanos < 0;
+    }
+
+    private boolean isLogAhead() {
+        return writing != null && room.holdsBack(loggedBytes, writtenBytes);
+    }
+
     /**
      * Returns whether the next piece of the snapshot has to wait. After a complete snapshot, returns whether the next
      * snapshot has to wait.
      */
     boolean isResting(long nowNanos) {
-        return !urgent && writtenBytes > BYTES_PER_LOG_BYTE * loggedBytes + idleBytes(nowNanos);
+        return !urgent && !isLogAhead() && writtenBytes > BYTES_PER_LOG_BYTE * loggedBytes + idleBytes(nowNanos);
     }
 
     /**
@@ -142,6 +172,7 @@ final class SnapshotSchedule<P> {
      */
     void written(long bytes, boolean whole) {
         writtenBytes = bytes;
+        previousBytes = whole ? bytes : 0;
         writing = whole ? null : writing;
     }
 
@@ -151,6 +182,7 @@ final class SnapshotSchedule<P> {
      */
     void failed(long nowNanos) {
         retryNanos.put(writing, nowNanos + RETRY_NANOS);
+        previousBytes = 0;
         writing = null;
     }
 

@@ -93,11 +93,13 @@ public final class DiskWatch {
         return openMillis >= HANGS_MILLIS && disk.oldestOpenCall() == call ? openMillis : 0;
     }
 
-    NodeFacts.Disk facts(long logLimitBytes, long damagedFiles) {
+    NodeFacts.Disk facts(long logLimitBytes, long damagedFiles, long trashBytes) {
         DiskSpace space = found.space();
         return new NodeFacts.Disk(
                 space.full(),
                 hangsMillis(),
+                found.freeBytes(),
+                trashBytes,
                 space == DiskSpace.UNKNOWN ? -1 : space.usableBytes(),
                 space.wantedBytes(),
                 found.bytes(),
@@ -111,6 +113,7 @@ public final class DiskWatch {
         stat.accept("disk_full", space.full() ? 1L : 0L);
         stat.accept("disk_hangs_millis", hangsMillis());
         if (space != DiskSpace.UNKNOWN) {
+            stat.accept("disk_free_bytes", found.freeBytes());
             stat.accept("disk_usable_bytes", space.usableBytes());
             stat.accept("disk_wanted_bytes", space.wantedBytes());
         }

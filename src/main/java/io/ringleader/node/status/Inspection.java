@@ -118,7 +118,11 @@ public final class Inspection {
 
     private NodeFacts facts(StoreHost.StoreFacts stores, RaftFacts facts) {
         Limits limits = parts.config().limits();
-        NodeFacts.Disk disk = parts.disk().facts(limits.walMaxBytes(), facts.damagedSnapshots());
+        NodeFacts.Disk disk = parts.disk()
+                .facts(
+                        limits.walMaxBytes(),
+                        facts.damagedSnapshots(),
+                        parts.trash().summary().bytes());
         return new NodeFacts(
                 parts.self().id(),
                 parts.config().name(),

@@ -82,7 +82,8 @@ public record NodeFacts(
     /**
      * @param full whether the log has no space to grow
      * @param hangsMillis for how long a write or an fsync has not returned; 0 if less than a second
-     * @param usableBytes free space of the file system; -1 if it is not known yet
+     * @param freeBytes free space of the file system; -1 if it is not known yet
+     * @param usableBytes like {@code freeBytes}, but the trash counts as free
      * @param wantedBytes the free space below which the disk counts as nearly full
      * @param logBytes size of the write-ahead log
      * @param logLimitBytes the size of the log above which partitions take snapshots immediately, so that the log can
@@ -93,6 +94,8 @@ public record NodeFacts(
     public record Disk(
             boolean full,
             long hangsMillis,
+            long freeBytes,
+            long trashBytes,
             long usableBytes,
             long wantedBytes,
             long logBytes,

@@ -251,6 +251,38 @@ class StoppedClusterTest {
     }
 
     @Test
+    void aFlushCountsEvenIfTheTrashHasNotKeptItsEvictableItems() throws IOException {
+        ClusterOptions options = new ClusterOptions();
+        options.partitions = 2;
+        options.cachePrefixes = List.of("page");
+        SimCluster cluster = new SimCluster(1, options).start().awaitLeaders();
+        List<String> keys = List.of(cluster.keyOf(0, 0), cluster.keyOf(1, 0), "page1", "page2");
+        for (String key : keys) {
+            send(cluster, TextClient.set(key, 0, "1"), "flush_all");
+            takeSnapshots(cluster);
+        }
+
+        assertThat(beforeFlush(cluster, 1, 1, 2)).containsOnlyKeys("page2");
+        assertThatThrownBy(() -> beforeFlush(cluster, 2, 1, 2)).hasMessageContaining("no log with that flush_all");
+        assertThat(warnings.toString()).contains("Partition 0 had only evictable items");
+        assertThat(beforeFlush(cluster, 3, 1, 2)).containsOnlyKeys(keys.get(1));
+        assertThat(beforeFlush(cluster, 4, 1, 2)).containsOnlyKeys(keys.get(0));
+    }
+
+    @Test
+    void aFlushOfAnEarlierTermCountsOnceIfItIsInALogAndInATrash() throws IOException {
+        SimCluster cluster = filled(1);
+        send(cluster, "flush_all");
+        cluster.nodes().forEach(cluster::kill);
+        cluster.start().awaitLeaders();
+        send(cluster, "flush_all");
+        cluster.node(1).takeSnapshot(0);
+        cluster.runMillis(1_000);
+
+        assertThatThrownBy(() -> beforeFlush(cluster, 3, 1, 2)).hasMessageContaining("no log with that flush_all");
+    }
+
+    @Test
     void theTrashHasEachFlushAfterAnyNumberOfSnapshots() throws IOException {
         SimCluster cluster = filled(1);
         takeSnapshots(cluster);

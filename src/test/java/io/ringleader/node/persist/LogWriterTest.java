@@ -114,7 +114,8 @@ class LogWriterTest {
             append(entry(20_000));
             world.runMillis(100);
         }
-        assertThat(events).containsOnlyOnce("full", "waits").doesNotContain("room");
+        assertThat(events).containsOnlyOnce("full", "waits");
+        assertThat(events.subList(events.indexOf("full"), events.size())).doesNotContain("room");
         assertThat(events.indexOf("full"))
                 .as("the full disk is reported before a record does not fit")
                 .isLessThan(events.indexOf("waits"));
@@ -133,6 +134,7 @@ class LogWriterTest {
         disk.faults().setCapacityBytes(150_000); // no room for a spare segment
         write(entry(20_000), entry(20_000), entry(20_000));
         write(entry(26_000));
+        disk.faults().setCapacityBytes(1 << 20); // otherwise the log would not keep the entries at all
         loop.execute(() ->
                 writer.append(nextToken++, List.of(new LogWriter.Append(3, List.of(new SnapshotPoint(4, 1)), 0))));
         world.runMillis(1);
