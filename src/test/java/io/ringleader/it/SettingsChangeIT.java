@@ -1,7 +1,6 @@
 package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
@@ -97,9 +96,9 @@ class SettingsChangeIT {
         }
     }
 
+    /** The program {@code script} of util-linux provides the terminal. */
     @Test
     void anApplyThatRemovesAProtectionAsksAtATerminalAndWarnsInAScript() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "the program \"script\" provides the terminal");
         settings.put("cluster.refuse_flush_all", "true");
         cluster = ProcessCluster.alone(processes, settings);
         cluster.node(1).start();

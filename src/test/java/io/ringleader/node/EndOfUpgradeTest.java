@@ -2,9 +2,12 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.net.ClusterVersion;
 import io.ringleader.node.cluster.Cluster;
+import io.ringleader.raft.Raft;
 import io.ringleader.storage.ClusterFile;
+import io.ringleader.store.CommandBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +59,27 @@ class EndOfUpgradeTest {
         cluster.start(3);
         cluster.runMillis(5_000);
         assertThat(cluster.node(3).settings().version()).isEqualTo(1);
+    }
+
+    /** A planned flush may fall due at such an entry. */
+    @Test
+    void anEntryWithoutCommandsGetsTheNewestRulesOnlyAfterTheUpgrade() {
+        cluster.start(1);
+        cluster.start(2);
+        requireTimeStampWithRules((byte) 0);
+        cluster.start(3);
+        requireTimeStampWithRules(CommandBatch.RULES);
+    }
+
+    private void requireTimeStampWithRules(byte rules) {
+        cluster.runMillis(15_000);
+        cluster.client(1).ask(TextClient.set(cluster.keyOf(0, 0), 1, "expires"));
+        cluster.runMillis(3_000);
+        Raft raft = cluster.rafts(1).get(0);
+        byte[] last = raft.entry(raft.lastIndex()).payload();
+        byte[] expected = CommandBatch.tick(CommandBatch.timeMillis(last, 0));
+        CommandBatch.rules(expected, rules);
+        assertThat(last).isEqualTo(expected);
     }
 
     /** Such a replica does not know its voters, and the voters may be old nodes that are leaving the ring. */

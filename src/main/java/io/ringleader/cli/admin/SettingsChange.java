@@ -83,7 +83,7 @@ record SettingsChange(List<NodeReport> nodes) {
                         .forEach(each -> lines.add(adviceForFile(node.id(), each, now.version() > 0)));
             }
             if (!lines.isEmpty()) {
-                lines.add("Correct these files, or put their values into force with: ringleader apply " + fileName);
+                lines.add("Correct these files. Or give your file their values, and run: ringleader apply " + fileName);
             }
             now.transition()
                     .ifPresent(

@@ -138,13 +138,6 @@ class StepsTest extends SessionHarness {
         assertThat(side.next().request().partition()).isZero();
     }
 
-    /** Sends the command, and answers the reads of the {@link SettingsBarrier}. */
-    private void beginFlush(String command) {
-        client.says(command);
-        side.answer(side.next(), Result.MISS);
-        side.answer(side.next(), Result.MISS);
-    }
-
     @Test
     void aFlushAtAPastUnixTimeHoldsTransactions() {
         side.world.runMillis(Duration.ofDays(31).toMillis()); // a number of up to 30 days would be a delay
