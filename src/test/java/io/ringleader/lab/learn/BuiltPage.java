@@ -29,7 +29,8 @@ final class BuiltPage {
     private static boolean isNew() throws IOException {
         long built = FILE.toFile().lastModified(); // 0 if it is missing
         try (Stream<Path> sources = Files.walk(Path.of("src"))) {
-            return sources.map(Path::toFile)
+            return sources.filter(path -> !path.startsWith("src/test")) // as in the Makefile
+                    .map(Path::toFile)
                     .filter(file -> file.isFile() && !file.getName().endsWith(".md"))
                     .allMatch(file -> file.lastModified() <= built);
         }
