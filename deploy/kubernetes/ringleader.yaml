@@ -16,8 +16,8 @@
 #
 # Before you apply a new image, ask the program in the NEW image, because only it knows how much heap it needs. Go on only if it exits
 # with 0, because Kubernetes replaces the last pod at once, even if another pod is down.
-#   kubectl exec ringleader-0 -- cat /etc/ringleader/cluster.toml |
-#     kubectl run upgrade -i --rm --restart=Never --image=NEW -- status --upgrade --config /dev/stdin
+#   kubectl exec ringleader-0 -- cat /etc/ringleader/cluster.toml | kubectl run upgrade -i --rm --restart=Never --image=NEW \
+#     -- sh -c 'cat >/tmp/cluster.toml && ringleader status --upgrade --config /tmp/cluster.toml'
 #
 # A container that ends again and again with exit code 3 has a broken disk, a bug, or too little memory. The end of its log says which.
 # Only if the disk is broken, replace the disk:

@@ -15,6 +15,7 @@ import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.storage.ClusterFile;
+import io.ringleader.storage.DamagedFileException;
 import io.ringleader.storage.DataDirectoryException;
 import io.ringleader.storage.FileDisk;
 import io.ringleader.storage.FirstFormats;
@@ -184,7 +185,8 @@ public final class ServeCommand extends Subcommand {
 
     /** memcached has no data directory, so a user who comes from memcached does not know {@code --data}. */
     private String advice(IOException failure) {
-        return file == null && (failure instanceof DataDirectoryException || failure instanceof FileSystemException)
+        boolean isUnusable = failure instanceof DataDirectoryException || failure instanceof FileSystemException;
+        return file == null && isUnusable && !(failure.getCause() instanceof DamagedFileException)
                 ? "\nEach node needs its own directory, in which its user may write. --data DIR chooses the directory."
                 : "";
     }
