@@ -125,6 +125,13 @@ class RoundTripsTest {
         assertThat(median(() -> set(key()))).isLessThan(3.8);
     }
 
+    /** If each gat claimed room for the largest value, only seven clients would share a batch. */
+    @Test
+    void manyGatsBeforeWritesTakeFewRoundTrips() {
+        Clients clients = new Clients(CLIENTS, 60, () -> List.of(List.of("gat 600 hot", "incr hot 1")));
+        assertThat(clients.percentile(50)).isLessThan(12.0);
+    }
+
     @Test
     void aGetWaitsForNoOtherGet() {
         assertThat(median(() -> "get " + key())).isLessThan(1.3);

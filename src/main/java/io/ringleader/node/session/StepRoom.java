@@ -112,7 +112,11 @@ final class StepRoom {
             isOnePartition &= later.partition == first.partition;
             largestBytes += later.length() + later.expectedBytes;
             if (later.kind != first.kind || later.group != first.group || first.group == Command.READS_OF_LOG) {
-                return isOnePartition && fitsInBatch(largestBytes) ? ValueLimit.NONE : limit;
+                // Under load, a second step is faster than a queue of batches that each have only a few gats.
+                boolean sharesBatch = isOnePartition
+                        && fitsInBatch(largestBytes)
+                        && services.router().fitsInNextBatch(first.partition, largestBytes);
+                return sharesBatch ? ValueLimit.NONE : limit;
             }
             roomBytes -= Regions.of(later.length() + limit + Command.OVERHEAD_BYTES);
             if (roomBytes < 0) {
