@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.check.HeapWatch;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
 import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.workload.Caches;
 import io.ringleader.lab.sim.workload.PopularPages;
 import io.ringleader.lab.sim.workload.Regulars;
 import io.ringleader.ring.Ring;
@@ -14,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A run with a legal file, real limits, and a load far below the capacity. First operators do their routine work, and
@@ -24,6 +27,8 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     private static final long WAIT_MAX_MILLIS = 1_000;
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
+
+    private static final long EVICTION_MAX_MILLIS = 3_000;
     /** After this time, preferred leaders have begun to take their partitions back. */
     private static final long RETURN_MILLIS = 6_500;
 
@@ -54,7 +59,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
      */
     void strike(Runnable unload) {
         scene.heal(trouble -> true);
-        cluster().runMillis(100);
+        cluster().runMillis(WAIT_MAX_MILLIS); // the last order of a ring may be in flight
         cluster().awaitPlacement();
         Ring ring = cluster().ring().ring();
         List<Integer> victims = drawVictims(ring);
@@ -79,6 +84,10 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         plan.faults.strikeForEver(
                 Draws.some(random, Faults.with(Fault.Trait.MASKED), 1).get(0), victims);
         coverage.saw(isMasked ? Sight.MINORITY_MASKED : Sight.QUORUM_LOST);
+        others.forEach(this::useAllPartitions);
+        if (plan.cache.overfills() && !healthy.isEmpty() && victims.stream().noneMatch(cluster()::isUp)) {
+            storeLargePage(others.get(0), Draws.some(random, healthy, 1).get(0), isMasked);
+        }
         cluster().runMillis(pick(random, 100, 1_200, 1_200));
         regulars.finish();
         unload.run();
@@ -90,6 +99,31 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         scene.heal(trouble -> true);
         cluster().runMillis(RETURN_MILLIS);
         regulars.finish();
+    }
+
+    /** If a partition has no quorum, this transaction stays unfinished until the healing. No client needs its keys. */
+    private void useAllPartitions(int node) {
+        String deletes = IntStream.range(0, cluster().config().partitions())
+                .mapToObj(partition -> "delete " + cluster().keyOf(partition, 0) + "\r\n")
+                .collect(Collectors.joining());
+        TextClient client = cluster().client(node);
+        client.send(TextClient.transaction(deletes), answer -> client.close());
+    }
+
+    /** The page may need the room of partitions without a quorum. Then it is refused, but must not wait for them. */
+    private void storeLargePage(int node, int partition, boolean mustFit) {
+        String key = Stream.iterate(0, number -> number + 1)
+                .map(number -> Caches.PREFIX + "large" + number)
+                .filter(each -> cluster().partitionOf(each) == partition)
+                .findFirst()
+                .orElseThrow();
+        TextClient client = cluster().clientHost().unjudgedClient(node);
+        client.sendWithin(EVICTION_MAX_MILLIS, TextClient.set(key, 0, "7".repeat(1_000_000)), answer -> {
+            client.close();
+            if (!answer.equals("STORED") && (mustFit || !answer.contains("out of memory"))) {
+                throw cluster().failure("A write waits for room: partition " + partition + " answers " + answer);
+            }
+        });
     }
 
     /** The leader of a partition is the first victim in most runs. */

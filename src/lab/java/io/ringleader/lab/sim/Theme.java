@@ -70,8 +70,11 @@ enum Theme {
     }
 
     static Theme draw(Random random, boolean isShort) {
+        if (random.nextInt(isShort ? 25 : 10) == 0) {
+            return GROWTH;
+        }
         return isShort
                 ? pick(random, ANYTHING, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, CRASHES, SECOND_PROCESSES)
-                : pick(random, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, DISKS, DISKS, MEMORY, LEAKS, GROWTH);
+                : pick(random, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, DISKS, DISKS, MEMORY, LEAKS, LEAKS);
     }
 }
