@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ public final class HttpPort implements AutoCloseable {
      * @param limits the limits of this node
      * @param clients returns the counters of the connections to clients
      * @param peers returns the counters of the connections to other nodes
+     * @param loopDelays by the name of each loop: returns its longest recent delay in nanoseconds
      */
     public record Surroundings(
             Consumer<Consumer<NodeFacts>> inspect,
@@ -70,7 +73,8 @@ public final class HttpPort implements AutoCloseable {
             String version,
             String commit,
             Supplier<NetStats> clients,
-            Supplier<NetStats> peers) {}
+            Supplier<NetStats> peers,
+            Map<String, LongSupplier> loopDelays) {}
 
     private final Clock clock;
     private final int requestsMax;

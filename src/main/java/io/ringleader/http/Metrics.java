@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -61,11 +62,18 @@ final class Metrics {
     }
 
     /** @param accept the header Accept of the request; may be null */
-    synchronized HttpReply of(NodeFacts facts, NetStats clients, NetStats peers, String accept) {
+    synchronized HttpReply of(
+            NodeFacts facts, NetStats clients, NetStats peers, Map<String, LongSupplier> loopDelays, String accept) {
         made = new ArrayList<>();
         node(facts);
         commands(facts);
         connections(facts, clients, peers);
+        gauges(
+                "loop_longest_delay_seconds",
+                "The longest time in the last one or two minutes for which a loop took no new work.",
+                loopDelays.entrySet(),
+                loop -> Labels.of("loop", loop.getKey()),
+                loop -> loop.getValue().getAsLong() / 1e9);
         storage(facts);
         transactions(facts.transactions());
         gauge(

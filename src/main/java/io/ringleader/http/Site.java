@@ -46,6 +46,7 @@ final class Site {
                         facts,
                         surroundings.clients().get(),
                         surroundings.peers().get(),
+                        surroundings.loopDelays(),
                         accept));
             default ->
                 HttpReply.text(

@@ -36,10 +36,6 @@ public final class ThreadLoop implements Loop, AutoCloseable {
         return tasks.longestDelayNanos();
     }
 
-    public String name() {
-        return name;
-    }
-
     /** Starts the thread. May be called once. */
     public ThreadLoop start() {
         thread.start();

@@ -113,10 +113,6 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         return tasks.longestDelayNanos();
     }
 
-    public String name() {
-        return name;
-    }
-
     /** Starts the thread. May be called once. */
     public SelectorLoop start() {
         thread.start();

@@ -77,7 +77,15 @@ final class HttpCluster extends OneThreadCluster {
     HttpPort.Surroundings surroundings(
             Consumer<Consumer<NodeFacts>> inspect, Consumer<BiConsumer<Long, String>> raft, List<NodeConfig> nodes) {
         return new HttpPort.Surroundings(
-                inspect, raft, () -> nodes, config().limits(), "1.2.3", "1a2b3c4", () -> TRAFFIC, () -> TRAFFIC);
+                inspect,
+                raft,
+                () -> nodes,
+                config().limits(),
+                "1.2.3",
+                "1a2b3c4",
+                () -> TRAFFIC,
+                () -> TRAFFIC,
+                Map.of("log", () -> 25_000_000));
     }
 
     /** Returns the value of the sample with this name and these labels, if the node has such a sample. */

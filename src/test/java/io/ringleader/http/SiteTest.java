@@ -154,4 +154,10 @@ class SiteTest {
     private double commands(String command, String outcome) {
         return metric(1, "ringleader_commands_total{command=\"%s\",outcome=\"%s\"}".formatted(command, outcome));
     }
+
+    @Test
+    void theLongestDelayOfALoopIsShownInSeconds() {
+        assertThat(metric(1, "ringleader_loop_longest_delay_seconds{loop=\"log\"}"))
+                .isEqualTo(0.025);
+    }
 }

@@ -1,7 +1,6 @@
 package io.ringleader.lab.compare;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
+import io.ringleader.cli.common.LogSettings;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.UnaryOperator;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures in simulated time what a command and an idle node cost as the cluster grows. There are three zones, links
@@ -52,7 +50,7 @@ final class SimulatedScale {
     }
 
     static void printTable() {
-        ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.ERROR);
+        System.setProperty(LogSettings.LEVEL, "error");
         Rounds.say("| nodes | set: median, p99 in ms | messages | get: median, p99 in ms | messages"
                 + " | idle node: messages per second | KB per second |\n" + "| ---: ".repeat(7) + "|");
         NODES.forEach(nodes -> Rounds.say(new SimulatedScale(nodes).line()));

@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +78,7 @@ public final class NodeProcess implements AutoCloseable {
     private final List<SelectorLoop> selectorLoops = new ArrayList<>();
 
     private final List<ThreadLoop> threadLoops = new ArrayList<>();
+    private final Map<String, LongSupplier> loopDelays = new TreeMap<>();
 
     /**
      * Opens the data directory and creates the node. The node does nothing until {@link #start}.
@@ -184,7 +186,8 @@ public final class NodeProcess implements AutoCloseable {
                             Version.number(),
                             Version.commit(),
                             clientNetwork::stats,
-                            peerNetwork::stats),
+                            peerNetwork::stats,
+                            loopDelays),
                     SystemClock.INSTANCE,
                     descriptors.forHttp(config.limits().maxConnections() + descriptors.forBackup(config)),
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
@@ -218,6 +221,7 @@ public final class NodeProcess implements AutoCloseable {
     private SelectorLoop selectorLoop(String name) throws IOException {
         SelectorLoop loop = new SelectorLoop(name, onFailure);
         selectorLoops.add(loop);
+        loopDelays.put(name, loop::longestDelayNanos);
         return loop;
     }
 
@@ -232,6 +236,7 @@ public final class NodeProcess implements AutoCloseable {
     private ThreadLoop threadLoop(String name) {
         ThreadLoop loop = new ThreadLoop(name, onFailure);
         threadLoops.add(loop);
+        loopDelays.put(name, loop::longestDelayNanos);
         return loop;
     }
 

@@ -1,5 +1,6 @@
 package io.ringleader.node.peer;
 
+import io.ringleader.config.RingRecord;
 import io.ringleader.net.ClusterVersion;
 import io.ringleader.net.Peers;
 import io.ringleader.node.cluster.ClusterEntry;
@@ -49,6 +50,11 @@ public final class VersionAgreement {
 
     private Report own = new Report(0, 0);
 
+    /** The ring for which {@link #ownPartitions} were computed. */
+    private RingRecord computedRing;
+
+    private List<Integer> ownPartitions;
+
     VersionAgreement(int self, ClusterEntry entry, Peers peers, Outbox outbox, RaftHost replicas) {
         this.self = self;
         this.entry = entry;
@@ -86,13 +92,22 @@ public final class VersionAgreement {
                 voting.add(group.partition);
             }
         }
-        if (!entry.isEntered() || !voting.containsAll(entry.ring().ring().partitionsOf(self))) {
+        if (!entry.isEntered() || !voting.containsAll(ownPartitions())) {
             return 0;
         }
         return peers.nodes().stream()
                 .filter(node -> needed.contains(node) || peers.isConnected(node))
                 .mapToInt(peers::version)
                 .reduce(ClusterVersion.NEWEST, Math::min);
+    }
+
+    /** Computes the ring only if it has changed. Suppose 80 nodes report at once: 80 rings would stall the loop. */
+    private List<Integer> ownPartitions() {
+        if (!entry.ring().equals(computedRing)) {
+            computedRing = entry.ring();
+            ownPartitions = computedRing.ring().partitionsOf(self);
+        }
+        return ownPartitions;
     }
 
     private int readyOf(int node) {
