@@ -55,6 +55,28 @@ class ResourcesIT {
         assertThat(node.log()).contains("clients instead of 10000").doesNotContain("Too many open files");
     }
 
+    /** The halves of these values are several times as large as the budget for requests. */
+    @Test
+    void clientsThatFreezeWithinLargeSetsNeedNotBeClosedWhileItemsLeaveRoom() throws IOException {
+        ProcessNode node = ProcessCluster.startedAlone(processes).node(1);
+        String half = "v".repeat(200_000);
+        List<SocketClient> frozen = new ArrayList<>();
+        try (SocketClient other = node.connect()) {
+            for (int i = 0; i < 50; i++) {
+                frozen.add(node.connect());
+                frozen.get(i).send("set frozen 0 0 400000\r\n" + half);
+            }
+            assertThat(other.set("other", half)).isEqualTo("STORED");
+            for (SocketClient client : frozen) {
+                assertThat(client.command(half)).isEqualTo("STORED");
+            }
+        } finally {
+            for (SocketClient client : frozen) {
+                client.close();
+            }
+        }
+    }
+
     @Test
     void aNodeWithTooFewDescriptorsSaysWhatItNeeds() throws IOException {
         ProcessNode node = ProcessCluster.alone(processes, Map.of()).node(1).withOpenFiles(40);

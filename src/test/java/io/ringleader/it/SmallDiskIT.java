@@ -53,7 +53,7 @@ class SmallDiskIT {
 
     /** Writes as much as the disk can hold in each round. Every second flush removes a durable item, too. */
     private void serve(ProcessCluster cluster, int rounds) throws IOException {
-        cluster.nodes.forEach(node -> node.withDiskMiB(DISK_MIB));
+        cluster.nodes.forEach(node -> node.withDiskMiB(DISK_MIB).withRealCollector());
         String backup = cluster.directory.resolve("backup").toString();
         try (SocketClient client = cluster.start().node(1).connect()) {
             for (int round = 1; round <= rounds; round++) {
