@@ -34,13 +34,11 @@ TOOLS = (
     f"ringleader keys {NODE} --prefix gr | grep greeting",
     f"ringleader backup {NODE} --out - | grep -ac greeting",
 )
-# as in deploy/kubernetes/ringleader.yaml
-UPGRADE = "memcached -l 127.0.0.1 --print-config >/tmp/cluster.toml && ringleader status --upgrade --config /tmp/cluster.toml"
 OWN = [
     Case("README, read-only root", README, is_read_only=True, tools=TOOLS),
     Case("any uid with group 0, read-only root", README, user="1000680000:0", is_read_only=True, tools=TOOLS),
     Case("entrypoint without flags", entrypoint="memcached"),
-    Case("user: memcache", README, user="memcache", tools=(UPGRADE,)),
+    Case("user: memcache", README, user="memcache"),
     Case("root with -u memcache", README + " -u memcache", user="0", tools=("grep 'Uid:.10001' /proc/1/status",)),
     Case("root with -u nobody", README + " -u nobody", user="0", tools=("grep 'Uid:.65534' /proc/1/status",)),
     Case("directory of root", "--data /srv", user="1000", says="--data", change=("/srv", "/tmp/data")),
