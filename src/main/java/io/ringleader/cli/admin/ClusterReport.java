@@ -330,10 +330,12 @@ public final class ClusterReport {
         }
     }
 
+    /** Only voters count, because a learner starts no election, and so never forgets a dead leader. */
     private boolean followsSilentNode(Partition partition) {
         int number = partition.partition();
         return nodes.stream()
-                .filter(node -> term(node, number) == partition.term())
+                .filter(node -> term(node, number) == partition.term()
+                        && node.text(number, "standing").equals("voter"))
                 .map(node -> node.number(number, "leader", 0))
                 .anyMatch(leader -> leader > 0 && nodes.stream().anyMatch(node -> node.id() == leader && !node.isUp()));
     }

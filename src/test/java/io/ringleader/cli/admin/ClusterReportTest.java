@@ -315,4 +315,11 @@ class ClusterReportTest {
                 .contains("follow a leader that does not answer this command")
                 .doesNotContain("recover");
     }
+
+    @Test
+    void aRecoveryIsSuggestedIfOnlyALearnerRemembersTheLeader() {
+        third.raft().put("0:standing", "learner");
+        assertThat(print(NodeReport.silent(1, "node-1", "connection refused"), third))
+                .contains("ringleader recover");
+    }
 }
