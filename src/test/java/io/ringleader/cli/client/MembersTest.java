@@ -1,10 +1,13 @@
 package io.ringleader.cli.client;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.embedded.EmbeddedCluster;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -13,41 +16,65 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class MembersTest {
-    /** Passes one connection on to the node, like a load balancer. */
-    private static void forward(ServerSocket proxy, InetSocketAddress node) {
+    /** Passes each connection on to the next node, like a load balancer. Drops the lines that match {@code hidden}. */
+    private static void forward(ServerSocket proxy, List<InetSocketAddress> nodes, String hidden) {
         new Thread(() -> {
-                    try (Socket client = proxy.accept();
-                            Socket server = new Socket(node.getAddress(), node.getPort())) {
-                        new Thread(() -> copy(server, client)).start();
-                        copy(client, server);
-                    } catch (IOException e) {
-                        // the test fails, because no node answers
+                    for (int turn = 0; !proxy.isClosed(); turn++) {
+                        InetSocketAddress node = nodes.get(turn % nodes.size());
+                        try (Socket client = proxy.accept();
+                                Socket server = new Socket(node.getAddress(), node.getPort())) {
+                            new Thread(() -> copy(server, client, hidden)).start();
+                            copy(client, server, hidden);
+                        } catch (IOException e) {
+                            // the test has ended, or fails because no node answers
+                        }
                     }
                 })
                 .start();
     }
 
-    private static void copy(Socket from, Socket to) {
+    private static void copy(Socket from, Socket to, String hidden) {
         try {
-            from.getInputStream().transferTo(to.getOutputStream());
+            BufferedReader lines = new BufferedReader(new InputStreamReader(from.getInputStream(), ISO_8859_1));
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (!line.matches(hidden)) {
+                    to.getOutputStream().write((line + "\r\n").getBytes(ISO_8859_1));
+                }
+            }
         } catch (IOException e) {
             // the other direction has closed the sockets
         }
     }
 
-    @Test
-    void aLoadBalancerLeadsToAllNodes() throws Exception {
+    /** The second case hides the ids that release 0.5.0 lacks. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "STAT (process|cluster)_id .*"})
+    void aLoadBalancerLeadsToAllNodes(String hidden) throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(3);
                 ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            forward(proxy, cluster.addresses().get(1));
+            forward(proxy, cluster.addresses(), hidden);
             NodeTarget given = new NodeTarget(0, "proxy", (InetSocketAddress) proxy.getLocalSocketAddress());
 
             Members.Found found = new Members(Optional.empty(), List.of(given), Optional.empty(), Outside.REAL).find();
 
             assertThat(found.nodes().stream().map(NodeTarget::resolved)).containsExactlyElementsOf(cluster.addresses());
+        }
+    }
+
+    @Test
+    void aNodeDoesNotSeeAConnectionToAnotherNodeWithItsId() throws Exception {
+        try (EmbeddedCluster one = EmbeddedCluster.start(1);
+                EmbeddedCluster other = EmbeddedCluster.start(1)) {
+            List<NodeTarget> ring =
+                    List.of(new NodeTarget(1, "node", other.addresses().get(0)));
+            assertThat(ConnectionProbe.leadsToMember(target(one), ring, 30_000)).isFalse();
+            assertThat(ConnectionProbe.leadsToMember(target(other), ring, 30_000))
+                    .isTrue();
         }
     }
 
