@@ -198,6 +198,21 @@ class ClusterSettingsChangeTest {
     }
 
     @Test
+    void aNodeWithAPartitionOfItsOwnWaitsForTheSettingsToo() {
+        cluster = OneThreadCluster.running(7, options -> options.replicas = 1);
+        int keeper = cluster.config().ringRecord().ring().replicas(0).get(0);
+        int absent = keeper == 3 ? 2 : 3;
+        cluster.set(1, "session", "ann");
+        cluster.isolate(absent);
+        cluster.runMillis(3_000);
+        apply(caching());
+        cluster.world().after(100, cluster::heal);
+
+        assertThat(cluster.client(absent).ask("flush_all")).isEqualTo("OK");
+        assertThat(cluster.client(1).value("session")).isEqualTo("ann");
+    }
+
+    @Test
     void aNodeThatCannotLearnTheSettingsFlushesNothing() {
         cluster.isolate(3);
         assertThat(cluster.client(3).ask("flush_all 1")).startsWith("SERVER_ERROR not applied");

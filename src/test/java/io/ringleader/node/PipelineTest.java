@@ -8,7 +8,6 @@ import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.Op;
 import io.ringleader.store.Result;
 import io.ringleader.store.Vote;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,8 +71,8 @@ class PipelineTest extends SessionHarness {
     void aSetWaitsForOtherCommandsInOtherPartitions(String command) {
         says(command + "\r\nset SECOND 0 0 1\r\n1\r\n");
         int partitions = command.equals("flush_all 5") ? ClientSide.PARTITIONS : 1;
-        if (command.equals("flush_all 5")) { // first a flush reads each partition
-            List.of(side.next(), side.next()).forEach(read -> side.answer(read, Result.MISS));
+        if (command.equals("flush_all 5")) { // first a flush reads the partition with the settings
+            side.answer(side.next(), Result.MISS);
         }
         assertThat(side.asked).as("the set would overtake it").hasSize(partitions);
         for (int i = 0; i < partitions; i++) {

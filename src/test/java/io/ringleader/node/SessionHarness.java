@@ -11,10 +11,9 @@ public abstract class SessionHarness {
     /** A key of partition 1. */
     protected final String other = side.key(1, 0);
 
-    /** Sends a {@code flush_all}, and answers the reads with which the node waits for the settings of the cluster. */
+    /** Sends a {@code flush_all}, and answers the read with which the node waits for the settings of the cluster. */
     protected final void beginFlush(String command) {
         client.says(command);
-        side.answer(side.next(), Result.MISS);
         side.answer(side.next(), Result.MISS);
     }
 }

@@ -172,8 +172,7 @@ public final class PeerDirectory {
                     at -> book.learn(node, new AddressBook.Entry(Long.parseLong(line.group(2)), at.toDial())));
         });
         // The marks of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
-        // dead
-        // node: the real nodes would conclude from these marks that their logs were reverted.
+        // dead node: the real nodes would conclude from these marks that their logs were reverted.
         if (isElsewhere || !file.contains(AS_COPY)) {
             LogMark.allIn(file).forEach(mark -> book.remember(mark, true));
         }

@@ -37,14 +37,14 @@ final class CatchUp implements ResultHandler {
     /** @param then called on the store loop */
     static void begin(Router router, StoreHost store, Loop clientLoop, Runnable then) {
         CatchUp catchUp = new CatchUp(router, store, then);
-        readEachPartition(router, catchUp);
+        for (int partition = 0; partition < router.partitions(); partition++) {
+            read(router, partition, catchUp);
+        }
         clientLoop.schedule(PATIENCE_NANOS, catchUp::awaitStore);
     }
 
-    static void readEachPartition(Router router, ResultHandler handler) {
-        for (int partition = 0; partition < router.partitions(); partition++) {
-            router.ask(partition, false, out -> CommandWriter.look(out, KEY, 0, KEY.length), Long.SIZE, 0, handler, 0);
-        }
+    static void read(Router router, int partition, ResultHandler handler) {
+        router.ask(partition, false, out -> CommandWriter.look(out, KEY, 0, KEY.length), Long.SIZE, 0, handler, 0);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringleader.node.session;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.routing.ResultHandler;
 import java.util.function.Consumer;
 
@@ -8,8 +9,9 @@ import java.util.function.Consumer;
  * Lets a {@code flush_all} wait until this node knows the settings of the cluster. Suppose the node was down or cut off while
  * an operator applied {@code flush_only_caches}: with its stored settings, the node would remove all durable items.
  *
- * <p>This class reads a key in each partition. The first result proves that this node reaches a partition with a quorum. The
- * settings have arrived before this result, because nodes send them after each change and first on each connection.
+ * <p>This class reads a key in the partition whose log has the settings. The settings arrive before the result, because
+ * nodes send them after each change and first on each connection. Another partition would prove nothing: its whole quorum
+ * may have missed the change, for example if this node has its only replica.
  */
 final class SettingsBarrier implements ResultHandler {
     private static final long JOIN_PAUSE_NANOS = 20 * Clock.NANOS_PER_MILLI;
@@ -18,8 +20,6 @@ final class SettingsBarrier implements ResultHandler {
     private final Runnable then;
     private final Consumer<String> fail;
     private final long deadlineNanos;
-    private int failures;
-    private boolean hasResult;
 
     private SettingsBarrier(ClientServices services, Runnable then, Consumer<String> fail) {
         this.services = services;
@@ -31,15 +31,12 @@ final class SettingsBarrier implements ResultHandler {
 
     /** @param fail receives the error for the client if the node cannot learn the settings in time */
     static void await(ClientServices services, Runnable then, Consumer<String> fail) {
-        CatchUp.readEachPartition(services.router(), new SettingsBarrier(services, then, fail));
+        CatchUp.read(services.router(), RecordProposal.PARTITION, new SettingsBarrier(services, then, fail));
     }
 
     @Override
     public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
-        if (!hasResult) {
-            hasResult = true;
-            awaitJoin();
-        }
+        awaitJoin();
     }
 
     /** A new node follows the settings only when it has written them to its disk. */
@@ -55,8 +52,6 @@ final class SettingsBarrier implements ResultHandler {
 
     @Override
     public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
-        if (++failures == services.router().partitions()) {
-            fail.accept(reason.replaceFirst("^not read", "not applied"));
-        }
+        fail.accept(reason.replaceFirst("^not read", "not applied"));
     }
 }
