@@ -108,6 +108,14 @@ class LauncherScriptTest {
     }
 
     @Test
+    void theInitialHeapOfTheUserRaisesTheHeap() throws Exception {
+        Map<String, String> variables = Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", "-Xms512m");
+
+        assertThat(run(script, variables, "serve", "-m", "64", "--data", directory + "/new").output)
+                .contains("<-Xmx512m>");
+    }
+
+    @Test
     void rootMustNameAUserThatExists() throws Exception {
         assumeThat(System.getProperty("user.name")).isEqualTo("root");
 

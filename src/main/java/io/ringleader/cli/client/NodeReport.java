@@ -197,7 +197,7 @@ public record NodeReport(
 
     /**
      * Returns the share of {@link #memoryBytes} that the node can fill with items like its present ones, from 0 to 1.
-     * Large values need more memory than their size: if each value takes twice its size, the share is 0.5. If the node
+     * Items may need more memory than their size: if each item takes a quarter more, the share is 0.8. If the node
      * has few items, the share is 1.
      */
     public double usableShare() {
