@@ -38,6 +38,8 @@ keep = [
   "app:_session_id:", "app:rate-limit:", "app:rack::attack:", "app:lock:",
   # Laravel's locks for commands and jobs
   "pages:framework/", "pages:laravel_unique_job:", "pages:laravel_debounced_job:", "pages:laravel-queue-overlap:",
+  # Laravel's paused queues, paused scheduler and maintenance mode
+  "pages:illuminate:queue", "pages:illuminate:schedule:", "pages:illuminate:foundation:down",
 ]
 """
 SITES = [

@@ -72,6 +72,9 @@ class ClientsPageTest {
             Laravel | 'memcached' => .server.*?> '(.*?)'   | framework/schedule-5b1f              | false
             Laravel | 'memcached' => .server.*?> '(.*?)'   | laravel_unique_job:Mail:7            | false
             Laravel | 'memcached' => .server.*?> '(.*?)'   | laravel-queue-overlap:Mail:7         | false
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | illuminate:queues:paused             | false
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | illuminate:schedule:paused           | false
+            Laravel | 'memcached' => .server.*?> '(.*?)'   | illuminate:foundation:down           | false
             Laravel | 'kept' => .server.*?> '(.*?)'        | aSessionId                           | false
             Rails   | namespace: '(.*?)'                   | :views/products/7                    | true
             Rails   | namespace: '(.*?)'                   | :_session_id:2::5b1f                 | false
