@@ -157,7 +157,6 @@ final class ProcessNode {
             command.addAll(0, List.of("sh", "-c", "ulimit -n " + openFiles + " && exec \"$@\"", "sh"));
         }
         if (diskMiB > 0) {
-            command.remove("-XX:TieredStopAtLevel=1"); // checksums of gigabytes need the second compiler
             String mount = "mount -t tmpfs -o mode=700,size=" + diskMiB + "m tmpfs \"$0\" && exec \"$@\"";
             command.addAll(
                     0,

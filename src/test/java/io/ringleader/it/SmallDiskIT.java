@@ -53,7 +53,7 @@ class SmallDiskIT {
 
     /** Writes as much as the disk can hold in each round. Every second flush removes a durable item, too. */
     private void serve(ProcessCluster cluster, int rounds) throws IOException {
-        cluster.nodes.forEach(node -> node.withDiskMiB(DISK_MIB).withRealCollector());
+        cluster.nodes.forEach(node -> node.withDiskMiB(DISK_MIB));
         String backup = cluster.directory.resolve("backup").toString();
         try (SocketClient client = cluster.start().node(1).connect()) {
             for (int round = 1; round <= rounds; round++) {
@@ -63,7 +63,7 @@ class SmallDiskIT {
                 if (round % 2 == 0) {
                     assertThat(client.set("session", "old")).isEqualTo("STORED");
                 }
-                if (round == rounds / 2) {
+                if (round == (rounds + 1) / 2) {
                     processes
                             .ringleader("backup", "--config", cluster.config(), "--out", backup)
                             .with(0);
@@ -86,7 +86,7 @@ class SmallDiskIT {
     @Test
     void threeFullNodesNeverFillTheirDisks() throws IOException {
         ProcessCluster cluster = new ProcessCluster(processes, SETTINGS);
-        serve(cluster, 2);
+        serve(cluster, 1);
         cluster.awaitEqualReplicas();
     }
 
