@@ -157,7 +157,7 @@ public final class Trash {
         }
     }
 
-    /** Sets the function that says whether every key may be evicted. Then every new state is a cache. */
+    /** Sets the function that says whether every key may be evicted. Then a removed or replaced replica is a cache. */
     public void seeCachesIf(BooleanSupplier everyKeyIsEvictable) {
         isAllEvictable = everyKeyIsEvictable;
     }
@@ -186,7 +186,9 @@ public final class Trash {
      * @return false if no file can be opened now, so that the caller should try again later
      */
     public boolean keep(Loss loss, StoredReplica replica, long commitIndex) {
-        TrashFile file = nextFile(loss.cause(), replica, loss.isCache() || isAllEvictable.getAsBoolean());
+        // A flush may be hours old, and the prefixes may have changed since then.
+        boolean isCache = loss.cause() == Cause.FLUSHED ? loss.isCache() : isAllEvictable.getAsBoolean();
+        TrashFile file = nextFile(loss.cause(), replica, isCache);
         TrashFile.Head head = new TrashFile.Head(owner.get(), replica.snapshot(), commitIndex);
         for (int attempt = 1; file != null; attempt++) {
             try {

@@ -26,7 +26,7 @@ public final class CachedItems {
     /** The shard at which the search for victims continues. */
     private int hand;
 
-    private long durableChanges;
+    private long durableStores;
 
     CachedItems(Items items) {
         this.items = items;
@@ -85,15 +85,18 @@ public final class CachedItems {
         return isCounted() ? items.usedBytes() - bytes : UNKNOWN;
     }
 
-    /** Returns how often an item that must not be evicted was stored or removed. */
-    public long durableChanges() {
-        return durableChanges;
+    /** Returns how often an item that must not be evicted was stored. */
+    public long durableStores() {
+        return durableStores;
+    }
+
+    void onDurableStored() {
+        durableStores++;
     }
 
     /** Called with 1 for an item that was stored, and with -1 for an item that is removed or replaced. */
     void onChange(Item item, int sign) {
         int shard = contains(item) ? ItemTable.shardOf(item.hash(), ItemTable.SHARDS) : ItemTable.SHARDS;
-        durableChanges += shard == ItemTable.SHARDS ? 1 : 0;
         if (shard < countedShards) {
             bytes += sign * item.sizeBytes();
             counts[shard] += sign;

@@ -272,6 +272,8 @@ final class Items {
         usedBytes += Item.sizeBytes(draft.keyLength, draft.valueLength());
         if (isCached) {
             cached.onChange(itemAt(address), 1);
+        } else {
+            cached.onDurableStored();
         }
         if (keepsExpiry && !inPlace) {
             expiring.replace(old, itemAt(address));

@@ -99,6 +99,19 @@ class SingleNodeIT {
     }
 
     @Test
+    void theRequestsOfAnEmptyCacheMayBorrowItsHeap() throws IOException {
+        ProcessNode node = new ProcessNode(1, directory, file, processes);
+        List<String> command = withoutAFile(node.clientPort, "--cache-prefix=");
+        command.removeAll(List.of("-m", "32"));
+        processes.start(command, directory.resolve("cache.log"));
+
+        Await.untilPasses("the limit for requests has risen", Duration.ofSeconds(60), () -> {
+            long limitBytes = Long.parseLong(node.stats("memory").get("requests_limit_bytes"));
+            assertThat(limitBytes).isGreaterThan(16 << 20);
+        });
+    }
+
+    @Test
     void ifItsDirectoryIsUnusableItNamesTheOption() throws IOException {
         Files.createFile(directory.resolve("data1"));
         assertThat(processes.run(withoutAFile(Ports.free())).with(1)).contains("cannot be created", "--data DIR");

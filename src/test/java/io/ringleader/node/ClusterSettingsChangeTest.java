@@ -137,6 +137,24 @@ class ClusterSettingsChangeTest {
     }
 
     @Test
+    void itemsThatWereDurableAtTheirFlushAreNoCacheForTheTrash() {
+        cluster = OneThreadCluster.running(7, options -> {
+            options.partitions = 1;
+            options.trashMillis = 100_000;
+        });
+        cluster.set(1, "session", "ann");
+        assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
+        apply(cluster.config().with(Schema.CACHE_PREFIXES, List.of("")));
+        cluster.node(1).takeSnapshot(0);
+        cluster.runMillis(200);
+
+        assertThat(cluster.disk(1).paths())
+                .filteredOn(path -> path.contains("-flushed-"))
+                .isNotEmpty()
+                .noneMatch(path -> path.contains("-cache."));
+    }
+
+    @Test
     void aNewValueComesIntoForceAfterAnApplyEvenIfADiskIsNew() {
         apply(caching());
         ClusterConfig file = caching("app:session:");

@@ -186,6 +186,23 @@ class TrashTest {
     }
 
     @Test
+    void aRemovedReplicaIsACacheIfEveryKeyIsEvictable() {
+        OneThreadCluster three = OneThreadCluster.running(1, options -> {
+            options.partitions = 1;
+            options.trashMillis = 100_000;
+            options.cachePrefixes = List.of("");
+        });
+        three.set(1, "page", "value");
+        three.apply(1, 1, 2, 3);
+        three.runMillis(20_000);
+
+        assertThat(three.nodes().stream().flatMap(node -> three.disk(node).paths().stream()))
+                .filteredOn(path -> path.contains("-removed-"))
+                .isNotEmpty()
+                .allMatch(path -> path.contains("-cache."));
+    }
+
+    @Test
     void aCacheGoesBeforeAnOlderStateIfRoomIsShort() {
         fillAndFlush();
         fillAndFlushCache(30);

@@ -51,6 +51,13 @@ class EvictionTest {
         assertThat(here.store.counters().get(Counter.ITEMS_EVICTED)).isEqualTo(2);
     }
 
+    /** By this count, the trash learns of a durable item that the same entry stores and flushes. */
+    @Test
+    void aNewDurableItemIsCountedButACachedItemIsNot() {
+        here.plain(Command.set("page:1", "v"), Command.set("session", "v"));
+        assertThat(here.store.cached().durableStores()).isEqualTo(1);
+    }
+
     @Test
     void filesHaveInCommonWhatEachOfThemCovers() {
         CachePrefixes file = new CachePrefixes(List.of("a", "ab", "views:", "x"));

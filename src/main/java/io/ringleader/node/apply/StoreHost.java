@@ -427,12 +427,13 @@ public final class StoreHost {
         CachedItems cached = slot.store.cached();
         // A transaction may decide about durable items of other partitions.
         boolean wasCache = cache.isOn() && cached.durableBytes() == 0 && !slot.store.hasUnsettled();
-        long durableChanges = cached.durableChanges();
+        long durableStores = cached.durableStores();
         int commandBytes = entry.type() == EntryType.COMMANDS ? entry.length() : 0;
         PartitionStore.Outcome outcome =
                 slot.store.apply(entry.index(), entry.bytes(), entry.offset(), commandBytes, results);
         if (slot.store.flushIndex() == entry.index()) {
-            slot.flushes = slot.flushes.with(entry.index(), wasCache && cached.durableChanges() == durableChanges);
+            boolean isOfCache = cache.isEverything() || (wasCache && cached.durableStores() == durableStores);
+            slot.flushes = slot.flushes.with(entry.index(), isOfCache);
         }
         if (entry.index() <= slot.recoveredIndex) {
             slot.store.counters().forgetEntries();
