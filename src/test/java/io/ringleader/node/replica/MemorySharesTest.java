@@ -209,7 +209,8 @@ class MemorySharesTest {
         cache.kill(3);
         cache.wipe(3);
         cache.start(3);
-        cache.awaitVoters();
+        cache.runUntil(
+                () -> cache.rafts(3).values().stream().filter(Raft::isVoter).count() == 8, 60_000, "node 3 votes");
         cache.runMillis(3_000);
         assertThat(Long.parseLong(cache.stats(3, "stats").get("curr_items"))).isGreaterThan(items * 97 / 100);
     }
