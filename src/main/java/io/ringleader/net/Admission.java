@@ -128,7 +128,7 @@ final class Admission {
             claim.onAlone(owner.nowNanos());
         }
         // Before version 8, a node accepts every higher incarnation, even if it is connected to another process.
-        boolean refuses = done.version() >= Handshake.INCUMBENTS_SINCE_VERSION || other.incarnation() > toldIncarnation;
+        boolean refuses = Feature.INCUMBENTS.isIn(done.version()) || other.incarnation() > toldIncarnation;
         long own = book.incarnation(self.nodeId());
         boolean isRival =
                 other.ids().areKnown() ? other.ids().process() != self.ids().process() : other.incarnation() != own;
@@ -213,7 +213,7 @@ final class Admission {
                 + PeerConnection.place(done.address(), connection.remoteAddress());
         // A dialler of version 8 takes WELCOME for an objection if it names another incarnation than its own, and a
         // dialler of version 7 if it names a higher one. All other diallers need a REFUSAL.
-        boolean understands = done.version() >= Handshake.INCUMBENTS_SINCE_VERSION
+        boolean understands = Feature.INCUMBENTS.isIn(done.version())
                 ? done.incarnation() != incumbent.incarnation() || done.incarnation() == 0
                 : done.incarnation() < incumbent.incarnation();
         return understands

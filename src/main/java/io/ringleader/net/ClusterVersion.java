@@ -2,8 +2,8 @@ package io.ringleader.net;
 
 /**
  * The version of the protocol that all nodes of the cluster speak. It only rises, and this node refuses every process
- * that speaks an older version. So once {@link #allSpeak} is true for a version, this node may write log entries and
- * files that are new in that version. docs/formats.md lists the versions.
+ * that speaks an older version. So once {@link #allKnow} is true for a {@link Feature}, this node may write its log
+ * entries and files.
  *
  * <p>The raft loop raises the version. Any thread may read it.
  */
@@ -13,20 +13,15 @@ public final class ClusterVersion {
     /** The version of this release. */
     public static final int NEWEST = 11;
 
-    /** From this version on, nodes replicate the settings of the cluster. */
-    public static final int SETTINGS_SINCE = 10;
-    /** From this version on, the settings include the values that {@code apply} has replaced. */
-    public static final int REPLACED_SINCE = 11;
-
     private volatile int version = OLDEST;
 
     public int get() {
         return version;
     }
 
-    /** Returns whether all nodes, present and future, understand everything that is new in this version. */
-    public boolean allSpeak(int wanted) {
-        return version >= wanted;
+    /** Returns whether all nodes, present and future, understand the feature. */
+    public boolean allKnow(Feature feature) {
+        return feature.isIn(version);
     }
 
     /** Returns whether the version has risen. */

@@ -47,14 +47,6 @@ final class Handshake {
     /** "RNGL". */
     static final int MAGIC = 0x524e474c;
 
-    /** From this version on, a node refuses all other processes of a node while one process is connected. */
-    static final int INCUMBENTS_SINCE_VERSION = 8;
-
-    private static final int MARKS_SINCE_VERSION = 9;
-    private static final int TWO_MACS_SINCE_VERSION = 9;
-    private static final int RECOVERIES_SINCE_VERSION = 10;
-    private static final int IDS_SINCE_VERSION = 11;
-
     static final int HEADER_BYTES = 8;
 
     /**
@@ -429,7 +421,7 @@ final class Handshake {
 
     /** From version 9 on, a proof has a second MAC: for the previous secret, or zeros. The first MAC covers it. */
     private int secondMacBytes() {
-        return version >= TWO_MACS_SINCE_VERSION ? MAC_BYTES : 0;
+        return Feature.TWO_MACS.isIn(version) ? MAC_BYTES : 0;
     }
 
     /** Returns whether one of the MACs of the other side was made with one of the secrets of this node. */
@@ -450,12 +442,12 @@ final class Handshake {
         toldIncarnation = newest.apply(self.nodeId()).incarnation();
         Newest ofPeer = newest.apply(peer);
         ByteBuffer padded = ByteBuffer.allocate(PADDING_BYTES);
-        if (version >= INCUMBENTS_SINCE_VERSION) {
+        if (Feature.INCUMBENTS.isIn(version)) {
             byte[] place = ofPeer.place().getBytes(UTF_8);
             int length = Math.min(place.length, PLACE_MAX_BYTES);
             padded.putLong(self.clusterId().getAsLong()).put((byte) length).put(place, 0, length);
         }
-        if (version >= MARKS_SINCE_VERSION) {
+        if (Feature.LOG_MARKS.isIn(version)) {
             padded.put((byte) ofPeer.marks().size());
             for (LogMark mark : ofPeer.marks()) {
                 padded.putLong(mark.log())
@@ -464,10 +456,10 @@ final class Handshake {
                         .putLong(mark.offset());
             }
         }
-        if (version >= RECOVERIES_SINCE_VERSION) {
+        if (Feature.RECOVERIES.isIn(version)) {
             padded.putLong(self.recovery().getAsLong());
         }
-        if (version >= IDS_SINCE_VERSION) {
+        if (Feature.PROCESS_IDS.isIn(version)) {
             self.ids().write(padded);
             ofPeer.ids().write(padded);
         }
@@ -549,7 +541,7 @@ final class Handshake {
      */
     private String differences(SortedMap<String, String> ours, SortedMap<String, String> theirs) {
         TreeSet<String> keys = new TreeSet<>(ours.keySet());
-        if (version >= ClusterVersion.SETTINGS_SINCE) {
+        if (Feature.SETTINGS.isIn(version)) {
             keys.retainAll(theirs.keySet());
         } else {
             keys.addAll(theirs.keySet());

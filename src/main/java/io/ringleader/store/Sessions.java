@@ -22,9 +22,6 @@ import java.util.TreeMap;
 public final class Sessions {
     public static final int CHANNELS = 8;
 
-    /** The first version of the protocol in which replicas know all channels. */
-    public static final int CHANNELS_SINCE = 10;
-
     /**
      * A batch is stale if its sender has used a number that is at least this much higher. So a sender can fence off its
      * batches with an unknown outcome in all channels: it skips this many numbers.

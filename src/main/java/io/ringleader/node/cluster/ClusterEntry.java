@@ -7,6 +7,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.Feature;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.PersistentState;
@@ -43,8 +44,6 @@ public final class ClusterEntry {
     private static final Logger log = LoggerFactory.getLogger(ClusterEntry.class);
     private static final long GREETING_NANOS = 50_000_000L;
     private static final long REPORT_NANOS = 5_000_000_000L;
-    /** Releases with an older version of the protocol read only format 1 of the file {@code cluster}. */
-    private static final int VERSION_IN_FILE_SINCE = 9;
 
     /** Sends messages about clusters to the other nodes. */
     public interface Others {
@@ -295,7 +294,7 @@ public final class ClusterEntry {
                 server,
                 hasReplicas,
                 cluster.encode(),
-                version.allSpeak(VERSION_IN_FILE_SINCE) ? version.get() : 0,
+                version.allKnow(Feature.VERSION_IN_FILE) ? version.get() : 0,
                 reverted,
                 recovery);
     }
@@ -392,7 +391,7 @@ public final class ClusterEntry {
         boolean rises = version.raise(agreed);
         if (rises) {
             log.info("All nodes run {} or later. Older releases cannot join any more", ClusterVersion.release(agreed));
-            isChanged |= agreed >= VERSION_IN_FILE_SINCE;
+            isChanged |= Feature.VERSION_IN_FILE.isIn(agreed);
             writeChanges();
         }
         return rises;

@@ -100,9 +100,9 @@ final class CacheAgreement {
      * Returns the prefixes under which items may be evicted, and logs when the answer or its reason changes.
      *
      * @param members the nodes of the ring
-     * @param isUpgraded whether all nodes can read entries with evictions
+     * @param allKnowCaches whether all nodes can read entries with evictions
      */
-    CachePrefixes agreed(Collection<Integer> members, boolean isUpgraded) {
+    CachePrefixes agreed(Collection<Integer> members, boolean allKnowCaches) {
         if (own.isEmpty()) {
             return own;
         }
@@ -120,7 +120,7 @@ final class CacheAgreement {
                 reasons.append(" Node " + node + " has " + file.prefixes() + ".");
             }
         }
-        if (!isUpgraded) {
+        if (!allKnowCaches) {
             common = CachePrefixes.NONE;
             reasons.append(" Not all nodes are known to run release 0.4.0 or later.");
         }

@@ -2,6 +2,7 @@ package io.ringleader.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringleader.net.Feature;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CachePrefixes;
@@ -11,8 +12,6 @@ import java.util.List;
 
 /** Encodes and decodes a {@link CacheMessage}, as a part of {@link PeerCodec}. */
 final class CacheCodec {
-    /** The first version of the protocol that has these messages, and entries with evictions. */
-    static final int SINCE_VERSION = 9;
 
     static final int PREFIXES = 65;
     static final int USAGE = 66;
@@ -20,13 +19,11 @@ final class CacheCodec {
     /** Like {@link #PREFIXES}, with kept prefixes. */
     static final int PREFIXES_AND_KEPT = 68;
 
-    private static final int KEPT_SINCE_VERSION = 10;
-
     private CacheCodec() {}
 
     /** Returns the message for a node with this version. An older node learns no prefix under which it could evict a kept item. */
     static CacheMessage forVersion(int version, CacheMessage message) {
-        return version < KEPT_SINCE_VERSION && message instanceof CacheMessage.Prefixes file
+        return !Feature.KEPT_PREFIXES.isIn(version) && message instanceof CacheMessage.Prefixes file
                 ? new CacheMessage.Prefixes(
                         file.node(), file.incarnation(), file.prefixes().withoutKept())
                 : message;

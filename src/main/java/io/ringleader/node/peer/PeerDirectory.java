@@ -7,6 +7,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.AddressBook;
+import io.ringleader.net.Feature;
 import io.ringleader.net.LogMark;
 import io.ringleader.net.Peers;
 import io.ringleader.net.ProcessIds;
@@ -273,15 +274,13 @@ public final class PeerDirectory {
      * unknown. Any thread may call this.
      */
     public List<Integer> unableToRead(RingRecord next) {
-        return next.layout() == Layout.SPREAD || entry.version().allSpeak(VersionAgreement.RULES_SINCE)
-                ? List.of()
-                : lackCopysets;
+        return next.layout() == Layout.SPREAD || entry.version().allKnow(Feature.COPYSETS) ? List.of() : lackCopysets;
     }
 
     private void lookAtVersions() {
         versions.look(needed);
         lackCopysets = needed.stream()
-                .filter(node -> peers.version(node) < VersionAgreement.RULES_SINCE)
+                .filter(node -> !Feature.COPYSETS.isIn(peers.version(node)))
                 .toList();
         settings.look();
     }
@@ -319,11 +318,6 @@ public final class PeerDirectory {
     /** Returns the address of the newest process of each node, as of the last second. Any thread may call this. */
     public Map<Integer, HostPort> addresses() {
         return addresses;
-    }
-
-    /** Whether the node runs a release whose items need as much memory as in this release. */
-    boolean isUpgraded(int node) {
-        return peers.version(node) >= VersionAgreement.RULES_SINCE;
     }
 
     private void lookAtAddresses() {

@@ -3,6 +3,7 @@ package io.ringleader.node.peer;
 import io.ringleader.config.RecoveryOrder;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
+import io.ringleader.net.Feature;
 import io.ringleader.net.Peers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
@@ -32,8 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RecoverySteps {
     private static final Logger log = LoggerFactory.getLogger(RecoverySteps.class);
-    /** Older releases ignore the fence, so the nodes refuse them. */
-    private static final int FENCE_SINCE_VERSION = 10;
 
     private final ClusterEntry entry;
     private final PeerDirectory directory;
@@ -116,7 +115,7 @@ public final class RecoverySteps {
     private void fence(long term) {
         if (term > entry.recovery().inForce()) {
             log.info("Recovery {} is in force", term);
-            entry.raiseVersion(FENCE_SINCE_VERSION);
+            entry.raiseVersion(Feature.RECOVERIES.since());
             entry.setRecovery(new Recovery(term, Math.max(term, entry.recovery().prepared())));
             router.run(Router::forgetIndexes);
             peers.reconnect("the cluster was recovered");

@@ -8,7 +8,7 @@ import io.ringleader.config.Schema;
 import io.ringleader.config.Settings;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
-import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.Feature;
 import io.ringleader.net.Peers;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.ClusterEntry;
@@ -171,7 +171,7 @@ public final class SettingsAgreement {
     }
 
     private void sendReport(int node, Report own) {
-        if (links.peers.version(node) >= ClusterVersion.SETTINGS_SINCE) {
+        if (Feature.SETTINGS.isIn(links.peers.version(node))) {
             links.outbox.sendSmall(node, out -> PeerCodec.write(out, own));
         }
     }
@@ -242,7 +242,7 @@ public final class SettingsAgreement {
         Settings values = followed.protectedBy(survivors).values();
         CachePrefixes cached = hasSettings()
                 ? prefixesOf(values)
-                : caches.agreed(entry.ring().nodeIds(), entry.version().allSpeak(CacheCodec.SINCE_VERSION));
+                : caches.agreed(entry.ring().nodeIds(), entry.version().allKnow(Feature.CACHES));
         SettingsInForce next = new SettingsInForce(values, cached, now.leases(), true);
         if (!next.equals(inForce)) {
             inForce = next;
@@ -254,13 +254,13 @@ public final class SettingsAgreement {
         ClusterRecord kept = entry.kept().orElseThrow();
         if (!isProposing
                 && kept.settings().version() == now.version()
-                && entry.version().allSpeak(ClusterVersion.SETTINGS_SINCE)) {
+                && entry.version().allKnow(Feature.SETTINGS)) {
             proposeNextStep(kept, followed, all);
         }
     }
 
     private ClusterSettings following(ClusterSettings now, List<FileSettings> files) {
-        return now.lacksReplaced() && entry.version().allSpeak(ClusterVersion.REPLACED_SINCE)
+        return now.lacksReplaced() && entry.version().allKnow(Feature.REPLACED_SETTINGS)
                 ? now.upgraded(files)
                 : now.following(files);
     }

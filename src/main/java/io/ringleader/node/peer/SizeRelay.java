@@ -1,5 +1,6 @@
 package io.ringleader.node.peer;
 
+import io.ringleader.net.Feature;
 import io.ringleader.net.Peers;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
@@ -16,7 +17,6 @@ import java.util.function.Consumer;
  * to its own partitions. Only the raft loop uses this class.
  */
 final class SizeRelay {
-    private static final int SINCE_VERSION = 9;
 
     private final Peers peers;
     private final Outbox outbox;
@@ -35,7 +35,7 @@ final class SizeRelay {
         List<Integer> missing =
                 needed.stream().filter(node -> !peers.isReached(node)).toList();
         for (int node : needed) {
-            if (peers.version(node) >= SINCE_VERSION) {
+            if (Feature.SIZE_RELAYS.isIn(peers.version(node))) {
                 outbox.sendSmall(node, out -> PeerCodec.writeUnreached(out, missing));
             }
         }

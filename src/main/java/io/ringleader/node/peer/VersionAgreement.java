@@ -2,6 +2,7 @@ package io.ringleader.node.peer;
 
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.Feature;
 import io.ringleader.net.Peers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
@@ -26,13 +27,10 @@ import java.util.Set;
  * node 4 raised the version, all nodes would refuse the old nodes.
  */
 public final class VersionAgreement {
-    /** From this version on, nodes know the {@linkplain CommandBatch#RULES rules} 1 and rings with copysets. */
-    static final int RULES_SINCE = 8;
 
-    /** The first version with the rules 1, 2 and so on. */
-    private static final List<Integer> VERSIONS_OF_RULES = List.of(RULES_SINCE, 10, 11);
-    /** From this version on, nodes send a {@link Report}. */
-    private static final int REPORTS_SINCE = 9;
+    /** The {@linkplain CommandBatch#RULES rules} 1, 2 and so on. */
+    private static final List<Feature> RULES =
+            List.of(Feature.BATCH_RULES_1, Feature.BATCH_RULES_2, Feature.BATCH_RULES_3);
 
     /**
      * @param inUse the {@link ClusterVersion} of the sender
@@ -65,19 +63,18 @@ public final class VersionAgreement {
 
     /** Called once a second, and when something has happened that may complete an upgrade. */
     void look(Set<Integer> needed) {
-        int ownReady = entry.version().allSpeak(ClusterVersion.NEWEST) ? ClusterVersion.NEWEST : ownReady(needed);
+        int ownReady = entry.version().get() == ClusterVersion.NEWEST ? ClusterVersion.NEWEST : ownReady(needed);
         raise(needed.stream().mapToInt(this::readyOf).reduce(ownReady, Math::min));
         if (entry.inForce().filter(ring -> ring.layout() != Layout.SPREAD).isPresent()) {
-            raise(RULES_SINCE);
+            raise(Feature.COPYSETS.since());
         }
         if (entry.settings().version() > 0) {
             raise(
                     entry.settings().replaced().isPresent()
-                            ? ClusterVersion.REPLACED_SINCE
-                            : ClusterVersion.SETTINGS_SINCE);
+                            ? Feature.REPLACED_SETTINGS.since()
+                            : Feature.SETTINGS.since());
         }
-        replicas.useRules((byte)
-                VERSIONS_OF_RULES.stream().filter(entry.version()::allSpeak).count());
+        replicas.useRules((byte) RULES.stream().filter(entry.version()::allKnow).count());
         Report now = new Report(entry.version().get(), ownReady);
         if (!now.equals(own)) {
             own = now;
@@ -111,7 +108,7 @@ public final class VersionAgreement {
     }
 
     private int readyOf(int node) {
-        return peers.version(node) < REPORTS_SINCE ? peers.version(node) : ready.getOrDefault(node, 0);
+        return !Feature.VERSION_REPORTS.isIn(peers.version(node)) ? peers.version(node) : ready.getOrDefault(node, 0);
     }
 
     private void raise(int agreed) {
@@ -122,7 +119,7 @@ public final class VersionAgreement {
 
     /** Sends the node the report of this node. Called for each new connection, before it carries a log entry. */
     void report(int node) {
-        if (peers.version(node) >= REPORTS_SINCE) {
+        if (Feature.VERSION_REPORTS.isIn(peers.version(node))) {
             outbox.sendSmall(node, out -> PeerCodec.write(out, own));
         }
     }

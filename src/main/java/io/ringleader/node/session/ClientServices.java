@@ -6,6 +6,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Credentials;
 import io.ringleader.memcached.Limits;
+import io.ringleader.net.Feature;
 import io.ringleader.node.Environment;
 import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.routing.Router;
@@ -14,8 +15,8 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -67,7 +68,7 @@ public record ClientServices(
             KeyDumps dumps,
             Watchers watchers,
             Supplier<SettingsInForce> settings,
-            IntPredicate allSpeak,
+            Predicate<Feature> allKnow,
             ClientStats stats) {
         return new ClientServices(
                 env.clientLoop(),
@@ -92,10 +93,10 @@ public record ClientServices(
                         env.clientLoop(),
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
                         router),
-                new ValueLimit(() -> allSpeak.test(ValueLimit.SINCE_VERSION)),
+                new ValueLimit(() -> allKnow.test(Feature.VALUE_LIMITS)),
                 new FlushScope(
                         settings,
-                        () -> allSpeak.test(FlushScope.SINCE_VERSION),
+                        () -> allKnow.test(Feature.CACHE_FLUSHES),
                         config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI),
                 new StopDetector(
                         env.clientLoop(),

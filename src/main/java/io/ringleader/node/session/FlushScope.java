@@ -12,12 +12,10 @@ import java.util.function.Supplier;
 /**
  * Decides what a client's {@code flush_all} removes.
  *
- * @param isUpgraded whether all nodes speak {@link #SINCE_VERSION}
+ * @param allKnowCacheFlushes whether all nodes can flush only their caches
  * @param timeoutNanos how long a flush waits at the {@link SettingsBarrier}
  */
-public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier isUpgraded, long timeoutNanos) {
-    /** The first version of the protocol whose nodes can flush only their caches. */
-    public static final int SINCE_VERSION = 10;
+public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier allKnowCacheFlushes, long timeoutNanos) {
 
     static final String NOT_AGREED =
             "not applied: flush_all removes only cached items here, but not all nodes run release"
@@ -37,7 +35,7 @@ public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier isU
             return Optional.of(out -> CommandWriter.flushAll(out, exptime));
         }
         CachePrefixes prefixes = settings.get().cached();
-        return prefixes.isEmpty() || !isUpgraded.getAsBoolean()
+        return prefixes.isEmpty() || !allKnowCacheFlushes.getAsBoolean()
                 ? Optional.empty()
                 : Optional.of(out -> CommandWriter.flushCache(out, exptime, prefixes.encode()));
     }

@@ -11,8 +11,6 @@ import java.util.function.BooleanSupplier;
  * <p>The limit follows the values that such writes have returned recently, so few writes go through the log twice.
  */
 public final class ValueLimit {
-    /** The first version of the protocol in which replicas understand a limit. */
-    public static final int SINCE_VERSION = 10;
 
     static final int NONE = Integer.MAX_VALUE;
 

@@ -4,7 +4,7 @@ import io.ringleader.budget.Ledger;
 import io.ringleader.config.Schema;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.StatsWriter;
-import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.Feature;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.session.ClientServices;
@@ -272,7 +272,7 @@ public final class Statistics implements NodeQueries {
         parts.entry().inForce().ifPresent(record -> {
             lines.stat("version", record.version());
             lines.stat("record", Base64.getEncoder().encodeToString(record.encode()));
-            if (parts.entry().version().allSpeak(ClusterVersion.SETTINGS_SINCE)) {
+            if (parts.entry().version().allKnow(Feature.SETTINGS)) {
                 lines.stat(
                         "settings",
                         Base64.getEncoder()
