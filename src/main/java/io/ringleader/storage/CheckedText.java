@@ -66,7 +66,7 @@ public final class CheckedText {
             throw new IllegalArgumentException("The file " + disk.describe(path) + " would have " + bytes.length
                     + " bytes; it may have " + MAX_BYTES + ".");
         }
-        String temporary = path + Segment.TEMPORARY_SUFFIX;
+        String temporary = path + Disk.TEMPORARY_SUFFIX;
         if (disk.exists(temporary)) {
             disk.delete(temporary);
         }

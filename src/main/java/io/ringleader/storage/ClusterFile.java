@@ -97,7 +97,7 @@ public record ClusterFile(
     public static Optional<ClusterFile> read(Disk disk) throws IOException {
         String name = disk.describe(FILE);
         if (!disk.exists(FILE)) {
-            requireNoData(disk, name, NodeRecovery.LOG_DIRECTORY);
+            requireNoData(disk, name, WriteAheadLog.DIRECTORY);
             for (String group : disk.list(NodeRecovery.SNAPSHOT_DIRECTORY)) {
                 requireNoData(disk, name, NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group);
             }

@@ -189,10 +189,10 @@ public final class DamagedFiles {
         if (isClusterDamaged()) {
             paths.add(ClusterFile.FILE);
         }
-        if (disk.exists(NewestSegment.pathFor(NodeRecovery.LOG_DIRECTORY))) {
-            paths.add(NewestSegment.pathFor(NodeRecovery.LOG_DIRECTORY));
+        if (disk.exists(NewestSegment.pathFor(WriteAheadLog.DIRECTORY))) {
+            paths.add(NewestSegment.pathFor(WriteAheadLog.DIRECTORY));
         }
-        addFiles(NodeRecovery.LOG_DIRECTORY, paths);
+        addFiles(WriteAheadLog.DIRECTORY, paths);
         for (String group : disk.list(NodeRecovery.SNAPSHOT_DIRECTORY)) {
             addFiles(NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group, paths);
         }

@@ -17,6 +17,9 @@ import java.util.List;
  * caller has already created, renamed or deleted a file, and cannot undo this.
  */
 public interface Disk {
+    /** Ends the name of a file that is not complete or no longer needed. */
+    String TEMPORARY_SUFFIX = ".tmp";
+
     /** Names in a directory, sorted; empty if there is no such directory. */
     List<String> list(String directory) throws IOException;
 

@@ -14,6 +14,11 @@ import java.util.Optional;
  * certain entries. Any thread may use the reader, while the log loop continues to write.
  */
 public final class EntryReader {
+    /** Receives entries in the order of the log. */
+    public interface EntryTaker {
+        void accept(Entry entry) throws IOException;
+    }
+
     /**
      * Two entries of the group are read with one call of the operating system if at most this many bytes lie between
      * them. On a busy node, these bytes are often records of other groups.
@@ -81,7 +86,7 @@ public final class EntryReader {
      *
      * @throws IOException if a record is damaged, or if the log has deleted a file with these entries meanwhile
      */
-    void readAll(TrashFile.EntryTaker taker) throws IOException {
+    void readAll(EntryTaker taker) throws IOException {
         ByteBuffer window = ByteBuffer.allocate(BUFFER_BYTES);
         for (int next = 0; next < places.length; ) {
             Segment segment = segmentAt(places[next]);
@@ -101,7 +106,7 @@ public final class EntryReader {
     }
 
     /** Passes on the entries that are completely in the window, which begins with entry {@code first}. Counts them. */
-    private int take(ByteBuffer window, Segment segment, int first, TrashFile.EntryTaker taker) throws IOException {
+    private int take(ByteBuffer window, Segment segment, int first, EntryTaker taker) throws IOException {
         long start = EntryPlaces.offsetOf(places[first]);
         int next = first;
         for (; next < places.length && segmentAt(places[next]) == segment; next++) {

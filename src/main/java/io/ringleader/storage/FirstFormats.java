@@ -56,7 +56,7 @@ public final class FirstFormats extends ReadOnlyDisk {
         int replicas = setting(layout, "cluster.replicas");
         voters =
                 new Configuration(0, LongStream.rangeClosed(1, replicas).boxed().toList());
-        oldest = disk.list(NodeRecovery.LOG_DIRECTORY).stream()
+        oldest = disk.list(WriteAheadLog.DIRECTORY).stream()
                 .mapToLong(Segment::sequenceOf)
                 .filter(sequence -> sequence > 0)
                 .findFirst()
@@ -94,9 +94,9 @@ public final class FirstFormats extends ReadOnlyDisk {
         // If nothing was ever written to the log, the file that names the newest segment may be missing. Without that
         // file, recovery refuses a log that contains records. The additional segment contains records, so do not add
         // it.
-        boolean begins = directory.equals(NodeRecovery.LOG_DIRECTORY)
+        boolean begins = directory.equals(WriteAheadLog.DIRECTORY)
                 && oldest > 0
-                && exists(NewestSegment.pathFor(NodeRecovery.LOG_DIRECTORY));
+                && exists(NewestSegment.pathFor(WriteAheadLog.DIRECTORY));
         return begins
                 ? Stream.concat(Stream.of(Segment.fileName(oldest - 1)), names.stream())
                         .toList()
@@ -106,12 +106,12 @@ public final class FirstFormats extends ReadOnlyDisk {
     @Override
     public DiskFile open(String path) throws IOException {
         String name = path.substring(path.lastIndexOf('/') + 1);
-        long sequence = path.startsWith(NodeRecovery.LOG_DIRECTORY + "/") ? Segment.sequenceOf(name) : -1;
+        long sequence = path.startsWith(WriteAheadLog.DIRECTORY + "/") ? Segment.sequenceOf(name) : -1;
         if (sequence < 0) {
             return super.open(path);
         }
         if (sequence < oldest) {
-            DiskFile any = super.open(NodeRecovery.LOG_DIRECTORY + "/" + Segment.fileName(oldest));
+            DiskFile any = super.open(WriteAheadLog.DIRECTORY + "/" + Segment.fileName(oldest));
             return new ChangedFile(any, any.size(), beginning());
         }
         DiskFile file = super.open(path);

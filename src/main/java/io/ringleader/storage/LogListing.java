@@ -61,9 +61,9 @@ public final class LogListing {
 
     /** @param disk the data directory */
     public static void read(Disk disk, Listener listener) throws IOException {
-        for (String name : disk.list(NodeRecovery.LOG_DIRECTORY)) {
+        for (String name : disk.list(WriteAheadLog.DIRECTORY)) {
             long sequence = Segment.sequenceOf(name);
-            if (sequence >= 0 && !segment(disk, NodeRecovery.LOG_DIRECTORY + "/" + name, sequence, listener)) {
+            if (sequence >= 0 && !segment(disk, WriteAheadLog.DIRECTORY + "/" + name, sequence, listener)) {
                 return;
             }
         }

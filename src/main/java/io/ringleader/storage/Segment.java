@@ -11,7 +11,7 @@ package io.ringleader.storage;
  */
 record Segment(long sequence, long salt, String path, long end, long bytes) {
     static final String SUFFIX = ".log";
-    static final String TEMPORARY_SUFFIX = ".tmp";
+
     private static final int HEX_DIGITS = 16;
 
     Segment withEnd(long newEnd) {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
     private static final String SUFFIX = ".snap";
-    private static final String TEMPORARY_SUFFIX = ".tmp";
+
     private static final int HEX_DIGITS = 16;
     private static final int NAME_LENGTH = 2 * HEX_DIGITS + 1 + SUFFIX.length();
 
@@ -104,7 +104,7 @@ public class SnapshotFiles {
     private Optional<SnapshotId> recoverGroup(int group) throws IOException {
         String groupDirectory = directoryOf(group);
         for (String name : disk.list(groupDirectory)) {
-            if (name.endsWith(TEMPORARY_SUFFIX)) {
+            if (name.endsWith(Disk.TEMPORARY_SUFFIX)) {
                 disk.delete(groupDirectory + "/" + name);
             }
         }
@@ -238,7 +238,7 @@ public class SnapshotFiles {
     public void deleteAll(int group) throws IOException {
         String groupDirectory = directoryOf(group);
         for (String name : disk.list(groupDirectory)) {
-            if (name.endsWith(TEMPORARY_SUFFIX) || idOf(group, name).isPresent()) {
+            if (name.endsWith(Disk.TEMPORARY_SUFFIX) || idOf(group, name).isPresent()) {
                 disk.delete(groupDirectory + "/" + name);
             }
         }
@@ -265,7 +265,7 @@ public class SnapshotFiles {
      */
     private String temporaryPath(SnapshotId id, String origin) {
         temporaries++;
-        return pathOf(id) + origin + temporaries + TEMPORARY_SUFFIX;
+        return pathOf(id) + origin + temporaries + Disk.TEMPORARY_SUFFIX;
     }
 
     private String directoryOf(int group) {

@@ -137,7 +137,7 @@ public final class Trash {
                 newestMillis = file.get().millis();
                 complete.add(file.get().snapshotName());
                 add(new Kept(file.get(), bytesOf(name) + bytesOf(file.get().snapshotName()), leftMillis(file.get())));
-            } else if (name.endsWith(Segment.TEMPORARY_SUFFIX) || (name.endsWith(".snap") && !complete.remove(name))) {
+            } else if (name.endsWith(Disk.TEMPORARY_SUFFIX) || (name.endsWith(".snap") && !complete.remove(name))) {
                 disk.delete(PREFIX + name);
             }
         }

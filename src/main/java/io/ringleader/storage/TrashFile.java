@@ -58,11 +58,6 @@ public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint l
      */
     public record Head(Owner owner, SnapshotPoint snapshot, long commitIndex) {}
 
-    /** Receives entries in the order of the log. */
-    public interface EntryTaker {
-        void accept(Entry entry) throws IOException;
-    }
-
     /** Returns the replica whose file of entries has this name; empty for any other name. */
     public static Optional<TrashFile> named(String name) {
         Matcher parts = NAME.matcher(name);
@@ -104,7 +99,7 @@ public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint l
     SnapshotWriter create(Disk disk, String prefix, Head head) throws IOException {
         String path = prefix + logName();
         SnapshotWriter writer =
-                new SnapshotWriter(disk, id(), path, path + Segment.TEMPORARY_SUFFIX, BLOCK_BYTES, Configuration.NONE);
+                new SnapshotWriter(disk, id(), path, path + Disk.TEMPORARY_SUFFIX, BLOCK_BYTES, Configuration.NONE);
         byte[] cluster = head.owner().cluster().getBytes(StandardCharsets.UTF_8);
         ByteBuffer bytes = ByteBuffer.allocate(3 * Integer.BYTES + cluster.length + 4 * Long.BYTES)
                 .putInt(FORMAT)
@@ -141,7 +136,7 @@ public record TrashFile(long millis, int partition, Cause cause, SnapshotPoint l
     }
 
     /** Passes all entries to the taker. They have the type {@link EntryType#COMMANDS} and the term of the last entry. */
-    public void readEntries(Disk disk, String prefix, EntryTaker taker) throws IOException {
+    public void readEntries(Disk disk, String prefix, EntryReader.EntryTaker taker) throws IOException {
         try (SnapshotReader reader = open(disk, prefix + logName(), id())) {
             for (long index = readHead(reader).snapshot().index() + 1; index <= last.index(); index++) {
                 byte[] commands =

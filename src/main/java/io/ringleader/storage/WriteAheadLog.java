@@ -52,6 +52,9 @@ import java.util.random.RandomGenerator;
  * a sector does not damage its neighbours.
  */
 public final class WriteAheadLog implements Closeable {
+    /** Where the log is in a data directory. */
+    static final String DIRECTORY = "wal";
+
     /** When the log copies old entries to its next segment, all writes wait. So it copies at most this many bytes. */
     public static final long MOVED_MAX_BYTES = 48L << 20;
 

@@ -20,7 +20,7 @@ record CacheFlush(CachePrefixes prefixes, BitSet unswept) {
     }
 
     boolean hides(Item item) {
-        return prefixes.covers(item) && unswept.get(ItemTable.shardOf(item.hash(), ItemTable.SHARDS));
+        return item.isCachedBy(prefixes) && unswept.get(ItemTable.shardOf(item.hash(), ItemTable.SHARDS));
     }
 
     /** Returns a copy that later sweeps do not change. */

@@ -70,14 +70,6 @@ public final class CachePrefixes {
         return hasPrefix(cached, key, offset, length) && !hasPrefix(kept, key, offset, length);
     }
 
-    /**
-     * Returns whether the item may be evicted. The name of a transaction must stay even if its key matches. Otherwise a
-     * client that repeats the transaction would execute it twice.
-     */
-    boolean covers(Item item) {
-        return matches(item.data(), item.keyOffset(), item.keyLength()) && !item.isName();
-    }
-
     private static boolean hasPrefix(byte[][] prefixes, byte[] key, int offset, int length) {
         for (byte[] prefix : prefixes) {
             if (prefix.length <= length

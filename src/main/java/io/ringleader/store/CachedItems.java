@@ -57,7 +57,7 @@ public final class CachedItems {
     }
 
     boolean contains(Item item) {
-        return prefixes.covers(item);
+        return item.isCachedBy(prefixes);
     }
 
     boolean contains(ItemDraft draft) {

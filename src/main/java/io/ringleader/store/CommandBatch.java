@@ -35,7 +35,7 @@ public final class CommandBatch {
     /**
      * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
      * limit for prepared transactions follows the size of the partition, see {@link PreparedLimit}. With 2, plain values
-     * get the mark {@link Item#NO_NAME}. With 3, a planned flush of the caches removes the items of prepared runs at
+     * get the mark {@link ItemMarks#NO_NAME}. With 3, a planned flush of the caches removes the items of prepared runs at
      * once, see {@link Transactions#flush}. A leader stamps a number only if all nodes have a release that knows it.
      */
     public static final byte RULES = 3;
@@ -258,7 +258,7 @@ public final class CommandBatch {
         reader.reset(batch, offset + headerBytes, length - headerBytes);
         boolean ofLeader = sessionNode(batch, offset) == 0;
         int found = 0;
-        boolean ofTransactions = Sessions.isOfTransactions(sessionNode(batch, offset));
+        boolean ofTransactions = SessionNumbers.isOfTransactions(sessionNode(batch, offset));
         while (reader.next()) {
             found++;
             if (ofLeader && reader.op() == Op.RAISE_CAS) {
@@ -298,7 +298,7 @@ public final class CommandBatch {
         int itemMax = itemMaxBytes(batch, offset);
         require(itemMax >= 0 && itemMax <= MAX_ITEM_MAX_BYTES, "item limit", itemMax);
         int node = sessionNode(batch, offset);
-        require(node == 0 || Sessions.isLegal(node), "session node", node);
+        require(node == 0 || SessionNumbers.isLegal(node), "session node", node);
         require(sessionIncarnation(batch, offset) >= 0, "session incarnation", sessionIncarnation(batch, offset));
         require(sessionSequence(batch, offset) >= 0, "session sequence", sessionSequence(batch, offset));
         int count = commandCount(batch, offset);

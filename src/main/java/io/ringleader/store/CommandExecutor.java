@@ -7,6 +7,13 @@ import io.ringleader.store.StoreCounters.Counter;
  * changes nothing, except with {@link Options#REMOVE_IF_REFUSED}. This class is not thread-safe.
  */
 final class CommandExecutor {
+    /**
+     * Limit for the total size of the values in the results of a batch that goes through the log. The partition
+     * remembers these values in case the batch is repeated. A command whose value would exceed this limit returns
+     * OUT_OF_MEMORY. The first value of a batch is always returned.
+     */
+    static final long MAX_BATCH_VALUE_BYTES = 32L << 20;
+
     private final Items items;
     private final StoreCounters counters;
     private final NumericText numeric = new NumericText();
@@ -120,10 +127,10 @@ final class CommandExecutor {
 
     /**
      * Returns whether the results of this batch have room for another value of this size. If so, adds the size to the
-     * total size of the values, which is limited by {@link PartitionStore#MAX_BATCH_VALUE_BYTES}.
+     * total size of the values, which is limited by {@link #MAX_BATCH_VALUE_BYTES}.
      */
     boolean admitsValue(long bytes) {
-        if (valueBytes > 0 && valueBytes + bytes > PartitionStore.MAX_BATCH_VALUE_BYTES) {
+        if (valueBytes > 0 && valueBytes + bytes > MAX_BATCH_VALUE_BYTES) {
             return false;
         }
         valueBytes += bytes;

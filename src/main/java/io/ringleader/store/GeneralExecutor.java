@@ -35,7 +35,7 @@ final class GeneralExecutor {
             ResultWriter.code(results, Result.MISS);
             return;
         }
-        if (c.has(Options.WIN_STALE) && item.has(Item.STALE) && !item.has(Item.TAKEN)) {
+        if (c.has(Options.WIN_STALE) && item.has(ItemMarks.STALE) && !item.has(ItemMarks.TAKEN)) {
             ResultWriter.needsLog(results, item, item.idleSeconds(nowMillis));
         } else {
             int bits = bitsOf(item) | (returnsValue(c, item) ? ResultBits.VALUE : 0);
@@ -73,8 +73,8 @@ final class GeneralExecutor {
         }
         long nowMillis = items.timeMillis();
         long newExpiry = c.has(Options.TOUCH) ? items.expiryOf(c.exptime()) : item.expiresAtMillis();
-        boolean won = !item.has(Item.TAKEN)
-                && ((c.has(Options.WIN_STALE) && item.has(Item.STALE))
+        boolean won = !item.has(ItemMarks.TAKEN)
+                && ((c.has(Options.WIN_STALE) && item.has(ItemMarks.STALE))
                         || isToBeRenewed(c, c.has(Options.RECACHE_BEFORE) ? item.expiresAtMillis() : newExpiry));
         long ttlSeconds = Item.ttlSeconds(c.has(Options.TTL_BEFORE) ? item.expiresAtMillis() : newExpiry, nowMillis);
         int bits = bitsOf(item) | (value ? ResultBits.VALUE : 0) | (won ? ResultBits.WON : 0);
@@ -86,7 +86,7 @@ final class GeneralExecutor {
                     item,
                     shared.draftLike(item)
                             .expiresAtMillis(newExpiry)
-                            .marks(won ? item.marks() | Item.TAKEN : item.marks()));
+                            .marks(won ? item.marks() | ItemMarks.TAKEN : item.marks()));
         }
     }
 
@@ -106,7 +106,7 @@ final class GeneralExecutor {
             return;
         }
         ItemDraft made =
-                shared.draft(c).cas(nextCas(c)).expiresAtMillis(expiresAtMillis).marks(Item.TAKEN);
+                shared.draft(c).cas(nextCas(c)).expiresAtMillis(expiresAtMillis).marks(ItemMarks.TAKEN);
         made.access = Item.access(items.timeMillis(), c.has(Options.UNSEEN) ? 0 : 1);
         store(c, made);
         boolean value = c.has(Options.VALUE) && !(c.has(Options.COMPARE) && made.cas == c.cas());
@@ -116,8 +116,8 @@ final class GeneralExecutor {
 
     private static int bitsOf(Item item) {
         return (item.hitBefore() ? ResultBits.HIT_BEFORE : 0)
-                | (item.has(Item.STALE) ? ResultBits.STALE : 0)
-                | (item.has(Item.TAKEN) ? ResultBits.TAKEN : 0);
+                | (item.has(ItemMarks.STALE) ? ResultBits.STALE : 0)
+                | (item.has(ItemMarks.TAKEN) ? ResultBits.TAKEN : 0);
     }
 
     private static boolean returnsValue(CommandReader c, Item item) {
@@ -152,7 +152,7 @@ final class GeneralExecutor {
             refuse(c, old, Result.OUT_OF_MEMORY, results);
             return;
         }
-        int marks = stale ? Item.STALE | (old.marks() & Item.TAKEN) : 0;
+        int marks = stale ? ItemMarks.STALE | (old.marks() & ItemMarks.TAKEN) : 0;
         int clientFlags = joins ? old.clientFlags() : c.clientFlags();
         ItemDraft made = shared.draft(c);
         made = joins ? made.joined(old, c, c.mode() == Op.APPEND) : made.valueOf(c);
@@ -245,7 +245,7 @@ final class GeneralExecutor {
         ItemDraft kept = empty
                 ? shared.draft(c)
                 : shared.draft(c).valueOf(old).clientFlags(old.clientFlags()).hintsOf(old);
-        int marks = (stale ? Item.STALE : 0) | (empty ? 0 : old.marks() & Item.NO_NAME);
+        int marks = (stale ? ItemMarks.STALE : 0) | (empty ? 0 : old.marks() & ItemMarks.NO_NAME);
         replace(old, kept.cas(cas).expiresAtMillis(expiresAtMillis).marks(marks));
         return Result.DELETED;
     }

@@ -34,19 +34,6 @@ public final class Item {
     /** Value of {@link #expiresAtMillis} for an item that never expires. */
     public static final long NEVER = 0;
 
-    /** Mark: the value is out of date and should be renewed. */
-    static final int STALE = 1;
-    /** Mark: a client has won the right to renew the value. */
-    static final int TAKEN = 1 << 1;
-
-    /**
-     * Mark: the value is that of a {@linkplain Part#ONCE transaction's name}, but a plain write has stored it. Names have
-     * no mark of their own, because releases before 0.5.0 stored them without a mark.
-     */
-    static final int NO_NAME = 1 << 2;
-
-    static final int ALL_MARKS = STALE | TAKEN | NO_NAME;
-
     static final int HEADER_BYTES = 32;
 
     private static final int MARKS_AT = 1;
@@ -216,10 +203,10 @@ public final class Item {
 
     /** Returns whether the item may be the name of a transaction. */
     boolean isName() {
-        return Part.isDone(this) && !has(NO_NAME);
+        return isDone() && !has(ItemMarks.NO_NAME);
     }
 
-    /** {@link #STALE}, {@link #TAKEN} and {@link #NO_NAME}. */
+    /** {@link ItemMarks#STALE}, {@link ItemMarks#TAKEN} and {@link ItemMarks#NO_NAME}. */
     int marks() {
         return page[at + MARKS_AT];
     }
@@ -322,5 +309,44 @@ public final class Item {
         int aKey = a.keyOffset();
         int bKey = b.keyOffset();
         return Arrays.compareUnsigned(a.page, aKey, aKey + a.keyLength(), b.page, bKey, bKey + b.keyLength());
+    }
+
+    /**
+     * Returns whether the item may be evicted. The name of a transaction must stay even if its key matches. Otherwise a
+     * client that repeats the transaction would execute it twice.
+     */
+    boolean isCachedBy(CachePrefixes prefixes) {
+        return prefixes.matches(data(), keyOffset(), keyLength()) && !isName();
+    }
+
+    /** Whether the item has the value of a {@linkplain Part#ONCE transaction's name}. */
+    boolean isDone() {
+        return hasValue(Part.DONE, 0, Part.DONE.length);
+    }
+
+    /** Lets the part store the flags and the value of this item. */
+    Part storeBy(Part part, long exptime) {
+        return part.store(clientFlags(), exptime, data(), valueOffset(), valueLength())
+                .withPieces(large());
+    }
+
+    /** Lets the part store an {@linkplain Part#exactly exact copy} of this item. */
+    Part storeExactlyBy(Part part, long expiresAtMillis, long exactCas) {
+        return storeBy(part.exactly(marks(), exactCas), expiresAtMillis);
+    }
+
+    /**
+     * Returns a hash of everything that clients can see of an item except its key. The {@link AccessHints} are not included.
+     */
+    long digest() {
+        return digest(expiresAtMillis());
+    }
+
+    /** Returns a digest like {@link #digest()}, but with this expiry instead of the item's own expiry. */
+    long digest(long expiresAtMillis) {
+        long seed = Part.hashOfFacts(clientFlags(), cas(), expiresAtMillis, marks());
+        return large() == null
+                ? Hash64.hash(seed, data(), valueOffset(), valueLength())
+                : Hash64.hash(seed, data(), 0, 0, large());
     }
 }

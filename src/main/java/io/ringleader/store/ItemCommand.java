@@ -129,7 +129,7 @@ public final class ItemCommand {
     public boolean isRead() {
         // The leader converts a Unix time to the time of the partition when the command enters the log. So a command
         // with a Unix time cannot be answered without the log.
-        boolean hasUnixTime = (options & Options.RECACHE) != 0 && recacheExptime > Items.MAX_RELATIVE_SECONDS;
+        boolean hasUnixTime = (options & Options.RECACHE) != 0 && recacheExptime > UnixTimes.MAX_RELATIVE_SECONDS;
         return Options.isRead(op, options) && !hasUnixTime;
     }
 

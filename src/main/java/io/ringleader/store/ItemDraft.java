@@ -189,7 +189,7 @@ final class ItemDraft {
 
     /** See {@link Item#isName}. */
     boolean isName() {
-        return isDone() && (marks & Item.NO_NAME) == 0;
+        return isDone() && (marks & ItemMarks.NO_NAME) == 0;
     }
 
     /** Seconds until the item expires, rounded up and never negative; -1 if it never expires. */

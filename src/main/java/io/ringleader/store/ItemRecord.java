@@ -44,7 +44,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         out.putByte(item.keyLength());
         out.putInt(item.clientFlags());
         out.putLong(item.expiresAtUnixMillis(aheadMillis));
-        out.putByte((item.has(Item.STALE) ? STALE : 0) | (item.has(Item.NO_NAME) ? NO_NAME : 0));
+        out.putByte((item.has(ItemMarks.STALE) ? STALE : 0) | (item.has(ItemMarks.NO_NAME) ? NO_NAME : 0));
         out.putInt(item.valueLength());
         out.putBytes(item.data(), item.keyOffset(), item.keyLength());
         item.writeValueTo(out);

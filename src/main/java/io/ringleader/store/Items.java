@@ -12,8 +12,7 @@ import java.util.BitSet;
  * items at the same entry of the log. Otherwise a write could find room on one replica and none on another.
  */
 final class Items {
-    /** The largest exptime that is a duration: 30 days. A larger exptime is a point in time. */
-    static final long MAX_RELATIVE_SECONDS = 60 * 60 * 24 * 30;
+
     /** A write that finds no room removes up to this many expired items before it is refused. */
     static final int MAX_PURGED_PER_REFUSAL = 1024;
 
@@ -219,11 +218,11 @@ final class Items {
         rules = newRules;
     }
 
-    /** Marks the draft if it could be taken for the name of a transaction, see {@link Item#NO_NAME}. */
+    /** Marks the draft if it could be taken for the name of a transaction, see {@link ItemMarks#NO_NAME}. */
     ItemDraft asPlainValue(ItemDraft draft) {
         if (rules >= 2 && draft.isDone()) {
             needsVersion6 = true;
-            draft.marks |= Item.NO_NAME;
+            draft.marks |= ItemMarks.NO_NAME;
         }
         return draft;
     }
@@ -408,7 +407,7 @@ final class Items {
         int found = 0;
         for (long slot : table.slotsOf(shard).clone()) {
             found += slot == 0 ? 0 : 1;
-            if (slot != 0 && cacheFlush.prefixes().covers(itemAt(ItemTable.addressIn(slot)))) {
+            if (slot != 0 && itemAt(ItemTable.addressIn(slot)).isCachedBy(cacheFlush.prefixes())) {
                 remove(itemAt(ItemTable.addressIn(slot)));
             }
         }
@@ -454,7 +453,7 @@ final class Items {
         if (exptime < 0) {
             return ALREADY_EXPIRED;
         }
-        if (exptime <= MAX_RELATIVE_SECONDS) {
+        if (exptime <= UnixTimes.MAX_RELATIVE_SECONDS) {
             return afterSeconds(exptime);
         }
         return exptime > Long.MAX_VALUE / MILLIS_PER_SECOND ? Long.MAX_VALUE : exptime * MILLIS_PER_SECOND;

@@ -112,4 +112,9 @@ public final class Op {
     public static String name(byte op) {
         return isKnown(op) ? NAMES[op - 1] : "unknown operation " + (op & 0xff);
     }
+
+    /** Whether the operation is for one key, so that it can be part of a run. */
+    static boolean mayBeInRun(byte op) {
+        return (op >= GET && op <= TOUCH) || isGeneral(op);
+    }
 }

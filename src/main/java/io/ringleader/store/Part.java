@@ -124,23 +124,21 @@ public final class Part {
         return this;
     }
 
-    /** Stores the flags and the value of the item. */
-    Part store(Item item, long newExptime) {
-        store(item.clientFlags(), newExptime, item.data(), item.valueOffset(), item.valueLength());
-        large = item.large();
+    /** Takes the value from these pieces instead of the array of {@link #store}, unless they are null. */
+    Part withPieces(LargeValue pieces) {
+        large = pieces;
         return this;
     }
 
     /**
-     * Stores an exact copy of the item. If {@code exactCas} is 0, the copy gets the partition's next cas id.
-     *
-     * @param expiresAtMillis a time of the partition, or {@link Item#NEVER}
+     * Lets {@link #store} make an exact copy of an item. The exptime is then a time of the partition, or 0 for never. If
+     * {@code exactCas} is 0, the copy gets the partition's next cas id.
      */
-    Part storeExactly(Item item, long expiresAtMillis, long exactCas) {
+    Part exactly(int exactMarks, long exactCas) {
         bits |= EXACT;
-        marks = item.marks();
+        marks = exactMarks;
         newCas = exactCas;
-        return store(item, expiresAtMillis);
+        return this;
     }
 
     public Part remove() {
@@ -211,27 +209,8 @@ public final class Part {
         return Arrays.copyOfRange(reader.buffer(), reader.keyOffset, reader.keyOffset + reader.keyLength);
     }
 
-    static boolean isDone(Item item) {
-        return item.hasValue(DONE, 0, DONE.length);
-    }
-
     static boolean isDone(byte[] value, int from, int length) {
         return length == DONE.length && Arrays.equals(value, from, from + DONE.length, DONE, 0, DONE.length);
-    }
-
-    /**
-     * Returns a hash of everything that clients can see of an item except its key. The {@link AccessHints} are not included.
-     */
-    static long digest(Item item) {
-        return digest(item, item.expiresAtMillis());
-    }
-
-    /** Returns a digest like {@link #digest(Item)}, but with this expiry instead of the item's own expiry. */
-    static long digest(Item item, long expiresAtMillis) {
-        long seed = hashOfFacts(item.clientFlags(), item.cas(), expiresAtMillis, item.marks());
-        return item.large() == null
-                ? Hash64.hash(seed, item.data(), item.valueOffset(), item.valueLength())
-                : Hash64.hash(seed, item.data(), 0, 0, item.large());
     }
 
     /** The digest of the item that a LOOK has found. */
@@ -240,7 +219,7 @@ public final class Part {
         return Hash64.hash(seed, looked.buffer(), looked.valueOffset(), looked.valueLength());
     }
 
-    private static long hashOfFacts(int clientFlags, long cas, long expiresAtMillis, int marks) {
+    static long hashOfFacts(int clientFlags, long cas, long expiresAtMillis, int marks) {
         ByteWriter facts = new ByteWriter(32);
         facts.putInt(clientFlags);
         facts.putLong(cas);

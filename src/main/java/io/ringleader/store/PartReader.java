@@ -62,7 +62,7 @@ final class PartReader extends ByteCursor {
             need(1);
             marks = buffer[position++];
             newCas = readLong();
-            if ((marks & ~Item.ALL_MARKS) != 0 || exptime < 0) {
+            if ((marks & ~ItemMarks.ALL) != 0 || exptime < 0) {
                 throw new MalformedBytesException(
                         "A part of a transaction stores an item with illegal marks or expiry.");
             }

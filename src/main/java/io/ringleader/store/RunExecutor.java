@@ -92,11 +92,6 @@ public final class RunExecutor {
         part.release();
     }
 
-    /** Whether the operation is for one key, so that it can be part of a run. */
-    static boolean mayExecute(byte op) {
-        return (op >= Op.GET && op <= Op.TOUCH) || Op.isGeneral(op);
-    }
-
     /** Adds the keys of the commands at [from, end). */
     void prefetch(byte[] buffer, int from, int end, Prefetch prefetch) {
         reader.reset(buffer, from, end - from);
@@ -197,7 +192,7 @@ public final class RunExecutor {
         if (item == null) {
             part.remove();
         } else {
-            part.storeExactly(item, item.expiresAtMillis(), item.cas());
+            item.storeExactlyBy(part, item.expiresAtMillis(), item.cas());
         }
         part.writeTo(saved);
     }

@@ -108,7 +108,7 @@ public final class SnapshotEncoder {
         } else if (length > StoreSnapshot.CHUNK_BYTES) {
             flush(sink);
             pieceBytes += length;
-            sink.writeLarge(item);
+            sink.writeLarge(item.data(), item.keyOffset(), item.keyLength(), item.large());
         } else {
             chunk.putBytes(item.data(), item.keyOffset(), item.keyLength());
             chunk.putBytes(item.large());

@@ -12,8 +12,8 @@ public interface SnapshotSink {
     void write(byte[] bytes, int offset, int length) throws IOException;
 
     /** Receives the key and the value of an item that has a {@link LargeValue}. */
-    default void writeLarge(Item item) throws IOException {
-        write(item.data(), item.keyOffset(), item.keyLength());
-        item.large().readWith(this::write);
+    default void writeLarge(byte[] key, int keyOffset, int keyLength, LargeValue large) throws IOException {
+        write(key, keyOffset, keyLength);
+        large.readWith(this::write);
     }
 }

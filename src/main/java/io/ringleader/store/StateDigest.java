@@ -13,11 +13,6 @@ package io.ringleader.store;
 public record StateDigest(long index, long server, long value, int format) {
     static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-    /** A digest in the format of this release. */
-    public StateDigest(long index, long server, long value) {
-        this(index, server, value, StoreSnapshot.VERSION);
-    }
-
     static StateDigest read(long index, byte[] buffer, int at) {
         return new StateDigest(
                 index,

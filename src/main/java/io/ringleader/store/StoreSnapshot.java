@@ -27,10 +27,10 @@ import java.util.List;
  */
 public final class StoreSnapshot {
     static final long MAGIC = 0x52494E4753544F52L;
-    static final short VERSION = 5;
+    public static final short VERSION = 5;
 
     /**
-     * A partition writes this version once it has flushed its cache, has marked a value as {@link Item#NO_NAME}, or has
+     * A partition writes this version once it has flushed its cache, has marked a value as {@link ItemMarks#NO_NAME}, or has
      * a {@linkplain Sessions session} of a channel above 0.
      */
     static final short CACHE_VERSION = 6;
@@ -121,7 +121,7 @@ public final class StoreSnapshot {
         for (long i = 0; i < count; i++) {
             byte[] header = in.read(SESSION_HEADER_BYTES, "session");
             int node = ByteWriter.getInt(header, 0);
-            in.require(node > previousNode && Sessions.isLegal(node), "session node", node);
+            in.require(node > previousNode && SessionNumbers.isLegal(node), "session node", node);
             long incarnation = in.notNegative("session incarnation", ByteWriter.getLong(header, 4));
             long sequence = in.notNegative("session sequence", ByteWriter.getLong(header, 12));
             int length = (int) in.notNegative("length of results", ByteWriter.getInt(header, 20));
@@ -147,7 +147,7 @@ public final class StoreSnapshot {
             long cas = ByteWriter.getLong(header, 5);
             long expiresAtMillis = in.notNegative("expiry", ByteWriter.getLong(header, 13));
             int marks = header[21];
-            in.require((marks & ~Item.ALL_MARKS) == 0, "mark", marks);
+            in.require((marks & ~ItemMarks.ALL) == 0, "mark", marks);
             int valueLength = (int) in.notNegative("value length", ByteWriter.getInt(header, 22));
             in.require(valueLength <= CommandBatch.MAX_ITEM_MAX_BYTES, "value length", valueLength);
             data = in.read(data, keyLength + valueLength, "key and value");

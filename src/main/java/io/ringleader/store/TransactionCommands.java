@@ -189,7 +189,7 @@ public final class TransactionCommands {
         int found = 0;
         while (commands.next()) {
             found++;
-            if (!RunExecutor.mayExecute(commands.op())) {
+            if (!Op.mayBeInRun(commands.op())) {
                 throw new MalformedBytesException("A RUN must not contain the command " + Op.name(commands.op()) + ".");
             }
         }

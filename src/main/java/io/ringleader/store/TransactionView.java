@@ -147,7 +147,7 @@ public final class TransactionView {
             }
             boolean unchanged = item == null
                     ? look.seen == Seen.ABSENT
-                    : look.seen == Seen.ITEM && Part.digest(item, expiryThere(item, look)) == look.digest;
+                    : look.seen == Seen.ITEM && item.digest(expiryThere(item, look)) == look.digest;
             if (!unchanged && item == null) {
                 part.remove();
             } else if (!unchanged) {
@@ -165,10 +165,10 @@ public final class TransactionView {
         if (look.seen == Seen.NOTHING) {
             // The transaction has not read the key, so the time of its partition is unknown here. Therefore the part
             // has an exptime as a client would send it.
-            part.store(item, exptime(item));
+            item.storeBy(part, exptime(item));
         } else {
             long cas = Long.compareUnsigned(item.cas(), OWN_CAS) >= 0 ? 0 : item.cas();
-            part.storeExactly(item, expiryThere(item, look), cas);
+            item.storeExactlyBy(part, expiryThere(item, look), cas);
         }
     }
 
@@ -178,7 +178,7 @@ public final class TransactionView {
             return 0;
         }
         long leftSeconds = (atMillis - items.timeMillis() + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND;
-        boolean isDuration = leftSeconds <= Items.MAX_RELATIVE_SECONDS;
+        boolean isDuration = leftSeconds <= UnixTimes.MAX_RELATIVE_SECONDS;
         return isDuration ? leftSeconds : (atMillis + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND;
     }
 

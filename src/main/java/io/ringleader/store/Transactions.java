@@ -436,7 +436,7 @@ final class Transactions {
                 }
                 if (item != null) {
                     refusedPart = part;
-                    return Part.isDone(item) ? Vote.DONE : Vote.NO;
+                    return item.isDone() ? Vote.DONE : Vote.NO;
                 }
             }
         }
@@ -467,7 +467,7 @@ final class Transactions {
         }
         return !parts.has(Part.ABSENT)
                 && (!parts.has(Part.CAS) || parts.cas == item.cas())
-                && (!parts.has(Part.SAME) || parts.digest == Part.digest(item));
+                && (!parts.has(Part.SAME) || parts.digest == item.digest());
     }
 
     private Item visible(PartReader part) {
@@ -587,7 +587,7 @@ final class Transactions {
 
     private static boolean isCached(PartReader part, CachePrefixes cached) {
         boolean isCopyOfName = part.newCas != 0
-                && (part.marks & Item.NO_NAME) == 0
+                && (part.marks & ItemMarks.NO_NAME) == 0
                 && Part.isDone(part.buffer(), part.valueOffset(), part.valueLength());
         return cached.matches(part.buffer(), part.keyOffset, part.keyLength) && !part.has(Part.ONCE) && !isCopyOfName;
     }

@@ -8,6 +8,9 @@ package io.ringleader.store;
  * @param partitionMillis the time of the partition
  */
 public record UnixTimes(long senderMillis, long partitionMillis) {
+    /** The largest exptime that is a duration: 30 days. A larger exptime is a point in time. */
+    static final long MAX_RELATIVE_SECONDS = 60 * 60 * 24 * 30;
+
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
@@ -18,7 +21,7 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
      */
     public static long toDuration(long exptime, long wallMillis) {
         long leftSeconds = exptime - wallMillis / MILLIS_PER_SECOND;
-        if (exptime <= Items.MAX_RELATIVE_SECONDS || leftSeconds > Items.MAX_RELATIVE_SECONDS) {
+        if (exptime <= MAX_RELATIVE_SECONDS || leftSeconds > MAX_RELATIVE_SECONDS) {
             return exptime;
         }
         return leftSeconds <= 0 ? -1 : leftSeconds;
@@ -29,7 +32,7 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
         long duration = toDuration(exptime, senderMillis);
         // An exptime of more than 30 days is taken as a point in time, not as a duration. So if more than 30 days are
         // left, return the partition's time at which the item expires.
-        return duration <= Items.MAX_RELATIVE_SECONDS
+        return duration <= MAX_RELATIVE_SECONDS
                 ? duration
                 : exptime - senderMillis / MILLIS_PER_SECOND + 1 + partitionMillis / MILLIS_PER_SECOND;
     }

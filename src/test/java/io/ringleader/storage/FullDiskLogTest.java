@@ -72,7 +72,7 @@ class FullDiskLogTest {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
         persist(log, 1, VOTE);
         log.prepareSpare(1000);
-        assertThat(disk.paths()).noneMatch(path -> path.endsWith(Segment.TEMPORARY_SUFFIX));
+        assertThat(disk.paths()).noneMatch(path -> path.endsWith(Disk.TEMPORARY_SUFFIX));
     }
 
     /** Cuts the power at each change of the disk, until the vote is stored without a power cut. */

@@ -163,8 +163,8 @@ class KeptEntriesTest {
                 .clientFlags(3)
                 .cas(4_000)
                 .expiresAtMillis(START_MILLIS + 100_000)
-                .marks(Item.STALE)));
-        return part("e").storeExactly(item, item.expiresAtMillis(), item.cas());
+                .marks(ItemMarks.STALE)));
+        return item.storeExactlyBy(part("e"), item.expiresAtMillis(), item.cas());
     }
 
     @TestFactory

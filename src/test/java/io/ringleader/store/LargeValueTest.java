@@ -66,7 +66,7 @@ class LargeValueTest {
         long ofItems = 0;
         CaptureItems items = new CaptureItems(driver.store.beginCapture(), 0);
         for (Item item = items.next(); item != null; item = items.next()) {
-            ofItems ^= Part.digest(item);
+            ofItems ^= item.digest();
         }
 
         assertThat(List.of(driver.store.digest(), ofItems))
@@ -123,9 +123,7 @@ class LargeValueTest {
         driver.given(set("k", text(100_000)));
         Item item = onlyItem();
         ByteWriter out = new ByteWriter();
-        new Part()
-                .begin(item.data(), item.keyOffset(), 1)
-                .storeExactly(item, 0, 1)
+        item.storeExactlyBy(new Part().begin(item.data(), item.keyOffset(), 1), 0, 1)
                 .writeTo(out);
         PartReader part = new PartReader().reset(out.array(), 0, out.length());
         part.next();

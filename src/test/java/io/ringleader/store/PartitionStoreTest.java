@@ -194,7 +194,7 @@ class PartitionStoreTest {
 
     @Test
     void valuesAnsweredThroughTheLogAreLimitedInSize() {
-        int size = (int) (PartitionStore.MAX_BATCH_VALUE_BYTES / 2);
+        int size = (int) (CommandExecutor.MAX_BATCH_VALUE_BYTES / 2);
         driver.limits(1L << 40, size).given(set("k", 0, 5, "x".repeat(size)));
         List<String> answers = driver.all(gat("k", 0), gat("k", 100), get("k"), get("n"));
         assertThat(answers.get(0)).startsWith("VALUE k");

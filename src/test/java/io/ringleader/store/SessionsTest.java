@@ -19,7 +19,7 @@ class SessionsTest {
         CommandBatch.begin(writer);
         CommandWriter.delete(writer, KEY, 0, 1);
         byte[] batch = writer.toByteArray();
-        CommandBatch.session(batch, Sessions.number(3, false, channel), incarnation, sequence, 1);
+        CommandBatch.session(batch, SessionNumbers.number(3, false, channel), incarnation, sequence, 1);
         return store.apply(store.appliedIndex() + 1, CommandBatch.payload(batch, 1, 1 << 20, 100), new ByteWriter());
     }
 

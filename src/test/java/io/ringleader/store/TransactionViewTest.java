@@ -45,7 +45,7 @@ class TransactionViewTest {
         run(Command.set("k", 0, 100, "v"));
         run(general(Op.REMOVE, Options.STALE, 0));
         PartReader part = part();
-        assertThat(part.marks).isEqualTo(Item.STALE);
+        assertThat(part.marks).isEqualTo(ItemMarks.STALE);
         assertThat(part.exptime).isEqualTo(NOW_MILLIS + 100_000 + AHEAD_MILLIS);
     }
 

@@ -10,6 +10,7 @@ import io.ringleader.node.routing.Router;
 import io.ringleader.store.CommandWriter;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.StateDigest;
+import io.ringleader.store.StoreSnapshot;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -144,7 +145,7 @@ public final class ReplicaComparison implements Digester {
         env.raftLoop().execute(() -> {
             PartitionGroup group = groups.apply(partition);
             if (group != null) {
-                StateDigest digest = new StateDigest(index, group.raft.id(), value);
+                StateDigest digest = new StateDigest(index, group.raft.id(), value, StoreSnapshot.VERSION);
                 env.clientLoop()
                         .execute(() -> router.ask(
                                 partition,

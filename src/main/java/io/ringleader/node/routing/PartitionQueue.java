@@ -6,6 +6,7 @@ import io.ringleader.store.ByteWriter;
 import io.ringleader.store.CommandBatch;
 import io.ringleader.store.CommandReader;
 import io.ringleader.store.Encodable;
+import io.ringleader.store.SessionNumbers;
 import io.ringleader.store.Sessions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ final class PartitionQueue {
 
     /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
     void number(Batch batch, int node, long incarnation, long wallMillis) {
-        int session = Sessions.number(node, ofTransactions, batch.channel);
+        int session = SessionNumbers.number(node, ofTransactions, batch.channel);
         sequence++;
         long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
         CommandBatch.session(batch.bytes, session, used, sequence, batch.commandCount());
@@ -162,7 +163,7 @@ final class PartitionQueue {
      */
     private boolean mayJoin(Batch next, long maxBytes) {
         boolean isSmall = next.mostBytes < maxBytes && next.commandCount() <= JOINING_MAX_COMMANDS;
-        if (!isSmall || needsFence || inFlight.size() == Sessions.CHANNELS) {
+        if (!isSmall || needsFence || inFlight.size() == SessionNumbers.CHANNELS) {
             return false;
         }
         int commandsInFlight = 0;

@@ -3,6 +3,7 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.StateDigest;
+import io.ringleader.store.StoreSnapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class ReplicaDigestsTest {
     private final ReplicaDigests digests = new ReplicaDigests(0);
 
     private void hear(List<Long> voters, long index, long server, long value) {
-        digests.add(new StateDigest(index, server, value), voters);
+        digests.add(new StateDigest(index, server, value, StoreSnapshot.VERSION), voters);
     }
 
     @Test

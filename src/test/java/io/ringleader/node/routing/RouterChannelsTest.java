@@ -7,6 +7,7 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.Result;
+import io.ringleader.store.SessionNumbers;
 import io.ringleader.store.Sessions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class RouterChannelsTest extends RouterHarness {
         for (int i = 0; i < 50; i++) {
             anotherClientDeletes();
         }
-        assertThat(side.asked).hasSize(Sessions.CHANNELS);
+        assertThat(side.asked).hasSize(SessionNumbers.CHANNELS);
     }
 
     @Test
