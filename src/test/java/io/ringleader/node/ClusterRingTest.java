@@ -133,7 +133,7 @@ class ClusterRingTest {
                         + "(node [2-4] has memory for \\d+ bytes of items\n){3}"
                         + "(node [2-4] has written log \\w{16} to segment \\d+ salt \\w{16} offset \\d+\n){3}"
                         + "this incarnation writes log \\w{16}\n"
-                        + "(setting \\S+ has crc32 \\d+ since version 0\n){4}"
+                        + "this is directory \\w{16}\n"
                         + "crc32c [0-9a-f]{8}\n");
     }
 
