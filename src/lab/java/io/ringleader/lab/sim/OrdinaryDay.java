@@ -14,6 +14,7 @@ import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +32,9 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     private static final long EVICTION_MAX_MILLIS = 3_000;
     /** After this time, preferred leaders have begun to take their partitions back. */
     private static final long RETURN_MILLIS = 6_500;
+
+    private static final int TRANSACTIONS = 200;
+    private static final long REMEMBERED_MAX_BYTES = 16 << 10;
 
     /** The nodes that the fault of the day hits. */
     enum Victims {
@@ -56,8 +60,9 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
      * Called after the routine work.
      *
      * @param unload stops most clients, so that the remaining time is cheap to simulate
+     * @param stopAll stops all clients, and waits for their answers
      */
-    void strike(Runnable unload) {
+    void strike(Runnable unload, Runnable stopAll) {
         scene.heal(trouble -> true);
         cluster().runMillis(WAIT_MAX_MILLIS); // the last order of a ring may be in flight
         cluster().awaitPlacement();
@@ -77,6 +82,11 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
                 .boxed()
                 .toList();
         boolean isMasked = healthy.size() == ring.partitions();
+        boolean isQuiet = !isMasked && healthy.size() > 1 && plan.lasting == Plan.Lasting.NEVER;
+        if (isQuiet) {
+            stopAll.run();
+            cluster().runMillis(WAIT_MAX_MILLIS);
+        }
         // The other clients use all partitions, so only the regulars can be judged if a partition has no quorum.
         answers.promise(isMasked ? others : List.of(), FAILOVER_MAX_MILLIS);
         Regulars regulars = regulars(24, others, healthy, 2);
@@ -84,15 +94,17 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         plan.faults.strikeForEver(
                 Draws.some(random, Faults.with(Fault.Trait.MASKED), 1).get(0), victims);
         coverage.saw(isMasked ? Sight.MINORITY_MASKED : Sight.QUORUM_LOST);
-        others.forEach(this::useAllPartitions);
         if (plan.cache.overfills() && !healthy.isEmpty() && victims.stream().noneMatch(cluster()::isUp)) {
             storeLargePage(others.get(0), Draws.some(random, healthy, 1).get(0), isMasked);
         }
         cluster().runMillis(pick(random, 100, 1_200, 1_200));
         regulars.finish();
         unload.run();
+        if (isQuiet) {
+            requireNothingRemembered(others.get(0), healthy);
+        }
         regulars = regulars(4, others, healthy, 4);
-        cluster().runMillis(pick(random, 0L, RETURN_MILLIS));
+        cluster().runMillis(pick(random, 0L, RETURN_MILLIS + FAILOVER_MAX_MILLIS));
         if (plan.lasting != Plan.Lasting.NEVER) {
             new HeapWatch(cluster()).requireNoGrowth(cluster()::runMillis);
         }
@@ -101,13 +113,42 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         regulars.finish();
     }
 
-    /** If a partition has no quorum, this transaction stays unfinished until the healing. No client needs its keys. */
-    private void useAllPartitions(int node) {
-        String deletes = IntStream.range(0, cluster().config().partitions())
-                .mapToObj(partition -> "delete " + cluster().keyOf(partition, 0) + "\r\n")
-                .collect(Collectors.joining());
+    /** While a transaction waits for a quorum, the finished transactions of other partitions must take no memory. */
+    private void requireNothingRemembered(int node, List<Integer> healthy) {
+        List<Integer> lost = IntStream.range(0, cluster().config().partitions())
+                .filter(partition -> !healthy.contains(partition))
+                .boxed()
+                .toList();
+        TextClient waiting = cluster().client(node);
+        waiting.send(transactionIn(lost), answer -> waiting.close());
+        long beforeBytes = rememberedBytes();
         TextClient client = cluster().client(node);
-        client.send(TextClient.transaction(deletes), answer -> client.close());
+        for (int i = 0; i < TRANSACTIONS; i++) {
+            client.ask(transactionIn(healthy.subList(0, 2)));
+        }
+        client.close();
+        long bytes = rememberedBytes() - beforeBytes;
+        if (bytes > REMEMBERED_MAX_BYTES) {
+            throw cluster()
+                    .failure(
+                            "Finished transactions take memory: " + TRANSACTIONS + " of them take " + bytes + " bytes");
+        }
+    }
+
+    /** No client needs the keys of this transaction. */
+    private String transactionIn(List<Integer> partitions) {
+        return TextClient.transaction(partitions.stream()
+                .map(partition -> "delete " + cluster().keyOf(partition, 0) + "\r\n")
+                .collect(Collectors.joining()));
+    }
+
+    private long rememberedBytes() {
+        return cluster().nodes().stream()
+                .filter(cluster()::isUp)
+                .flatMap(node -> cluster().heap(node).byField().entrySet().stream())
+                .filter(field -> field.getKey().startsWith("Transaction"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     /** The page may need the room of partitions without a quorum. Then it is refused, but must not wait for them. */

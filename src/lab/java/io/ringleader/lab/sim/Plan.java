@@ -119,7 +119,7 @@ final class Plan {
         };
         downMeanMillis = pick(random, 50, 300, 1_500);
         lasting = theme == Theme.LEAKS
-                        || (victims == QUORUM && random.nextBoolean())
+                        || (victims == QUORUM && random.nextInt(3) == 0)
                         || (isLongStorm && random.nextInt(6) == 0)
                 ? pick(random, Lasting.BEFORE_HEALING, Lasting.BEFORE_HEALING, Lasting.AFTER_HEALING)
                 : Lasting.NEVER;

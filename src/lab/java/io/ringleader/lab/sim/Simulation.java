@@ -205,7 +205,7 @@ public final class Simulation {
         OrdinaryDay day = new OrdinaryDay(plan, scene, answers, random, coverage);
         day.begin();
         work();
-        day.strike(this::unload);
+        day.strike(this::unload, this::stopClients);
         stopClients();
         answers.endPromise();
     }

@@ -45,7 +45,14 @@ enum Theme {
             "second process while the node hears nothing",
             "connection reset"),
     /** Most of these runs have five replicas, so two disks may stay broken. */
-    DISKS(List.of(), "hanging disk", "hanging disk", "full disk", "slow syncs", "leadership transfer"),
+    DISKS(
+            List.of(),
+            "hanging disk",
+            "hanging disk",
+            "full disk",
+            "slow syncs",
+            "restart with a long log to read",
+            "leadership transfer"),
     /** Clients fill a small real heap. */
     MEMORY(List.of(), "store loop stands still", "hanging disk", "restart with a long log to read", "node cut off"),
     /** Faults last for minutes. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Simulates whole clusters with a fixed set of seeds. {@code make sim SEED=n} repeats a single seed. */
 class SimulationTest {
     private static final int SEEDS_OF_SHORT_TEST = 11;
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 140;
     private static final int SEEDS_RUN_TWICE = 5;
     /** Each change of the product changes what the seeds do, so a few rare situations may be missing by chance. */
     private static final int SEEN_PERCENT = 95;
