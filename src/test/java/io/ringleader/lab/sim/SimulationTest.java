@@ -57,7 +57,7 @@ class SimulationTest {
     @Tag("long")
     @Test
     void anotherSeedDoesSomethingElse() {
-        assertThat(Simulation.run(1).eventHash()).isNotEqualTo(Simulation.run(2).eventHash());
+        assertThat(Simulation.run(3).eventHash()).isNotEqualTo(Simulation.run(2).eventHash());
     }
 
     private static Coverage requireGoodRuns(long first, int count) {
