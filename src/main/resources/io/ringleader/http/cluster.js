@@ -3,6 +3,8 @@
 
 /** A node speaks five times a second. */
 const SILENT_MILLIS = 1200;
+/** If no node speaks, the page cannot ask about a silent node, and waits this long. */
+const UNREACHABLE_MILLIS = 5000;
 const EVENTS_MAX = 200;
 /** Events of the same kind within this time are one line. */
 const TOGETHER_MILLIS = 1500;
@@ -30,7 +32,7 @@ class Cluster {
     this.revision++;
     const node = this.node(message.node);
     if (message.down !== undefined) {
-      this.lose(node, message.down, now);
+      node.reason = message.down; // only its HTTP port has failed; look() decides whether the node is down
       return;
     }
     if (message.past) {
@@ -45,10 +47,8 @@ class Cluster {
       this.hearEvent(node, message, now);
       return;
     }
-    if (node.up === false) {
-      this.tell(now, 'up', 'Node ' + node.id + ' is back');
-    }
-    Object.assign(node, { up: true, reason: '', heardAt: now, state: message });
+    this.setUp(node, true, now);
+    Object.assign(node, { reason: '', heardAt: now, state: message });
     this.name = message.cluster;
     message.others.forEach((other) => this.node(other.node));
     for (const key of [...this.replicas.keys()]) {
@@ -98,32 +98,36 @@ class Cluster {
     }
   }
 
-  lose(node, reason, now) {
-    if (node.up !== false) {
-      this.tell(now, 'down', 'Node ' + node.id + ' is down', { reason });
+  /** Lists only changes that the page has seen. The nodes report earlier failures, with the right time. */
+  setUp(node, up, now) {
+    if (node.up === up) {
+      return;
     }
-    Object.assign(node, { up: false, reason });
+    this.revision++;
+    if (!up && node.state) {
+      node.reason ||= 'it does not answer';
+    }
+    if (node.up !== null) {
+      this.tell(now, up ? 'up' : 'down', 'Node ' + node.id + (up ? ' is back' : ' is down'), { reason: up ? '' : node.reason });
+    }
+    node.up = up;
   }
 
-  /** Also finds who has fallen silent; a node without an HTTP port is as the others say. */
+  /** A silent node may be slow, or have no HTTP port. So it is down only if no speaking node reaches it. */
   look(now) {
-    for (const node of this.nodes.values()) {
+    const nodes = [...this.nodes.values()];
+    const speaking = nodes.filter((node) => node.state && !node.reason && now - node.heardAt <= SILENT_MILLIS);
+    const reachesNobody = nodes.every((node) => now - node.heardAt > UNREACHABLE_MILLIS);
+    for (const node of nodes.filter((each) => !speaking.includes(each))) {
+      node.knownAt ||= now;
+      if (speaking.length > 0) {
+        this.setUp(node, speaking.some(({ state }) => state.others.some((other) => other.node === node.id && other.reached)), now);
+      } else if (reachesNobody && node.up) {
+        this.setUp(node, false, now);
+      }
       if (node.up === false && this.hasLeft(node.id)) {
         this.revision++;
         this.nodes.delete(node.id);
-      }
-      if (node.up && node.state && now - node.heardAt > SILENT_MILLIS) {
-        this.revision++;
-        this.lose(node, 'it does not answer', now);
-      }
-      if (!node.state && !node.reason) {
-        node.knownAt = node.knownAt || now;
-        const saidBy = [...this.nodes.values()].filter((other) => other.up && other.state);
-        const up = saidBy.some((other) => other.state.others.some((one) => one.node === node.id && one.reached));
-        if (saidBy.length > 0 && node.up !== up) {
-          this.revision++;
-          node.up = up;
-        }
       }
     }
   }
@@ -152,7 +156,7 @@ class Cluster {
   /** One that has an HTTP port speaks, or is said to be down, soon after the page was opened. */
   hasNoPort(id, now) {
     const node = this.nodes.get(id);
-    return !node.state && node.knownAt > 0 && now - node.knownAt > SILENT_MILLIS;
+    return !node.state && !node.reason && node.knownAt > 0 && now - node.knownAt > SILENT_MILLIS;
   }
 
   ids() {

@@ -3,6 +3,8 @@
 
 /** From this part of its limit on, a row is marked. */
 const NEARLY_FULL = 0.9;
+/** Below this part of its limit, the folded table hides a row, except for the items. */
+const FILLING = 0.5;
 
 class MemoryTable {
   constructor(cluster) {
@@ -12,7 +14,7 @@ class MemoryTable {
     document.getElementById('explain').addEventListener('click', ({ target }) => {
       const folded = document.getElementById('memory').classList.toggle('folded');
       target.setAttribute('aria-expanded', !folded);
-      target.textContent = folded ? 'Explain the rows' : 'Hide the explanations';
+      target.textContent = folded ? 'Show all rows' : 'Show less';
     });
   }
 
@@ -23,7 +25,7 @@ class MemoryTable {
     for (const row of document.querySelectorAll('#memory [data-row]')) {
       const queue = node?.state.queues?.find((each) => each.name === row.dataset.row);
       const part = queue ? usedPart(queue) : 0;
-      row.className = part >= NEARLY_FULL ? 'full' : '';
+      row.className = part >= NEARLY_FULL ? 'full' : part < FILLING && row.dataset.row !== 'items' ? 'idle' : '';
       row.querySelector('.now').replaceChildren(...(!queue ? ['–'] : [
         html('span', {}, inUnits(queue.bytes) + ' of ' + inUnits(queue.limitBytes)), html('progress', { value: part, 'aria-hidden': 'true' })]));
     }

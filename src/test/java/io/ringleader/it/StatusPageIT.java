@@ -26,6 +26,9 @@ class StatusPageIT {
     private static final String COLOURS_OF_LEADERS =
             "new Set([...document.querySelectorAll('.cell.leader')].map((cell) => getComputedStyle(cell).fill)).size";
 
+    private static final String VISIBLE_MEMORY_ROWS =
+            "[...document.querySelectorAll('[data-row]')].filter((row) => row.offsetHeight).map((row) => row.dataset.row).join()";
+
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
@@ -43,6 +46,7 @@ class StatusPageIT {
                 assertThat(count(browser, "#ring .cell.leader")).isEqualTo(ProcessCluster.PARTITIONS);
                 assertThat(count(browser, "#logs .entry.committed")).isPositive();
                 assertThat(count(browser, "#memory .now progress")).isEqualTo(count(browser, "#memory [data-row]"));
+                assertThat(evaluate(browser, VISIBLE_MEMORY_ROWS)).isEqualTo("items");
             });
             assertThat(evaluate(browser, COLOURS_OF_LEADERS)).isEqualTo(1.0);
             assertThat(text(browser, "#nodes")).contains("free on disk").doesNotContain("NaN");
@@ -94,6 +98,29 @@ class StatusPageIT {
     }
 
     @Test
+    void aFailureBeforeThePageWasOpenedIsListedOnce() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken("""
+                        cluster.hear({ node: 1, past: [], events: [{ at: 500, kind: 'down', node: 3 }] }, 60000);
+                        const others = [{ node: 2, reached: true }, { node: 3, reached: false }];
+                        cluster.hear({ node: 1, others, partitions: [0] }, 60000);
+                        cluster.hear({ node: 3, down: 'Connection refused' }, 60000);
+                        cluster.look(60000);
+                        cluster.events.map((event) => event.text + ' at ' + event.at).join()""")).isEqualTo("Node 3 is down at 500");
+    }
+
+    @Test
+    void aSilentNodeIsDownOnlyIfNoOtherNodeReachesIt() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken("""
+                        cluster.hear({ node: 2, others: [], partitions: [] }, 1000);
+                        cluster.hear({ node: 2, down: 'Read timed out' }, 2000);
+                        [true, false].map((reached) => {
+                          cluster.hear({ node: 1, others: [{ node: 2, reached }], partitions: [0] }, 9000);
+                          cluster.look(9000);
+                          return cluster.isUp(2);
+                        }).join()""")).isEqualTo("true,false");
+    }
+
+    @Test
     void aSilentLeaderIsKnownFromItsFollowers() throws Exception {
         assertThat(afterOnlyNode1HasSpoken("cluster.leaderOf(0) + ' of ' + cluster.holders(0).join()"))
                 .isEqualTo("2 of 1,2");
@@ -101,8 +128,7 @@ class StatusPageIT {
 
     @Test
     void aPageWithoutAnyNodeDoesNotClaimThatAllNodesAreDown() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken(
-                        "cluster.look(9000); cluster.lose(cluster.node(2), '', 9000); cluster.health()[1]"))
+        assertThat(afterOnlyNode1HasSpoken("cluster.look(9000); cluster.health()[1]"))
                 .isEqualTo("This page reaches no node");
     }
 
