@@ -94,12 +94,9 @@ final class Placement {
     private void layTokens(int[] sortedNodeIds, int virtualNodes) {
         record Token(long position, int node) {}
         Token[] all = new Token[tokens.length];
-        byte[] name = new byte[8];
         for (int node = 0; node < nodeCount; node++) {
-            putInt(name, 0, sortedNodeIds[node]);
             for (int virtual = 0; virtual < virtualNodes; virtual++) {
-                putInt(name, 4, virtual);
-                all[node * virtualNodes + virtual] = new Token(Hashing.xxHash64(name, 0, 8, NODE_SEED), node);
+                all[node * virtualNodes + virtual] = new Token(tokenPosition(sortedNodeIds[node], virtual), node);
             }
         }
         Arrays.sort(all, (a, b) -> {
@@ -110,6 +107,20 @@ final class Placement {
             tokens[i] = all[i].position;
             tokenOwners[i] = all[i].node;
         }
+    }
+
+    /** A token depends on no other node, so it stays in its place when nodes join or leave. */
+    static long tokenPosition(int nodeId, int virtualNode) {
+        byte[] name = new byte[8];
+        putInt(name, 0, nodeId);
+        putInt(name, 4, virtualNode);
+        return Hashing.xxHash64(name, 0, 8, NODE_SEED);
+    }
+
+    static long partitionPosition(int partition) {
+        byte[] name = new byte[4];
+        putInt(name, 0, partition);
+        return Hashing.xxHash64(name, 0, 4, PARTITION_SEED);
     }
 
     private void placeReplicas(int partition) {
@@ -221,9 +232,7 @@ final class Placement {
     }
 
     private int firstToken(int partition) {
-        byte[] name = new byte[4];
-        putInt(name, 0, partition);
-        long position = Hashing.xxHash64(name, 0, 4, PARTITION_SEED);
+        long position = partitionPosition(partition);
         int low = 0;
         int high = tokens.length;
         while (low < high) {
