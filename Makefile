@@ -171,7 +171,7 @@ bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH
 bench-chart: build ## Draw latency against load for Ringleader and its peers into docs/images/latency.svg: four minutes
 	@$(MEASURE).LatencyChart $(ARGS)
 
-bench-headline: build ## Measure the table of the README in ten minutes, and write it there
+bench-headline: build ## Compare throughput with other systems in ten minutes (ARGS=--write puts the table into docs/performance.md)
 	@$(MEASURE).Comparison --headline --seconds $(or $(SECONDS),3) --rounds $(if $(filter file,$(origin ROUNDS)),3,$(ROUNDS)) $(ARGS)
 
 ITEMS ?= 5000000

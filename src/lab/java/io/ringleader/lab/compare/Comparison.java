@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures several systems, or two builds of Ringleader, in turn and several times over. It takes the programs that it
- * finds on the PATH. Unless rows or systems are left out, it writes the table of the README.
+ * finds on the PATH. It changes the manual only with {@code --write}.
  */
 @Command(name = "bench", mixinStandardHelpOptions = true)
 final class Comparison implements Callable<Integer> {
@@ -56,11 +56,16 @@ final class Comparison implements Callable<Integer> {
     @Option(names = "--work", defaultValue = "target/bench", description = "For data, on the disk to be measured.")
     private Path work;
 
-    @Option(names = "--headline", description = "Only the systems and rows of the table in the README.")
+    @Option(names = "--headline", description = "Only the systems and rows of the table in docs/performance.md.")
     private boolean headline;
 
-    @Option(names = "--readme", defaultValue = "README.md", description = "Gets the table (${DEFAULT-VALUE}).")
-    private Path readme;
+    @Option(
+            names = "--write",
+            description = "Writes the zones into README.md, and the headline into docs/performance.md.")
+    private boolean writes;
+
+    @Option(names = "--readme", description = "Writes these tables into this page instead.")
+    private Path otherPage;
 
     /** @param args see {@code --help} */
     public static void main(String[] args) {
@@ -112,9 +117,20 @@ final class Comparison implements Callable<Integer> {
     private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
         Zones zones = new Zones(rows, oldPrograms, seconds);
         boolean isComplete = zones.run(rounds, work) && rows.containsAll(Zones.ROWS) && old == null;
-        if (isComplete && rounds >= ROUNDS_MIN && seconds >= SECONDS_MIN) {
-            ManualPage.write(readme, "zones", zones.summary(command()));
-            Rounds.say("Written: " + readme);
+        if (isComplete) {
+            write("README.md", "zones", zones.summary(command()));
+        }
+    }
+
+    private void write(String usualPage, String table, String text) throws IOException {
+        Path page = otherPage == null ? Path.of(usualPage) : otherPage;
+        if (!writes && otherPage == null) {
+            Rounds.say(page + " stays as it is. To change it, add ARGS=--write.");
+        } else if (rounds < ROUNDS_MIN || seconds < SECONDS_MIN) {
+            Rounds.say(page + " stays as it is, because the run was short.");
+        } else {
+            ManualPage.write(page, table, text);
+            Rounds.say("Written: " + page);
         }
     }
 
@@ -235,11 +251,10 @@ final class Comparison implements Callable<Integer> {
         String text = Summary.table(measured.figures, systems) + "\n"
                 + Summary.origin(measured.figures, systems, command(), ManualPage.machine());
         Rounds.say("\n" + text);
-        if (rounds < ROUNDS_MIN || seconds < SECONDS_MIN || !measured.problems.isEmpty()) {
-            Rounds.say(readme + " stays as it is, because the run was short or something went wrong.");
+        if (measured.problems.isEmpty()) {
+            write("docs/performance.md", "benchmarks", text);
         } else {
-            ManualPage.write(readme, "benchmarks", text);
-            Rounds.say("Written: " + readme);
+            Rounds.say("The manual stays as it is, because something went wrong.");
         }
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchException;
 import io.ringleader.bench.LoadGenerator;
+import io.ringleader.cli.common.Version;
 import io.ringleader.lab.common.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,11 +70,12 @@ final class MemoryComparison implements Callable<Integer> {
             String method = String.format(
                     Locale.ROOT,
                     "`make bench-memory ARGS=--write` stores %,d items with keys of %d and values of %d bytes."
-                            + "\nThe machine: %s.\n\n",
+                            + "\nThe machine: %s. Ringleader %s.\n\n",
                     items,
                     KEY_BYTES,
                     VALUE_BYTES,
-                    ManualPage.machine());
+                    ManualPage.machine(),
+                    Version.number());
             ManualPage.write(Path.of("docs/performance.md"), "memory", method + table);
         }
         return 0;

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The figures that users ask for first, with titles in plain words: the table of the README. */
+/** The figures that users ask for first, with titles in plain words: the first table of docs/performance.md. */
 final class Summary {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
     private static final Row PROMISE = new Row("an acknowledged write is", "", true);
