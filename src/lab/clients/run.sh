@@ -2,7 +2,7 @@
 # Starts clusters of three nodes, and calls there what each client library offers. Prints a table.
 # Then kills one of three nodes while the libraries work, with their defaults and with the settings of docs/clients.md. Prints another
 # table, and a third for lock libraries.
-#   --write    also puts the tables into docs/compatibility.md, docs/clients.md and docs/locks.md
+#   --write    also puts the last two tables into docs/clients.md and docs/locks.md
 # ONLY=regex: only kills a node, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
 # What is missing is installed if that is possible (apt-get as root, npm); what cannot be is said so in the table.
@@ -13,7 +13,6 @@ work=$PWD/target/clients
 scripts=src/lab/clients
 port=${PORT:-21411}
 mvn=${MVN:-mvn -q -B}
-page=docs/compatibility.md
 rm -rf "$work/data" "$work/logs"
 mkdir -p "$work/logs"
 export NODE_PATH=$work/node_modules PYTHONDONTWRITEBYTECODE=1
@@ -240,11 +239,6 @@ done
 
 echo
 echo "$table"
-if [[ ${1:-} == --write ]]; then
-    printf '%s\n' "$table" >"$work/table"
-    sed -i -e "/<!-- clients: begin -->/,/<!-- clients: end -->/{/<!-- clients: begin -->/{p;r $work/table
-};/<!-- clients: end -->/p;d}" "$page"
-fi
 
 # ---- with one of three nodes killed
 

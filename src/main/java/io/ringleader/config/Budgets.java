@@ -6,7 +6,7 @@ import io.ringleader.budget.Regions;
 import java.util.stream.Stream;
 
 /**
- * The table of all that a node holds for a while, apart from its items. docs/configuration.md explains the rows. Each
+ * The table of all that a node holds for a while, apart from its items. The status page explains the rows. Each
  * reserve has room for the largest request that its budget can get.
  */
 public record Budgets(Limits limits) {

@@ -39,8 +39,9 @@ class StatusPageTest {
     }
 
     @Test
-    void thePageExplainsMemoryInTheWordsOfTheManual() throws IOException {
+    void thePageExplainsTheRowsBeforeTheBudgetsInTheWordsOfTheManual() throws IOException {
         String table = rows.stream()
+                .takeWhile(row -> !row.group(1).equals("requests"))
                 .map(row ->
                         "| `%s` | %s | %s | %s |\n".formatted(row.group(1), row.group(2), row.group(3), row.group(4)))
                 .collect(Collectors.joining())

@@ -103,7 +103,7 @@ class BackupIT {
         }
     }
 
-    /** Follows "After an accidental flush_all" in docs/operations.md. */
+    /** Follows "After an accidental flush_all" in docs/disasters.md. */
     @Test
     void aFlushIsUndoneWithoutLosingNewerWrites() throws Exception {
         ProcessCluster cluster = alone("shop");

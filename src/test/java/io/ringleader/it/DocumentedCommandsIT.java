@@ -87,11 +87,11 @@ class DocumentedCommandsIT {
         assertThat(type(pasted).replace("\r", "")).isEqualTo(answer);
     }
 
-    // ---- docs/operations.md
+    // ---- the pages for operators
 
     @Test
     void theDocumentedWayFrom6e06ac9Works() throws IOException {
-        String section = section("docs/operations.md", "### From 6e06ac9");
+        String section = section("docs/upgrading.md", "## From 6e06ac9");
         List<String> commands = lines(section, "bin/ringleader");
         String moveAway = lines(section, "mv").get(0);
         assertThat(commands).hasSize(2);
@@ -125,8 +125,11 @@ class DocumentedCommandsIT {
 
     @Test
     void theDocumentedBackupsAndRestoresWork() throws IOException {
-        List<String> commands = lines(section("docs/operations.md", "## Backups"), "bin/ringleader");
-        List<String> trash = lines(section("docs/operations.md", "## The trash"), "bin/ringleader");
+        String backups = section("docs/operations.md", "## Backups")
+                + section("docs/disasters.md", "## Backups of directories")
+                + section("docs/disasters.md", "## Restoring into a new cluster");
+        List<String> commands = lines(backups, "bin/ringleader");
+        List<String> trash = lines(section("docs/disasters.md", "## The trash"), "bin/ringleader");
         assertThat(commands).hasSize(6);
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         ProcessCluster shop = ProcessCluster.started(processes, Map.of("cluster.name", "\"shop\""));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Follows "After a disaster" in docs/operations.md with real processes. */
+/** Follows "After a disaster" in docs/disasters.md with real processes. */
 class RecoverIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();

@@ -236,7 +236,7 @@ class UpgradeIT {
         });
     }
 
-    /** Waits as docs/operations.md tells operators to: until the status command says that the next node may be upgraded. */
+    /** Waits as docs/upgrading.md tells operators to: until the status command says that the next node may be upgraded. */
     private void awaitAllReplicas() {
         String[] status = {"status", "--upgrade", "--config", cluster.config()};
         Await.until(

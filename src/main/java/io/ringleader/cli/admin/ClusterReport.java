@@ -343,7 +343,7 @@ public final class ClusterReport {
     private void trash(PrintWriter out, Predicate<NodeReport> keeps, String what) {
         List<Integer> ids = nodes.stream().filter(keeps).map(NodeReport::id).toList();
         if (!ids.isEmpty()) {
-            out.println("Nodes " + ids + " keep " + what + ": see \"The trash\" in docs/operations.md");
+            out.println("Nodes " + ids + " keep " + what + ": see \"The trash\" in docs/disasters.md");
         }
     }
 
@@ -415,7 +415,7 @@ public final class ClusterReport {
         return partitions.stream().allMatch(partition -> partition.leader() > 0)
                 ? "The other nodes copy the data back. " + keep + " until all partitions have all replicas in step"
                 : "Partitions without a leader cannot copy their data back. " + keep
-                        + ", and read \"After a disaster\" in docs/operations.md";
+                        + ", and read \"After a disaster\" in docs/disasters.md";
     }
 
     private void printNodes(PrintWriter out) {

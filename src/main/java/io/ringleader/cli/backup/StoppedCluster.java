@@ -249,7 +249,7 @@ public final class StoppedCluster {
         if (!replaced.isEmpty()) {
             terminal.println("WARNING: " + directory + " has entries of partitions " + replaced
                     + " that a later leader has replaced, so the backup lacks them. Usually no client has got an"
-                    + " answer for them. But if a machine was put back to a snapshot, they may be acknowledged"
+                    + " answer for them. But if a machine was reverted to a snapshot, they may be acknowledged"
                     + " writes: then make a second backup from this directory alone.");
         }
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Lets the cluster continue in place after a majority has lost its data or was put back to snapshots.",
+            "Lets the cluster continue in place after a majority has lost its data or was reverted to snapshots.",
             "First start every node that you can. The command shows from which replica each partition would continue,"
                     + " and what may be lost, and asks."
         },

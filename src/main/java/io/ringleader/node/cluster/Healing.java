@@ -83,7 +83,7 @@ public final class Healing {
             log.error(
                     "FILES OF THIS NODE ARE DAMAGED. {} set aside, and the other nodes fill this one again. Check the disk. Once"
                             + " \"ringleader status\" says that all partitions have all replicas in step, delete {}. If a majority of the nodes says this,"
-                            + " keep it, and see docs/operations.md, \"After a disaster\". {}",
+                            + " keep it, and see docs/disasters.md, \"After a disaster\". {}",
                     what,
                     damaged.lastDirectory(),
                     e.getMessage());
@@ -119,7 +119,7 @@ public final class Healing {
                                     ? " replica, there is no other copy."
                                     : " replicas, the other one is no majority.")
                             + " If the damage cannot be undone, move the data directory away, and"
-                            + " follow \"After a disaster\" in docs/operations.md.",
+                            + " follow \"After a disaster\" in docs/disasters.md.",
                     damage);
         }
     }

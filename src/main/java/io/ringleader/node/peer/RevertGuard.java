@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Protects the cluster if this node's data directory was put back to an earlier state, or is an old copy. Raft assumes
+ * Protects the cluster if this node's data directory was reverted to an earlier state, or is an old copy. Raft assumes
  * that a server never forgets its votes and entries (Figure 2). Suppose nodes 1 and 3 have stored a write, and node 3
  * is then put back to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
  *
@@ -86,7 +86,7 @@ public final class RevertGuard {
         revertAll(replicas);
         log.error(
                 "THE DATA OF THIS NODE HAS GONE BACK IN TIME. Node {} has seen its log at segment {},"
-                        + " offset {}, and the log has never been there. The machine was put back to a snapshot, the"
+                        + " offset {}, and the log has never been there. The machine was reverted to a snapshot, the"
                         + " data directory is a copy, or the disk has lost confirmed writes. The replicas of this node"
                         + " neither vote nor answer clients until the other nodes have filled them again. If this has"
                         + " happened to a majority, run \"ringleader recover --config FILE\".",
@@ -104,7 +104,7 @@ public final class RevertGuard {
             log.error(
                     "THE CLUSTER WAS RECOVERED WITHOUT THIS NODE, says node {}. The replicas of this node neither vote nor"
                             + " answer clients until the other nodes have filled them again. They may have writes that the"
-                            + " cluster has lost: see docs/operations.md, \"The trash\".",
+                            + " cluster has lost: see docs/disasters.md, \"The trash\".",
                     node);
         }
     }

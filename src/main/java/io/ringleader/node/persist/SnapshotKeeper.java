@@ -39,7 +39,7 @@ public class SnapshotKeeper {
     private static final String OTHER_RELEASE =
             "The file is as it was written. Start the release that wrote it. Or, if the other nodes run this release,"
                     + " move this node's data directory away as a whole and start it with an empty one: they let it in and"
-                    + " fill it (docs/operations.md, \"Replacing a disk\").";
+                    + " fill it (docs/disasters.md, \"Replacing a disk\").";
 
     /** A piece of a snapshot file, and whether it is the last. */
     public record Chunk(byte[] data, boolean last) {}

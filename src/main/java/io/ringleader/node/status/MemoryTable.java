@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What takes memory in a node, how much it takes now, and how much it may take. The table in docs/configuration.md
+ * What takes memory in a node, how much it takes now, and how much it may take. The file status.html
  * explains the rows. {@code stats memory}, the status page, {@code /status.json} and the metrics show them.
  */
 final class MemoryTable {

@@ -413,7 +413,7 @@ class StoppedClusterTest {
         return said.toString();
     }
 
-    /** Follows "Backups of directories" in docs/operations.md. */
+    /** Follows "Backups of directories" in docs/disasters.md. */
     @Test
     void dataThatAllNodesHaveSetAsideCanBeRead() throws IOException {
         SimCluster cluster = filled(1);

@@ -217,7 +217,7 @@ class HealingTest {
             List<String> files = files(cluster.disk(1));
             assertThat(cluster.startDamaged(1)).isFalse();
             assertThat(cluster.disk(1).paths()).containsAll(files);
-            assertThat(cluster.toString()).contains("Nothing was changed").contains("docs/operations.md");
+            assertThat(cluster.toString()).contains("Nothing was changed").contains("docs/disasters.md");
         }
     }
 

@@ -22,13 +22,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs each row of the table in docs/failover.md. Node 1 has the policy, and its log ends with entry 10. */
+/** Runs each row of the table in docs/architecture.md. Node 1 has the policy, and its log ends with entry 10. */
 class LeaderPolicyTest {
     private static final long T = 500_000_000;
     private static final Set<String> FACTS = Set.of(
             "nothing else",
             "its timer runs",
-            "it stops, hangs or was put back",
+            "it stops, hangs or is reverted",
             "a better voter is up",
             "the leader's process has ended",
             "its vote has taken 1 T",
@@ -46,7 +46,7 @@ class LeaderPolicyTest {
     private Decision last;
 
     static Stream<Arguments> rows() throws IOException {
-        return Files.readAllLines(Path.of("docs/failover.md")).stream()
+        return Files.readAllLines(Path.of("docs/architecture.md")).stream()
                 .filter(line -> line.matches("\\| `[A-Z]+` \\|.*"))
                 .map(line -> line.replace("`", "").split("\\s*\\|\\s*"))
                 .map(cells -> Arguments.of(State.valueOf(cells[1]), cells[2], cells[3], Action.valueOf(cells[4])));
@@ -73,7 +73,7 @@ class LeaderPolicyTest {
             waitedNanos += T / 2;
         }
 
-        assertThat(waitedNanos == 1_000 * T ? "ever" : waitedNanos / T + " T").isEqualTo(after);
+        assertThat(waitedNanos == 1_000 * T ? "always" : waitedNanos / T + " T").isEqualTo(after);
         assertThat(last.action()).isEqualTo(action);
     }
 
@@ -105,7 +105,7 @@ class LeaderPolicyTest {
 
     private Decision decide(State state, long waitedNanos, long nowNanos) {
         Election election = new Election(
-                !facts.contains("it stops, hangs or was put back"),
+                !facts.contains("it stops, hangs or is reverted"),
                 facts.contains("its timer runs") ? -1 : waitedNanos,
                 facts.contains("the leader's process has ended"),
                 facts.contains("a better voter is up"));

@@ -71,7 +71,7 @@ final class MachineCopies {
 
     /**
      * Puts the machine back as soon as all other nodes have a later state of its log on their disks. Before that, the
-     * cluster promises nothing, see docs/operations.md.
+     * cluster promises nothing, see docs/disasters.md.
      */
     private static void revertWhenNoticed(Hit hit, MachineSnapshot snapshot) {
         SimCluster cluster = hit.cluster();
