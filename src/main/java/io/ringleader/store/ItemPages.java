@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.budget.Regions;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -79,6 +80,14 @@ final class ItemPages {
     private int[] liveBytes = new int[4];
     /** By page: its generation in {@link #pins}, and in {@link #cachedPins}. Both count all captures, so they agree. */
     private int[] madeIn = new int[4];
+
+    /**
+     * The last dropped page that no capture reads. It becomes the next page, because the garbage collector would pause the
+     * node to copy a new page. It counts against no limit, because the collector may free it.
+     */
+    private WeakReference<byte[]> dropped = new WeakReference<>(null);
+    /** False until the next compaction. Suppose a command has removed an item: it may still read the item. */
+    private boolean isDroppedUnused;
 
     private int usedNumbers = 1;
     private int[] freeNumbers = new int[4];
@@ -269,6 +278,7 @@ final class ItemPages {
 
     /** Returns the next live cell that must be moved before its page can be dropped; 0 if nothing needs to move. */
     long nextToMove() {
+        isDroppedUnused = true;
         if (clearing == 0 && allHoleBytes * HOLES_SHARE > allPageBytes) {
             clearing = victim();
         } else if (clearing == 0) {
@@ -395,13 +405,23 @@ final class ItemPages {
             liveBytes = Arrays.copyOf(liveBytes, 2 * page);
             madeIn = Arrays.copyOf(madeIn, 2 * page);
         }
-        pages[page] = new byte[pageBytes];
+        pages[page] = arrayFor(pageBytes);
         filledBytes[page] = 0;
         madeIn[page] = pins.generation();
         onlyCached.set(page, isCached);
         allPageBytes += pageBytes;
         allExtraBytes += heapBytes(page) - pageBytes;
         return page;
+    }
+
+    /** Returns an array with undefined bytes. */
+    private byte[] arrayFor(int pageBytes) {
+        byte[] old = isDroppedUnused ? dropped.get() : null;
+        if (old == null || old.length != pageBytes) {
+            return new byte[pageBytes];
+        }
+        dropped.clear();
+        return old;
     }
 
     /** Called when the store drops all items at once. This object must not be used afterwards. */
@@ -419,6 +439,10 @@ final class ItemPages {
         allPageBytes -= pages[page].length;
         allExtraBytes -= heapBytes(page) - pages[page].length;
         allHoleBytes -= filledBytes[page];
+        if (largeValues[page] == null && pinsOf(page).mayChange(madeIn[page])) {
+            dropped = new WeakReference<>(pages[page]);
+            isDroppedUnused = false;
+        }
         pages[page] = null;
         if (largeValues[page] != null) {
             largeValues[page].giveBack(spare, pinsOf(page).mayChange(madeIn[page]));

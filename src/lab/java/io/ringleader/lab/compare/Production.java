@@ -3,7 +3,6 @@ package io.ringleader.lab.compare;
 import io.ringleader.bench.BenchException;
 import io.ringleader.bench.BenchResult;
 import io.ringleader.bench.Latencies;
-import io.ringleader.bench.LoadGenerator;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.LatencySvg.Tails;
@@ -30,7 +29,8 @@ final class Production {
     private static final ProductionCache WARM_UP = ProductionCache.parse(
             "0 30 300 12000 1 0.99 get:0.6 set:0.2 add:0.05 gets:0.05 cas:0.03 incr:0.04 delete:0.03");
 
-    private static final int WARM_UPS_PER_NODE = 4;
+    private static final int WARM_UPS_PER_NODE = 3;
+    private static final int WARM_UP_SECONDS = 4;
 
     /** @param build empty for the present build */
     private record Setup(String arrangement, String build, Candidate system) {
@@ -86,14 +86,14 @@ final class Production {
     private List<BenchResult> measure(Setup setup, Path work) throws IOException, InterruptedException {
         Candidate system = setup.system;
         List<BenchResult> results = new ArrayList<>();
-        LoadGenerator.Observer nobody = new LoadGenerator.Observer() {};
         try {
             system.start(Candidate.emptied(work.resolve("production")).toAbsolutePath());
-            for (int i = 0; i < WARM_UPS_PER_NODE * system.servers.size(); i++) {
-                WARM_UP.run(system.servers, seconds, nobody);
+            int warmUps = system instanceof Ringleader ? WARM_UPS_PER_NODE * system.servers.size() : 1;
+            for (int i = 0; i < warmUps; i++) {
+                WARM_UP.run(system.servers, WARM_UP_SECONDS, i > 1); // a preload can overload cold nodes
             }
             for (ProductionCache cache : caches) {
-                BenchResult result = cache.run(system.servers, seconds, nobody);
+                BenchResult result = cache.run(system.servers, seconds, true);
                 results.add(result);
                 Rounds.say(setup.name() + ", cache " + cache.number() + ": " + describe(result));
             }

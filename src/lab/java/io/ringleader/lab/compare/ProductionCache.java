@@ -67,8 +67,8 @@ record ProductionCache(int number, int valueBytes, int perSecond, CommandMix mix
         return new Row("production, cache " + number, "ms", false);
     }
 
-    /** Stores all keys, and then sends the load. */
-    BenchResult run(List<InetSocketAddress> servers, double seconds, LoadGenerator.Observer observer)
+    /** @param preload whether all keys are stored first */
+    BenchResult run(List<InetSocketAddress> servers, double seconds, boolean preload)
             throws BenchException, InterruptedException {
         BenchOptions options = new BenchOptions.Builder(BenchOptions.Protocol.MEMCACHED, servers)
                 .connections(CONNECTIONS, 1)
@@ -76,9 +76,9 @@ record ProductionCache(int number, int valueBytes, int perSecond, CommandMix mix
                 .valueBytes(valueBytes, valueBytes)
                 .getRatio(mix.getRatio())
                 .ratePerSecond(perSecond)
-                .preload(true)
+                .preload(preload)
                 .seconds(LEAD_IN_SECONDS, seconds)
                 .build();
-        return new LoadGenerator(options, mix, observer).run();
+        return new LoadGenerator(options, mix, new LoadGenerator.Observer() {}).run();
     }
 }

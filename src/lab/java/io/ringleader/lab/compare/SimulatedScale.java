@@ -24,8 +24,8 @@ final class SimulatedScale {
     private static final int CLIENTS_PER_NODE = 30;
     private static final int PAUSE_MAX_MICROS = 2_000;
     private static final long LINK_NANOS = 500_000;
-    private static final long LOAD_MILLIS = 100;
-    private static final long IDLE_SECONDS = 2;
+    private static final long LOAD_MILLIS = 20;
+    private static final long IDLE_SECONDS = 1;
 
     private final Random random = new Random(1);
     private final SimCluster cluster;

@@ -25,6 +25,11 @@ final class SnapshotState {
     /** Size of the file of this node's newest snapshot; 0 if there is none. */
     private long fileBytes;
 
+    /** The size of the partition's items now. */
+    private long itemBytes;
+    /** Their size when this replica took its newest snapshot; 0 if it has only loaded the snapshot. */
+    private long itemBytesAtSnapshot;
+
     /** Whether a chunk of a snapshot from the leader waits for the log to be durable, or is being written. */
     private boolean chunkWaits;
 
@@ -41,6 +46,10 @@ final class SnapshotState {
     /** Called at the start of the node, with the size of the snapshot on disk. */
     void onFound(long bytes) {
         fileBytes = bytes;
+    }
+
+    void onSize(long bytes) {
+        itemBytes = bytes;
     }
 
     boolean isWanted() {
@@ -101,12 +110,21 @@ final class SnapshotState {
             // last.
             return Limits.LOG_GROWTH_MAX + (double) raft.logBytesAfterSnapshot() / snapshotLogBytes;
         }
-        long limitBytes = Math.max(snapshotLogBytes, fileBytes / snapshotBytesPerLogByte);
+        long limitBytes = Math.max(snapshotLogBytes, Math.min(fileBytes, nextFileBytes() / snapshotBytesPerLogByte));
         double length = (raft.isCaughtUp() ? 1 : appliedShare()) * raft.logBytesAfterSnapshot() / limitBytes;
         boolean waits = length >= 1
                 && length < Limits.LOG_GROWTH_MAX
                 && (!raft.isCaughtUp() || !raft.snapshotsBeingSent(nowNanos).isEmpty());
         return waits ? 0 : length;
+    }
+
+    /**
+     * Estimates the size of the next snapshot. Suppose clients only add items: then the next snapshot is as large as the last
+     * snapshot and the log together, and saves no space. So it can wait until the log is as long as the last snapshot.
+     */
+    private long nextFileBytes() {
+        boolean hasGrown = itemBytesAtSnapshot > 0 && itemBytes > itemBytesAtSnapshot;
+        return hasGrown ? (long) ((double) fileBytes * itemBytes / itemBytesAtSnapshot) : fileBytes;
     }
 
     /**
@@ -134,6 +152,7 @@ final class SnapshotState {
         }
         fileBytes = bytes;
         isDamaged = false;
+        itemBytesAtSnapshot = itemBytes;
         boolean hasFollowers = raft.configuration().servers().size() > 1;
         raft.snapshotTaken(point.index(), hasFollowers ? bytes : 0);
     }
@@ -147,6 +166,7 @@ final class SnapshotState {
         loaded = received.flatMap(SnapshotKeeper.Received::loaded);
         if (loaded.isPresent()) {
             fileBytes = loaded.get().fileBytes();
+            itemBytesAtSnapshot = 0;
             raft.snapshotLoaded(point, loaded.get().configuration());
         } else if (received.isPresent()) {
             raft.chunkStored(point, received.get().nextOffset());
