@@ -335,9 +335,9 @@ class ArchitectureTest {
         check(noClasses()
                 .that(notAllowed(
                         "io.ringleader.loop.ThreadLoop",
-                        "io.ringleader.net.SelectorLoop",
-                        "io.ringleader.net.HostNames",
-                        "io.ringleader.storage.GradualDeletion",
+                        "io.ringleader.net.tcp.SelectorLoop",
+                        "io.ringleader.net.tcp.HostNames",
+                        "io.ringleader.storage.disk.GradualDeletion",
                         "io.ringleader.bench.",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
@@ -353,8 +353,8 @@ class ArchitectureTest {
                         "io.ringleader.loop.SystemClock",
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.loop.TaskQueue",
-                        "io.ringleader.net.SelectorLoop",
-                        "io.ringleader.net.Acceptor",
+                        "io.ringleader.net.tcp.SelectorLoop",
+                        "io.ringleader.net.tcp.Acceptor",
                         "io.ringleader.bench.",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
@@ -367,11 +367,11 @@ class ArchitectureTest {
     void onlyListedClassesUseFiles() {
         check(noClasses()
                 .that(notAllowed(
-                        "io.ringleader.storage.FileDisk",
-                        "io.ringleader.storage.GradualDeletion",
+                        "io.ringleader.storage.disk.FileDisk",
+                        "io.ringleader.storage.disk.GradualDeletion",
                         "io.ringleader.storage.DataDirectory",
                         "io.ringleader.config.TextFile",
-                        "io.ringleader.net.LocalSockets",
+                        "io.ringleader.net.tcp.LocalSockets",
                         "io.ringleader.lab.sim.workload.Backups",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",

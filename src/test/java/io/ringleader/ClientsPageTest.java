@@ -3,7 +3,7 @@ package io.ringleader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -49,13 +49,13 @@ class FormatsPageTest {
                 codes.put(code++, name);
             }
         }
-        assertThat(codes).isEqualTo(constants("store/Op.java"));
+        assertThat(codes).isEqualTo(constants("store/command/Op.java"));
     }
 
     @Test
     void thePageHasEveryResult() throws IOException {
         String tables = tables("### Results");
-        constants("store/Result.java")
+        constants("store/command/Result.java")
                 .forEach((code, name) -> assertThat(tables).contains("| " + name + " | " + code + " |"));
     }
 
@@ -63,7 +63,7 @@ class FormatsPageTest {
     void thePageHasEveryRecordOfTheLog() throws IOException {
         String tables = tables("#### Record: at a multiple of 8, from offset 4096");
         Matcher types = Pattern.compile("static final byte ([A-Z_]+) = (\\d+);")
-                .matcher(Files.readString(PACKAGES.resolve("storage/RecordFormat.java")));
+                .matcher(Files.readString(PACKAGES.resolve("storage/wal/RecordFormat.java")));
         while (types.find()) {
             assertThat(tables).contains("| " + types.group(2) + " | `" + types.group(1) + "` |");
         }

@@ -2,8 +2,8 @@ package io.ringleader.backup;
 
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
-import io.ringleader.store.ByteWriter;
 import io.ringleader.store.PartitionStore;
+import io.ringleader.store.command.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.ringleader.backup;
 
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.Disk;
-import io.ringleader.storage.SnapshotReader;
-import io.ringleader.storage.TrashFile;
-import io.ringleader.store.MalformedBytesException;
+import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.snapshot.SnapshotReader;
+import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.StoreSnapshot;
+import io.ringleader.store.command.MalformedBytesException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -20,7 +20,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.ringleader.net.NetStats;
+import io.ringleader.net.tcp.NetStats;
 import io.ringleader.node.Durations;
 import io.ringleader.node.Durations.Histogram;
 import io.ringleader.node.session.ClientStats;

@@ -1,8 +1,8 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.Encodable;
-import io.ringleader.store.TransactionCommands;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.TransactionCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;

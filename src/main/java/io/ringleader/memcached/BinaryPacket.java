@@ -1,6 +1,6 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,9 +1,9 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.ItemCommand;
-import io.ringleader.store.Op;
-import io.ringleader.store.Options;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 
 /** The status of a binary response, with the text that memcached sends as the body of an error. */
 enum BinaryStatus {

@@ -1,6 +1,6 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.util.function.Supplier;
 
 /**

@@ -1,11 +1,11 @@
 package io.ringleader.memcached;
 
 import io.ringleader.memcached.RequestHandler.Kind;
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandWriter;
-import io.ringleader.store.Encodable;
-import io.ringleader.store.ItemCommand;
-import io.ringleader.store.Op;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -1,6 +1,6 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 
 /** Writes statistics in the client's protocol. */
 public interface StatsWriter {

@@ -1,8 +1,8 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ItemCommand;
-import io.ringleader.store.Op;
-import io.ringleader.store.Options;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.ringleader.memcached;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.memcached.TextLine.Action;
-import io.ringleader.store.Part;
+import io.ringleader.store.command.Part;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 
 /** Writes the version, or the list of nodes, in the client's protocol. */
 @FunctionalInterface

@@ -13,7 +13,7 @@ public interface Connection {
      */
     void write(byte[] source, int offset, int length);
 
-    /** Returns how many written bytes have not been passed to the kernel, or to a {@link ShortOutput}. */
+    /** Returns how many written bytes have not been passed to the kernel, or to a {@code ShortOutput}. */
     long pendingOutputBytes();
 
     /**

@@ -35,7 +35,7 @@ public final class LogLimiter {
     }
 
     /** Allows the message to be logged again immediately. Call this when the problem is solved. */
-    void forget(String key) {
+    public void forget(String key) {
         lastLoggedNanos.remove(key);
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * Accepts and makes the connections of a node. All handlers of a network run on its {@link io.ringleader.loop.Loop}. A
- * real node uses {@link TcpNetwork}. Simulations use a network that can delay, split and lose bytes and cut
+ * real node uses {@code TcpNetwork}. Simulations use a network that can delay, split and lose bytes and cut
  * connections.
  */
 public interface Network {

@@ -1,7 +1,7 @@
 package io.ringleader.node;
 
-import io.ringleader.store.CommandBatch;
-import io.ringleader.store.Result;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.Result;
 import java.util.SplittableRandom;
 
 /**

@@ -4,7 +4,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.Network;
 import io.ringleader.raft.StepObserver;
-import io.ringleader.storage.Disk;
+import io.ringleader.storage.disk.Disk;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;

@@ -1,5 +1,12 @@
 package io.ringleader.storage;
 
+import io.ringleader.storage.disk.CheckedText;
+import io.ringleader.storage.disk.DamagedFileException;
+import io.ringleader.storage.disk.Directories;
+import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.storage.wal.NewestSegment;
+import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;

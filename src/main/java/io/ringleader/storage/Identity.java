@@ -1,5 +1,8 @@
 package io.ringleader.storage;
 
+import io.ringleader.storage.disk.CheckedText;
+import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.disk.OtherReleaseException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,5 +1,9 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.command.ResultReader;
 import java.util.Arrays;
 
 /**

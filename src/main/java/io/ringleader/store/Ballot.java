@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.Vote;
+
 /**
  * Decides the outcome of a transaction from the votes of its participants: the transaction commits if all of them have
  * voted YES. So every node that collects the votes finds the same outcome. This class is not thread-safe.

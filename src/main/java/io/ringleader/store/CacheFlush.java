@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.CachePrefixes;
 import java.util.BitSet;
 
 /**

@@ -1,5 +1,8 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.SnapshotInput;
 import java.io.IOException;
 import java.util.BitSet;
 

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.CachePrefixes;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -1,6 +1,11 @@
 package io.ringleader.store;
 
 import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Result;
 
 /**
  * Executes commands on the items of a partition and writes their results, with memcached's semantics. A refused command

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteCursor;
+import io.ringleader.store.command.MalformedBytesException;
 import java.util.Arrays;
 
 /** Reads what a snapshot contains about transactions, field by field, and checks every length. */

@@ -1,6 +1,13 @@
 package io.ringleader.store;
 
 import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
 
 /**
  * Executes the general operations: fetch, store, remove and arithmetic. Classic commands such as add, delete and incr

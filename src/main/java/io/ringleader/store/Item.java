@@ -1,5 +1,11 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.LargeValue;
+import io.ringleader.store.command.Part;
 import java.util.Arrays;
 
 /**

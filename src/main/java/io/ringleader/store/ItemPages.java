@@ -1,6 +1,8 @@
 package io.ringleader.store;
 
 import io.ringleader.budget.Regions;
+import io.ringleader.store.command.LargeValue;
+import io.ringleader.store.command.SparePieces;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,5 +1,9 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.command.Part;
 import java.nio.ByteBuffer;
 
 /**

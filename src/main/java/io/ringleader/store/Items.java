@@ -1,6 +1,13 @@
 package io.ringleader.store;
 
 import io.ringleader.mark.Marks;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.LargeValue;
+import io.ringleader.store.command.UnixTimes;
 import java.util.BitSet;
 
 /**

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.PartReader;
 import java.util.HashMap;
 import java.util.Map;
 

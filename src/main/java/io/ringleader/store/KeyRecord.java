@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.MalformedBytesException;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,5 +1,9 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.TransactionId;
+
 /**
  * Remembers for each key the index of the last log entry in which a transaction changed the key. With this, a node
  * notices if a transaction took effect while the node was reading several keys. Changes by a run (see

@@ -1,6 +1,8 @@
 package io.ringleader.store;
 
 import io.ringleader.store.Ballot.Outcome;
+import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.command.Vote;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.LargeValue;
+
 /**
  * Reads the number in an item's value for incr and decr. Like memcached, it follows the rules of C's {@code strtoull}.
  * White space and one sign may precede the digits. The number ends at the end of the value, at a NUL or at white space,

@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.mark.Marks;
+import io.ringleader.store.command.CommandBatch;
 
 /**
  * Limits how much memory the prepared transactions of a partition take: the parts of transactions, and the old versions

@@ -1,5 +1,12 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.Vote;
+
 /**
  * Appends results, in the order of their commands. A result begins with {@code u8 code}. This table shows what follows
  * each code. All numbers are big-endian:

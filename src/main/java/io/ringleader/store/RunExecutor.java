@@ -2,6 +2,12 @@ package io.ringleader.store;
 
 import io.ringleader.mark.Marks;
 import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.PartReader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

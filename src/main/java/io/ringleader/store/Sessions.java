@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.SessionNumbers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.SnapshotSink;
 import java.io.IOException;
 import java.util.Arrays;
 

@@ -1,5 +1,13 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.command.SessionNumbers;
+import io.ringleader.store.command.SnapshotInput;
+import io.ringleader.store.command.SnapshotSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

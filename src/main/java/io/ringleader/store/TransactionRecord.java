@@ -1,5 +1,9 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.command.TransactionId;
+
 /** What a participant stores about one transaction. This class is not thread-safe. */
 final class TransactionRecord {
     enum State {

@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.store.TransactionRecord.State;
+import io.ringleader.store.command.TransactionId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

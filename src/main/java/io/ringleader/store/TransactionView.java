@@ -2,6 +2,14 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.UnixTimes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.TransactionId;
+
 /**
  * A partition's record of a transaction that may not have ended in all its partitions.
  *

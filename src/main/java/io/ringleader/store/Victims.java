@@ -1,6 +1,10 @@
 package io.ringleader.store;
 
 import io.ringleader.mark.Marks;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Op;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ringleader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import net.jqwik.api.Arbitraries;

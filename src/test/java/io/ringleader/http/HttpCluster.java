@@ -2,7 +2,7 @@ package io.ringleader.http;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
-import io.ringleader.net.NetStats;
+import io.ringleader.net.tcp.NetStats;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.status.NodeFacts;
 import java.nio.charset.StandardCharsets;

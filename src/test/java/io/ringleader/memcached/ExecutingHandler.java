@@ -1,9 +1,9 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandBatch;
 import io.ringleader.store.PartitionStore;
-import io.ringleader.store.ResultReader;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.ResultReader;
 import java.util.function.BooleanSupplier;
 
 /**

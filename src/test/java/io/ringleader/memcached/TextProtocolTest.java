@@ -2,7 +2,7 @@ package io.ringleader.memcached;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package io.ringleader.memcached;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.Part;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Part;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

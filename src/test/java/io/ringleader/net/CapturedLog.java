@@ -36,7 +36,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
         return List.copyOf(lines);
     }
 
-    void clear() {
+    public void clear() {
         lines.clear();
     }
 

@@ -3,11 +3,11 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.net.ClusterVersion;
+import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.raft.Raft;
 import io.ringleader.storage.ClusterFile;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

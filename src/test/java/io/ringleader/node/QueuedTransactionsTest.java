@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.ClientSide.Asked;
-import io.ringleader.store.Vote;
+import io.ringleader.store.command.Vote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

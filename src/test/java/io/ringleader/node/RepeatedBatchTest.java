@@ -3,7 +3,7 @@ package io.ringleader.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Raft;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.ringleader.node;
 
-import io.ringleader.store.Result;
+import io.ringleader.store.command.Result;
 
 /** The client side of node 1 of 3, with one client and keys of both partitions. */
 public abstract class SessionHarness {

@@ -1,5 +1,6 @@
 package io.ringleader.storage;
 
+import io.ringleader.storage.disk.DataDirectoryException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

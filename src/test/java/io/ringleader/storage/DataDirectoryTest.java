@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.JavaCommand;
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.storage.disk.CheckedText;
+import io.ringleader.storage.disk.DataDirectoryException;
+import io.ringleader.storage.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;

@@ -2,6 +2,8 @@ package io.ringleader.storage;
 
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Durable;
+import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

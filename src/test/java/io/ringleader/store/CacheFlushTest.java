@@ -5,6 +5,9 @@ import static io.ringleader.store.Participant.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.KeptBytes;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.Op;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,12 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -79,7 +85,7 @@ public record Command(
         return new Command(Op.PREPEND, key, 0, 0, 0, 0, value, General.NONE);
     }
 
-    static Command delete(String key) {
+    public static Command delete(String key) {
         return new Command(Op.DELETE, key, 0, 0, 0, 0, "", General.NONE);
     }
 
@@ -95,7 +101,7 @@ public record Command(
         return new Command(Op.TOUCH, key, 0, exptime, 0, 0, "", General.NONE);
     }
 
-    static Command flushAll(long exptime) {
+    public static Command flushAll(long exptime) {
         return new Command(Op.FLUSH_ALL, "", 0, exptime, 0, 0, "", General.NONE);
     }
 

@@ -7,6 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.command.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

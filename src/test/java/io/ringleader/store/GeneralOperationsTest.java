@@ -4,6 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.command.ResultReader;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 

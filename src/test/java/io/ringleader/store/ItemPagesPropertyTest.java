@@ -3,6 +3,10 @@ package io.ringleader.store;
 import static io.ringleader.memcached.BinaryPackets.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Op;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

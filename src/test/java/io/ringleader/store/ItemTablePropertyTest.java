@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.store.command.Hash64;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -4,6 +4,18 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.KeptBytes;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.StateDigest;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -9,6 +9,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.RetainedHeap;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.LargeValue;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.PartReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static io.ringleader.store.Participant.part;
 import static io.ringleader.store.Participant.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.command.Op;
 import org.junit.jupiter.api.Test;
 
 /**

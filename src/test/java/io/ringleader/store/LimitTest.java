@@ -3,6 +3,12 @@ package io.ringleader.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

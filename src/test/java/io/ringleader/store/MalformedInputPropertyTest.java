@@ -3,6 +3,11 @@ package io.ringleader.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.LogOfSteps.LogEntry;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.ResultReader;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;

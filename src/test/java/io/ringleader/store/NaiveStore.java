@@ -1,5 +1,8 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.ResultBits;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,20 +2,33 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.command.Vote;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** A store that takes part in transactions, with one session for plain commands and one for transactions. */
-final class Participant {
+public final class Participant {
     static final int COORDINATOR = 3;
     static final int PATIENCE_MILLIS = 2_000;
     private static final int[] TWO = {7, 8};
     private static final int[] ONE = {7};
 
-    PartitionStore store;
-    byte[] lastEntry;
+    public PartitionStore store;
+    public byte[] lastEntry;
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = StoreDriver.START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
@@ -24,7 +37,7 @@ final class Participant {
     private byte rules = CommandBatch.RULES;
     private long sequence;
 
-    Participant() {
+    public Participant() {
         this(7);
     }
 
@@ -36,17 +49,17 @@ final class Participant {
         return new TransactionId(COORDINATOR, 5, number);
     }
 
-    static Part part(String key) {
+    public static Part part(String key) {
         byte[] bytes = key.getBytes(ISO_8859_1);
         return new Part().begin(bytes, 0, bytes.length);
     }
 
-    static Part set(String key, String value) {
+    public static Part set(String key, String value) {
         byte[] bytes = value.getBytes(ISO_8859_1);
         return part(key).store(0, 0, bytes, 0, bytes.length);
     }
 
-    Participant advanceMillis(long millis) {
+    public Participant advanceMillis(long millis) {
         nowMillis += millis;
         return this;
     }
@@ -73,17 +86,17 @@ final class Participant {
         return this;
     }
 
-    long nowMillis() {
+    public long nowMillis() {
         return nowMillis;
     }
 
     /** Prepares a transaction with two participants, one of which is this store. */
-    String prepare(long number, Part... parts) {
+    public String prepare(long number, Part... parts) {
         return prepare(number, 0, TWO, parts);
     }
 
     /** Executes a transaction whose only participant is this store. */
-    String alone(long number, Part... parts) {
+    public String alone(long number, Part... parts) {
         return prepare(number, 0, ONE, parts);
     }
 
@@ -97,7 +110,7 @@ final class Participant {
     }
 
     /** Executes the commands as part of a run. Returns their results, or the vote if the run is refused. */
-    List<String> run(long number, int[] participants, Command... commands) {
+    public List<String> run(long number, int[] participants, Command... commands) {
         ByteWriter encoded = new ByteWriter();
         List.of(commands).forEach(command -> command.writeTo(encoded));
         apply(
@@ -110,7 +123,7 @@ final class Participant {
                 : List.of(Vote.name(reader.vote()) + " " + reader.part());
     }
 
-    String tell(byte op, long number) {
+    public String tell(byte op, long number) {
         return entry(out -> TransactionCommands.about(out, op, id(number)));
     }
 
@@ -149,7 +162,7 @@ final class Participant {
     }
 
     /** Applies a batch of plain commands from node 1. Returns the results of the commands that did not have to wait. */
-    List<String> plain(Command... commands) {
+    public List<String> plain(Command... commands) {
         return plainOf(1, commands);
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.LogOfSteps.LogEntry;
 import io.ringleader.store.PartitionStore.Outcome;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

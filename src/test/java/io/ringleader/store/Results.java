@@ -2,6 +2,10 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.command.ResultReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Results and snapshots in forms that tests compare and print. */
-final class Results {
+public final class Results {
     private Results() {}
 
     /**
@@ -48,7 +52,7 @@ final class Results {
         return texts;
     }
 
-    static List<String> decode(ByteWriter w) {
+    public static List<String> decode(ByteWriter w) {
         return decode(w.array(), 0, w.length());
     }
 
@@ -77,11 +81,11 @@ final class Results {
         return out.toByteArray();
     }
 
-    static byte[] snapshot(PartitionStore store) {
+    public static byte[] snapshot(PartitionStore store) {
         return snapshot(store.beginCapture());
     }
 
-    static PartitionStore restore(int partition, byte[] snapshot) {
+    public static PartitionStore restore(int partition, byte[] snapshot) {
         ByteArrayInputStream in = new ByteArrayInputStream(snapshot);
         try {
             return StoreSnapshot.restore(partition, 1, in::read);

@@ -3,6 +3,8 @@ package io.ringleader.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.RetainedHeap;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -2,6 +2,8 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.Op;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

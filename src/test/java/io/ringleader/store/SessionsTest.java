@@ -3,6 +3,10 @@ package io.ringleader.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.PartitionStore.Outcome;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.SessionNumbers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
 import java.util.List;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;

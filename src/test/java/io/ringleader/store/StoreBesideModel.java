@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.LogOfSteps.LogEntry;
 import io.ringleader.store.PartitionStore.Outcome;
+import io.ringleader.store.command.ByteWriter;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.sessions.JqwikSession;

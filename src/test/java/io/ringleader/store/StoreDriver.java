@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
 import java.util.List;
 
 /** A store with one session that never repeats a batch, for tests of commands. */

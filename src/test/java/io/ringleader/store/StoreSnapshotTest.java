@@ -6,6 +6,8 @@ import static io.ringleader.store.Command.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.store.command.Hash64;
+import io.ringleader.store.command.MalformedBytesException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

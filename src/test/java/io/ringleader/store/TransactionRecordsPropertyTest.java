@@ -3,6 +3,7 @@ package io.ringleader.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.TransactionRecord.State;
+import io.ringleader.store.command.TransactionId;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

@@ -3,6 +3,15 @@ package io.ringleader.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.store.Ballot.Outcome;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.command.Vote;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -3,6 +3,14 @@ package io.ringleader.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.PartReader;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

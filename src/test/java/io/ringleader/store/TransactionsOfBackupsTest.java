@@ -3,6 +3,7 @@ package io.ringleader.store;
 import static io.ringleader.store.Participant.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.command.Op;
 import org.junit.jupiter.api.Test;
 
 /**

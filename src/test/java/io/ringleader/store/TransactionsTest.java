@@ -5,6 +5,9 @@ import static io.ringleader.store.Participant.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.ReadKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,10 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandBatch;
-import io.ringleader.store.CommandWriter;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;

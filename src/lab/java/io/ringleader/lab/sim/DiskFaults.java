@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.storage.DiskFullException;
-import io.ringleader.storage.NoDescriptorException;
+import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.storage.disk.NoDescriptorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

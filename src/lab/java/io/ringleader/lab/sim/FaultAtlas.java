@@ -6,7 +6,7 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.DamagedFiles;
-import io.ringleader.storage.Trash;
+import io.ringleader.storage.trash.Trash;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

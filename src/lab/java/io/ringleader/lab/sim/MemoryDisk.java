@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.storage.Disk;
-import io.ringleader.storage.DiskFile;
+import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;

@@ -4,7 +4,7 @@ import io.ringleader.backup.StoppedNode;
 import io.ringleader.backup.StoppedNode.End;
 import io.ringleader.backup.TrashedReplica;
 import io.ringleader.loop.Reason;
-import io.ringleader.storage.CacheFlushes;
+import io.ringleader.storage.trash.CacheFlushes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;

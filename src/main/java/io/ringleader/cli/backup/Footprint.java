@@ -5,8 +5,8 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import io.ringleader.ring.Ring;
-import io.ringleader.store.CachePrefixes;
 import io.ringleader.store.ItemRecord;
+import io.ringleader.store.command.CachePrefixes;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -9,7 +9,7 @@ import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Reason;
 import io.ringleader.storage.ClusterFile;
-import io.ringleader.storage.FileDisk;
+import io.ringleader.storage.disk.FileDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.ringleader.node.apply;
 
 import io.ringleader.store.SnapshotCapture;
-import io.ringleader.store.StateDigest;
+import io.ringleader.store.command.StateDigest;
 import java.util.List;
 
 /** Computes and compares the digests of replicas on other loops. The store loop calls these methods. */

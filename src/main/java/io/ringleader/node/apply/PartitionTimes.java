@@ -3,7 +3,7 @@ package io.ringleader.node.apply;
 import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**

@@ -1,7 +1,7 @@
 package io.ringleader.node.apply;
 
 import io.ringleader.node.BatchRequest;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

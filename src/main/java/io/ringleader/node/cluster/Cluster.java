@@ -4,7 +4,7 @@ import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.RingRecord;
 import io.ringleader.raft.Configuration;
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.ringleader.node.cluster;
 import io.ringleader.config.Leases;
 import io.ringleader.config.Setting;
 import io.ringleader.config.Settings;
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 
 /**
  * The settings of the cluster, as the parts of one node follow them now. Immutable.

@@ -3,7 +3,7 @@ package io.ringleader.node.peer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringleader.node.apply.CacheMessage.Prefixes;
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Collection;

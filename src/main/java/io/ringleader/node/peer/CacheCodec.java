@@ -2,10 +2,10 @@ package io.ringleader.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringleader.net.Feature;
+import io.ringleader.net.peer.Feature;
 import io.ringleader.node.apply.CacheMessage;
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ringleader.node.peer;
 
-import io.ringleader.net.Peers;
+import io.ringleader.net.peer.Peers;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.Servers;

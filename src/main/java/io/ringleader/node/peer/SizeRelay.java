@@ -1,10 +1,10 @@
 package io.ringleader.node.peer;
 
-import io.ringleader.net.Feature;
-import io.ringleader.net.Peers;
+import io.ringleader.net.peer.Feature;
+import io.ringleader.net.peer.Peers;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

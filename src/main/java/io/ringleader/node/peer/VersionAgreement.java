@@ -1,14 +1,14 @@
 package io.ringleader.node.peer;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.net.ClusterVersion;
-import io.ringleader.net.Feature;
-import io.ringleader.net.Peers;
+import io.ringleader.net.peer.ClusterVersion;
+import io.ringleader.net.peer.Feature;
+import io.ringleader.net.peer.Peers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.ring.Layout;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

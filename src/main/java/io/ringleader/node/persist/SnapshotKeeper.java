@@ -6,16 +6,16 @@ import io.ringleader.budget.ItemHeap;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Message.InstallSnapshot;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.CorruptSnapshotException;
-import io.ringleader.storage.DiskFullException;
-import io.ringleader.storage.NoDescriptorException;
-import io.ringleader.storage.SnapshotFiles;
-import io.ringleader.storage.SnapshotFiles.SnapshotId;
-import io.ringleader.storage.SnapshotReader;
-import io.ringleader.storage.SnapshotReceiver;
-import io.ringleader.store.MalformedBytesException;
+import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.storage.disk.NoDescriptorException;
+import io.ringleader.storage.snapshot.CorruptSnapshotException;
+import io.ringleader.storage.snapshot.SnapshotFiles;
+import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
+import io.ringleader.storage.snapshot.SnapshotReader;
+import io.ringleader.storage.snapshot.SnapshotReceiver;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.StoreSnapshot;
+import io.ringleader.store.command.MalformedBytesException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -152,7 +152,7 @@ public class SnapshotKeeper {
     /**
      * Loads the state of the partition from the snapshot.
      *
-     * @throws io.ringleader.storage.CorruptSnapshotException if the file was damaged after it was written
+     * @throws io.ringleader.storage.snapshot.CorruptSnapshotException if the file was damaged after it was written
      * @throws IOException if the file is undamaged but this release cannot read it; the message names the file and says
      *     what to do
      */

@@ -23,7 +23,7 @@ final class Groups {
     private final BitSet isTouched = new BitSet();
 
     private Ring ring;
-    /** See {@link io.ringleader.store.CommandBatch#RULES}. */
+    /** See {@link io.ringleader.store.command.CommandBatch#RULES}. */
     private byte rules;
 
     Groups(Ring ring, Set<Integer> reluctant) {

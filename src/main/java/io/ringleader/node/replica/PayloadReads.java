@@ -2,9 +2,9 @@ package io.ringleader.node.replica;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
-import io.ringleader.storage.DiskFullException;
-import io.ringleader.storage.DiskWork;
-import io.ringleader.storage.EntryReader;
+import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.storage.disk.DiskWork;
+import io.ringleader.storage.wal.EntryReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.LogWriter;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.node.routing.Router;
-import io.ringleader.storage.Trash;
+import io.ringleader.storage.trash.Trash;
 
 /**
  * The parts of the node to which the raft loop sends work.

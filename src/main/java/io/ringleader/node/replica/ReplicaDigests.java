@@ -1,7 +1,7 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.node.Servers;
-import io.ringleader.store.StateDigest;
+import io.ringleader.store.command.StateDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.loop.Loop;
-import io.ringleader.storage.StoredReplica;
-import io.ringleader.storage.Trash;
+import io.ringleader.storage.trash.Trash;
+import io.ringleader.storage.wal.StoredReplica;
 import java.util.Optional;
 
 /**

@@ -9,7 +9,7 @@ import io.ringleader.node.Servers;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.raft.Raft.Proposed;
-import io.ringleader.store.MalformedBytesException;
+import io.ringleader.store.command.MalformedBytesException;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;

@@ -2,12 +2,12 @@ package io.ringleader.node.routing;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandBatch;
-import io.ringleader.store.CommandReader;
-import io.ringleader.store.Encodable;
-import io.ringleader.store.SessionNumbers;
 import io.ringleader.store.Sessions;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.SessionNumbers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.ringleader.node.routing;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.node.Servers;
-import io.ringleader.store.CommandWriter;
+import io.ringleader.store.command.CommandWriter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ringleader.node.routing;
 
 import io.ringleader.config.ClusterRecord;
-import io.ringleader.store.CommandWriter;
-import io.ringleader.store.Result;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Result;
 
 /**
  * Writes a {@link ClusterRecord} into the log of partition 0, from which all nodes adopt it. The partition accepts only

@@ -3,10 +3,10 @@ package io.ringleader.node.routing;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.Durations;
-import io.ringleader.store.CommandReader;
-import io.ringleader.store.Encodable;
-import io.ringleader.store.Result;
-import io.ringleader.store.ResultReader;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
 
 /** Gives results to the handlers of the commands, and measures how long the commands took. */
 public final class ResultDispatcher {

@@ -4,7 +4,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
-import io.ringleader.store.CommandWriter;
+import io.ringleader.store.command.CommandWriter;
 import java.util.stream.IntStream;
 
 /**

@@ -6,7 +6,7 @@ import io.ringleader.memcached.Limits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TextProtocol;
 import io.ringleader.node.routing.Router;
-import io.ringleader.store.ResultReader;
+import io.ringleader.store.command.ResultReader;
 
 /**
  * The memory that all sessions of a node share. The lanes of its budgets are the partitions, and one more lane is for

@@ -2,9 +2,9 @@ package io.ringleader.node.session;
 
 import io.ringleader.config.Schema;
 import io.ringleader.node.cluster.SettingsInForce;
-import io.ringleader.store.CachePrefixes;
-import io.ringleader.store.CommandWriter;
-import io.ringleader.store.Encodable;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Encodable;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

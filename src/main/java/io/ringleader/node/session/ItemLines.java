@@ -1,7 +1,7 @@
 package io.ringleader.node.session;
 
-import io.ringleader.store.ByteWriter;
 import io.ringleader.store.Item;
+import io.ringleader.store.command.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
 /**

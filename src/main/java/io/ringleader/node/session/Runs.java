@@ -3,8 +3,8 @@ package io.ringleader.node.session;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionPlan;
-import io.ringleader.store.ResultReader;
 import io.ringleader.store.RunExecutor;
+import io.ringleader.store.command.ResultReader;
 import java.util.Arrays;
 import java.util.BitSet;
 

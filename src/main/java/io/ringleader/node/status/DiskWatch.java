@@ -5,7 +5,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.persist.DiskSpace;
 import io.ringleader.node.persist.LogWriter;
-import io.ringleader.storage.Disk;
+import io.ringleader.storage.disk.Disk;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

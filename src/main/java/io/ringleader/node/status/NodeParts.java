@@ -14,7 +14,7 @@ import io.ringleader.node.routing.Router;
 import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionRecovery;
-import io.ringleader.storage.Trash;
+import io.ringleader.storage.trash.Trash;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -9,7 +9,7 @@ import io.ringleader.config.Setting;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.session.Watchers;
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

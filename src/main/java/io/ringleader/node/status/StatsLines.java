@@ -1,7 +1,7 @@
 package io.ringleader.node.status;
 
 import io.ringleader.memcached.StatsWriter;
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 
 /** The reply to one {@code stats} command, in the protocol of its client. This class is not thread-safe. */
 public final class StatsLines {

@@ -1,9 +1,9 @@
 package io.ringleader.node.transaction;
 
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.Encodable;
-import io.ringleader.store.Part;
 import io.ringleader.store.RunExecutor;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Part;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -10,7 +10,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.it.Ports;
 import io.ringleader.storage.ClusterFile;
-import io.ringleader.storage.FileDisk;
+import io.ringleader.storage.disk.FileDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,16 +1,16 @@
 package io.ringleader.lab.linearizability;
 
 import io.ringleader.lab.linearizability.Answer.Status;
-import io.ringleader.store.ByteWriter;
-import io.ringleader.store.CommandBatch;
-import io.ringleader.store.CommandWriter;
-import io.ringleader.store.ItemCommand;
-import io.ringleader.store.Op;
-import io.ringleader.store.Options;
 import io.ringleader.store.PartitionStore;
-import io.ringleader.store.Result;
-import io.ringleader.store.ResultBits;
-import io.ringleader.store.ResultReader;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.command.ResultReader;
 import java.nio.charset.StandardCharsets;
 
 /** The real state machine of a partition, used as an object that does one operation at a time. */

@@ -3,7 +3,7 @@ package io.ringleader.node.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.apply.CacheMessage.Prefixes;
-import io.ringleader.store.CachePrefixes;
+import io.ringleader.store.command.CachePrefixes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

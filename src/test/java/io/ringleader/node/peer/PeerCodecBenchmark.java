@@ -1,7 +1,7 @@
 package io.ringleader.node.peer;
 
-import io.ringleader.net.AddressBook;
-import io.ringleader.net.LogMark;
+import io.ringleader.net.peer.AddressBook;
+import io.ringleader.net.peer.LogMark;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.CacheMessage;
@@ -14,7 +14,7 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.ClusterOptions;
-import io.ringleader.net.AddressBook;
+import io.ringleader.net.peer.AddressBook;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
@@ -18,7 +18,7 @@ import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.store.ByteWriter;
+import io.ringleader.store.command.ByteWriter;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;

@@ -17,7 +17,7 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.WriteAheadLog;
+import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

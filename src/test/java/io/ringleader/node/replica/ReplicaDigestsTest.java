@@ -2,8 +2,8 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.StateDigest;
 import io.ringleader.store.StoreSnapshot;
+import io.ringleader.store.command.StateDigest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.ringleader.node.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.CommandWriter;
+import io.ringleader.store.command.CommandWriter;
 import org.junit.jupiter.api.Test;
 
 class PartitionQueueTest {

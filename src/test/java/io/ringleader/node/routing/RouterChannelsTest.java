@@ -6,9 +6,9 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
-import io.ringleader.store.Result;
-import io.ringleader.store.SessionNumbers;
 import io.ringleader.store.Sessions;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.SessionNumbers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 

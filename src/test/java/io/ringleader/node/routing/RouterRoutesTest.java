@@ -8,7 +8,7 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.Servers;
 import io.ringleader.ring.Ring;
-import io.ringleader.store.Result;
+import io.ringleader.store.command.Result;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

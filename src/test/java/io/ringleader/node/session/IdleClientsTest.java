@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
-import io.ringleader.store.Result;
+import io.ringleader.store.command.Result;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
-import io.ringleader.store.Result;
+import io.ringleader.store.command.Result;
 import org.junit.jupiter.api.Test;
 
 /** Tests what happens to the commands that a client has sent behind a command that fails or ends the connection. */

@@ -6,10 +6,10 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.SessionHarness;
-import io.ringleader.store.CommandBatch;
-import io.ringleader.store.CommandReader;
-import io.ringleader.store.Op;
-import io.ringleader.store.Result;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -11,7 +11,7 @@ import io.ringleader.loop.LoopRef;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.persist.DiskSpace;
 import io.ringleader.node.persist.LogWriter;
-import io.ringleader.storage.WriteAheadLog;
+import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
-import io.ringleader.store.Op;
-import io.ringleader.store.TransactionId;
 import io.ringleader.store.Unsettled;
-import io.ringleader.store.Vote;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.command.Vote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.raft.StepObserver;
-import io.ringleader.store.CommandBatch;
+import io.ringleader.store.command.CommandBatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;

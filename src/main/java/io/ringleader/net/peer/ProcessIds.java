@@ -1,0 +1,31 @@
+package io.ringleader.net.peer;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Says who a process is. Both ids are random, and are only compared for equality. An id is 0 if it is unknown, because
+ * the handshake is older than version 11.
+ *
+ * @param process drawn at each start
+ * @param directory the id of the data directory. A copy of a directory has the id of the original
+ */
+public record ProcessIds(long process, long directory) {
+    static final ProcessIds UNKNOWN = new ProcessIds(0, 0);
+
+    static ProcessIds read(ByteBuffer in) {
+        return new ProcessIds(in.getLong(), in.getLong());
+    }
+
+    void write(ByteBuffer out) {
+        out.putLong(process).putLong(directory);
+    }
+
+    boolean areKnown() {
+        return process != 0;
+    }
+
+    /** Returns the id of the process. A process of an earlier release has only its incarnation. */
+    long processOr(long incarnation) {
+        return areKnown() ? process : incarnation;
+    }
+}

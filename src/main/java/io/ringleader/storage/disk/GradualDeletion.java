@@ -1,0 +1,110 @@
+package io.ringleader.storage.disk;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes a large file in small steps. If all blocks of the file were freed at once, every fsync on the same file
+ * system would have to wait, even an fsync of another process: some 20 ms for 64 MiB on ext4. So this class deletes
+ * only the name at once. A thread then syncs the directory, and shortens the file step by step.
+ *
+ * <p>If the process ends before the thread has finished, the operating system frees the remaining blocks.
+ */
+final class GradualDeletion {
+    private static final Logger LOG = LoggerFactory.getLogger(GradualDeletion.class);
+
+    private static final long STEP_BYTES = 4L << 20;
+    private static final long PAUSE_NANOS = 10_000_000L;
+    private static final long IDLE_SECONDS = 1;
+
+    /** One thread for all files. It ends when there are no more files. */
+    private static final ExecutorService THREAD =
+            new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "deletion");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    /** Makes the deletion of a name durable. */
+    interface DirectorySync {
+        void sync(Path directory) throws IOException;
+    }
+
+    private GradualDeletion() {}
+
+    static void delete(Path path) throws IOException {
+        delete(path, GradualDeletion::syncDirectory);
+    }
+
+    static void delete(Path path, DirectorySync directorySync) throws IOException {
+        if (Files.size(path) <= STEP_BYTES) {
+            Files.delete(path);
+            return;
+        }
+        // Rename the file first: otherwise a backup could still create a hard link to it after the check for other
+        // names. If the process crashes here, recovery deletes the renamed file.
+        Path hidden = path.resolveSibling(path.getFileName() + Disk.TEMPORARY_SUFFIX);
+        Files.move(path, hidden, StandardCopyOption.ATOMIC_MOVE);
+        FileChannel file = hasOtherNames(hidden) ? null : open(hidden);
+        Files.delete(hidden);
+        if (file != null) {
+            THREAD.execute(() -> free(file, path.getParent(), directorySync));
+        }
+    }
+
+    /**
+     * Whether the file has another name, for example in a backup that consists of hard links. Then the file must not be
+     * shortened, because it is still in use under the other name.
+     */
+    static boolean hasOtherNames(Path path) throws IOException {
+        try {
+            return !Files.getAttribute(path, "unix:nlink").equals(1);
+        } catch (UnsupportedOperationException | IllegalArgumentException unknown) {
+            return true;
+        }
+    }
+
+    /**
+     * Opens the file to shorten it.
+     *
+     * @return null if the file cannot be opened, for example because there is no file descriptor left
+     */
+    private static FileChannel open(Path path) {
+        try {
+            return FileChannel.open(path, StandardOpenOption.WRITE);
+        } catch (IOException failure) {
+            return null;
+        }
+    }
+
+    private static void syncDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    private static void free(FileChannel file, Path directory, DirectorySync directorySync) {
+        try (file) {
+            // Until this sync, a power loss may undo the deletion. The file must then still have all its bytes:
+            // otherwise the log would seem to be damaged.
+            directorySync.sync(directory);
+            for (long size = file.size() - STEP_BYTES; size > 0; size -= STEP_BYTES) {
+                file.truncate(size);
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        } catch (IOException failure) {
+            LOG.warn("A deleted file could not be shortened; closing it frees its room: {}", failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.ringleader.storage.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Reads the files of a disk, but never changes them. Recovery deletes temporary files and writes the last batch of the
+ * log again. This disk ignores both, and recovery still finds the same data.
+ */
+public class ReadOnlyDisk implements Disk {
+    private final Disk disk;
+
+    public ReadOnlyDisk(Disk disk) {
+        this.disk = disk;
+    }
+
+    @Override
+    public List<String> list(String directory) throws IOException {
+        return disk.list(directory);
+    }
+
+    @Override
+    public boolean exists(String path) throws IOException {
+        return disk.exists(path);
+    }
+
+    @Override
+    public void createDirectories(String directory) throws IOException {
+        if (!disk.exists(directory)) {
+            throw refused("create", directory);
+        }
+    }
+
+    @Override
+    public DiskFile create(String path) throws IOException {
+        throw refused("create", path);
+    }
+
+    @Override
+    public DiskFile open(String path) throws IOException {
+        return new ReadOnlyFile(disk.openToRead(path));
+    }
+
+    /** A file to which nothing is written. */
+    public static class ReadOnlyFile implements DiskFile {
+        private final DiskFile file;
+
+        public ReadOnlyFile(DiskFile file) {
+            this.file = file;
+        }
+
+        @Override
+        public long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        public int read(long position, ByteBuffer target) throws IOException {
+            return file.read(position, target);
+        }
+
+        @Override
+        public void write(long position, ByteBuffer source) {
+            source.position(source.limit());
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            throw new IOException("This would truncate a file, but this command changes no files.");
+        }
+
+        @Override
+        public void sync() {
+            // nothing was written
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        throw refused("rename", from);
+    }
+
+    @Override
+    public void delete(String path) {
+        // the file stays until the node starts
+    }
+
+    @Override
+    public void syncDirectory(String directory) {
+        // nothing was changed
+    }
+
+    @Override
+    public long usableBytes() {
+        return disk.usableBytes();
+    }
+
+    @Override
+    public String describe(String path) {
+        return disk.describe(path);
+    }
+
+    private IOException refused(String what, String path) {
+        return new IOException(
+                "This would " + what + " " + disk.describe(path) + ", but this command changes no files.");
+    }
+}

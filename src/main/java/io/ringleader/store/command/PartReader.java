@@ -1,0 +1,84 @@
+package io.ringleader.store.command;
+
+/**
+ * A cursor over the {@link Part parts} of a transaction. Checks every length before using it. This class is not
+ * thread-safe.
+ */
+public final class PartReader extends ByteCursor {
+    public int keyOffset;
+    public int keyLength;
+    int bits;
+    public long cas;
+    public long digest;
+    public int clientFlags;
+    public long exptime;
+    public int marks;
+    public long newCas;
+
+    public PartReader() {
+        super("part of a transaction");
+    }
+
+    public PartReader reset(byte[] newBuffer, int offset, int length) {
+        place(newBuffer, offset, length);
+        return this;
+    }
+
+    /**
+     * Moves to the next part.
+     *
+     * @return false at the end of the buffer
+     * @throws MalformedBytesException if what follows is not a whole, legal part
+     */
+    public boolean next() {
+        if (position == end) {
+            return false;
+        }
+        keyLength = buffer[position++] & 0xff;
+        if (keyLength < 1 || keyLength > CommandWriter.MAX_KEY_BYTES) {
+            throw new MalformedBytesException(
+                    "A part of a transaction has an illegal key length of " + keyLength + ".");
+        }
+        need(keyLength + 1);
+        keyOffset = position;
+        position += keyLength;
+        bits = buffer[position++] & 0xff;
+        if (!Part.areLegal(bits)) {
+            throw new MalformedBytesException(
+                    "A part of a transaction has illegal bits: " + Integer.toHexString(bits) + ".");
+        }
+        cas = has(Part.CAS) ? readLong() : 0;
+        digest = has(Part.SAME) ? readLong() : 0;
+        valueOffset = position;
+        valueLength = 0;
+        if (has(Part.STORE)) {
+            clientFlags = readInt();
+            exptime = has(Part.EXACT) ? readLong() : readExptime();
+            readValue();
+        }
+        marks = 0;
+        newCas = 0;
+        if (has(Part.EXACT)) {
+            need(1);
+            marks = buffer[position++];
+            newCas = readLong();
+            if ((marks & ~ItemMarks.ALL) != 0 || exptime < 0) {
+                throw new MalformedBytesException(
+                        "A part of a transaction stores an item with illegal marks or expiry.");
+            }
+        }
+        return true;
+    }
+
+    public boolean has(int bit) {
+        return (bits & bit) != 0;
+    }
+
+    public boolean changes() {
+        return has(Part.CHANGES);
+    }
+
+    public long hash() {
+        return Hash64.hash(buffer, keyOffset, keyLength);
+    }
+}

@@ -1,0 +1,34 @@
+package io.ringleader.store.command;
+
+/**
+ * Each batch names its session by a number. These are its bits:
+ *
+ * <pre>
+ *  0 to 15  the id of the node
+ * 16        set for transactions
+ * 17 to 19  the channel. Releases before 0.5.0 know only channel 0
+ * </pre>
+ */
+public final class SessionNumbers {
+    public static final int CHANNELS = 8;
+
+    private static final int CHANNEL_SHIFT = 17;
+
+    private SessionNumbers() {}
+
+    public static int number(int node, boolean ofTransactions, int channel) {
+        return (channel << CHANNEL_SHIFT) + (ofTransactions ? CommandBatch.TRANSACTION_SESSIONS : 0) + node;
+    }
+
+    public static boolean isLegal(int number) {
+        return (number >>> CHANNEL_SHIFT) < CHANNELS && (number & CommandBatch.MAX_SESSION_NODE) != 0;
+    }
+
+    public static boolean isOfTransactions(int number) {
+        return (number & CommandBatch.TRANSACTION_SESSIONS) != 0;
+    }
+
+    public static int senderOf(int number) {
+        return number & ((1 << CHANNEL_SHIFT) - 1);
+    }
+}

@@ -1,0 +1,200 @@
+package io.ringleader.store.command;
+
+/**
+ * Appends the entries of transactions to a batch. A HOLD is {@code u8 op | u8 0 | i32 holder | i32 millis}, and a
+ * RAISE_CAS is {@code u8 op | u8 0 | i64 above}. All other entries are {@code u8 op | u8 0 | i32 length | body}. Every
+ * body begins with a {@link TransactionId}: {@code i32 node | i64 incarnation | i64 number}. This table shows the
+ * rest of the body for each entry. All numbers are big-endian:
+ *
+ * <pre>
+ * PREPARE   i64 oldest, i32 patienceMillis, i32 number of participants, i32 partition of each, {@link Part parts}
+ * RUN       as PREPARE, but with commands instead of parts
+ * FORGET    u8  1 if all lower numbers of that incarnation are forgotten, too
+ * others    nothing
+ * </pre>
+ *
+ * <p>A batch with these entries contains no plain commands. It comes from a session above
+ * {@link CommandBatch#MAX_SESSION_NODE}.
+ */
+public final class TransactionCommands {
+    public static final int OLDEST_AT = TransactionId.BYTES;
+    public static final int PATIENCE_AT = OLDEST_AT + Long.BYTES;
+    static final int PARTICIPANTS_AT = PATIENCE_AT + Integer.BYTES;
+    private static final int PREPARE_FIXED_BYTES = PARTICIPANTS_AT + Integer.BYTES;
+
+    /** The size of a PREPARE without its parts and participants. */
+    public static final int PREPARE_OVERHEAD_BYTES = 2 + Integer.BYTES + PREPARE_FIXED_BYTES;
+
+    private TransactionCommands() {}
+
+    /**
+     * Asks a participant to check its conditions and lock its keys. If it is the only participant, it commits
+     * immediately.
+     *
+     * @param oldest the lowest number of the coordinator's unfinished transactions in which this participant takes
+     *     part. The participant may forget transactions with lower numbers
+     * @param patienceMillis how long plain commands wait for the keys before they are refused
+     * @param participants the partitions of the transaction
+     * @param parts what {@link Part#writeTo} wrote for this partition
+     */
+    public static void prepare(
+            ByteWriter out, TransactionId id, long oldest, int patienceMillis, int[] participants, ByteWriter parts) {
+        prepare(Op.PREPARE, out, id, oldest, patienceMillis, participants, parts);
+    }
+
+    /**
+     * Asks a participant to execute these commands, and to lock their keys until the outcome is known.
+     *
+     * @param commands what {@link Encodable#encode} wrote for this partition
+     */
+    public static void run(
+            ByteWriter out,
+            TransactionId id,
+            long oldest,
+            int patienceMillis,
+            int[] participants,
+            ByteWriter commands) {
+        prepare(Op.RUN, out, id, oldest, patienceMillis, participants, commands);
+    }
+
+    private static void prepare(
+            byte op,
+            ByteWriter out,
+            TransactionId id,
+            long oldest,
+            int patienceMillis,
+            int[] participants,
+            ByteWriter parts) {
+        out.putByte(op);
+        out.putByte(0);
+        out.putInt(PREPARE_FIXED_BYTES + participants.length * Integer.BYTES + parts.length());
+        id.writeTo(out);
+        out.putLong(oldest);
+        out.putInt(patienceMillis);
+        out.putInt(participants.length);
+        for (int partition : participants) {
+            out.putInt(partition);
+        }
+        out.putBytes(parts.array(), 0, parts.length());
+    }
+
+    /**
+     * Appends an entry that contains only the id of a transaction.
+     *
+     * @param op {@link Op#COMMIT}, ABORT, WITHDRAW or SETTLE
+     */
+    public static void about(ByteWriter out, byte op, TransactionId id) {
+        out.putByte(op);
+        out.putByte(0);
+        out.putInt(TransactionId.BYTES);
+        id.writeTo(out);
+    }
+
+    /**
+     * Tells a participant to forget the transaction, because all participants have finished it.
+     *
+     * @param allLower whether the participant also forgets the coordinator's transactions with lower numbers
+     */
+    public static void forget(ByteWriter out, TransactionId id, boolean allLower) {
+        out.putByte(Op.FORGET);
+        out.putByte(0);
+        out.putInt(TransactionId.BYTES + 1);
+        id.writeTo(out);
+        out.putByte(allLower ? 1 : 0);
+    }
+
+    /**
+     * Prevents new transactions in the partition for some time.
+     *
+     * @param holder a number above 0 that identifies the hold
+     * @param millis how long the hold lasts at most; 0 ends the hold now
+     */
+    public static void hold(ByteWriter out, int holder, int millis) {
+        out.putByte(Op.HOLD);
+        out.putByte(0);
+        out.putInt(holder);
+        out.putInt(millis);
+    }
+
+    /** Tells the partition to give only cas ids above this number from now on. */
+    public static void raiseCas(ByteWriter out, long above) {
+        out.putByte(Op.RAISE_CAS);
+        out.putByte(0);
+        out.putLong(above);
+    }
+
+    /**
+     * Returns the offset of the first part of a PREPARE, or of the first command of a RUN.
+     *
+     * @param bodyAt the offset at which the body of the entry begins
+     */
+    public static int partsAt(byte[] buffer, int bodyAt) {
+        int participants = ByteWriter.getInt(buffer, bodyAt + PARTICIPANTS_AT);
+        return bodyAt + PREPARE_FIXED_BYTES + participants * Integer.BYTES;
+    }
+
+    public static int[] participants(byte[] buffer, int bodyAt) {
+        int[] participants = new int[ByteWriter.getInt(buffer, bodyAt + PARTICIPANTS_AT)];
+        for (int i = 0; i < participants.length; i++) {
+            participants[i] = ByteWriter.getInt(buffer, bodyAt + PREPARE_FIXED_BYTES + i * Integer.BYTES);
+        }
+        return participants;
+    }
+
+    /**
+     * Checks the body of an entry.
+     *
+     * @param unixTimes converts the Unix times in the body, see {@link CommandReader#replace}; null if they stay as
+     *     they are
+     * @throws MalformedBytesException if the body is not legal. In this case the entry must not enter the log
+     */
+    static void validate(byte op, byte[] buffer, int at, int length, UnixTimes unixTimes) {
+        boolean prepares = op == Op.PREPARE || op == Op.RUN;
+        int wanted = prepares ? PREPARE_FIXED_BYTES : TransactionId.BYTES + (op == Op.FORGET ? 1 : 0);
+        if (length < wanted || (!prepares && length > wanted)) {
+            throw new MalformedBytesException(
+                    "The command " + Op.name(op) + " has a body of " + length + " bytes instead of " + wanted + ".");
+        }
+        TransactionId id = TransactionId.read(buffer, at);
+        if (id.node() < 1 || id.node() > CommandBatch.MAX_SESSION_NODE || id.incarnation() < 0 || id.number() < 1) {
+            throw new MalformedBytesException(
+                    "The command " + Op.name(op) + " names an illegal transaction: " + id + ".");
+        }
+        if (!prepares) {
+            return;
+        }
+        int participants = ByteWriter.getInt(buffer, at + PARTICIPANTS_AT);
+        if (participants < 1 || participants > (length - PREPARE_FIXED_BYTES) / Integer.BYTES) {
+            throw new MalformedBytesException(
+                    Op.name(op) + " has an illegal number of participants: " + participants + ".");
+        }
+        int partsAt = partsAt(buffer, at);
+        if (op == Op.RUN) {
+            validateRun(buffer, partsAt, at + length, unixTimes);
+            return;
+        }
+        PartReader parts = new PartReader().reset(buffer, partsAt, at + length - partsAt);
+        parts.unixTimes = unixTimes;
+        int found = 0;
+        while (parts.next()) {
+            found++;
+        }
+        if (found == 0) {
+            throw new MalformedBytesException("A PREPARE has no parts.");
+        }
+    }
+
+    private static void validateRun(byte[] buffer, int from, int end, UnixTimes unixTimes) {
+        CommandReader commands = new CommandReader().replace(unixTimes).reset(buffer, from, end - from);
+        int found = 0;
+        while (commands.next()) {
+            found++;
+            if (!Op.mayBeInRun(commands.op())) {
+                throw new MalformedBytesException("A RUN must not contain the command " + Op.name(commands.op()) + ".");
+            }
+        }
+        if (found == 0) {
+            throw new MalformedBytesException("A RUN has no commands.");
+        }
+    }
+}

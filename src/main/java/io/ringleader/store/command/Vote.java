@@ -1,0 +1,53 @@
+package io.ringleader.store.command;
+
+/**
+ * What a partition answers to an entry of a transaction. The codes are written into snapshots, so their meaning must
+ * never change.
+ */
+public final class Vote {
+    /**
+     * All conditions hold, and the keys are locked. If this is the only participant, the transaction is committed
+     * already.
+     */
+    public static final byte YES = 1;
+    /** A condition does not hold. */
+    public static final byte NO = 2;
+    /**
+     * The partition cannot prepare the transaction now, for example because another transaction holds a key. Nothing is
+     * known about the conditions.
+     */
+    public static final byte BUSY = 3;
+    /** An item with the transaction's name exists: the transaction was committed before. */
+    public static final byte DONE = 4;
+
+    public static final byte OUT_OF_MEMORY = 5;
+    public static final byte TOO_LARGE = 6;
+    /**
+     * The partition has no prepared or committed transaction with this id. After this result of a SETTLE, it will never
+     * prepare the transaction.
+     */
+    public static final byte NOTHING = 7;
+    /** The partition has aborted the transaction and unlocked its keys, so the transaction can never be committed. */
+    public static final byte GONE = 8;
+    /**
+     * Another node has asked for the outcome and was told YES, so the coordinator can no longer withdraw the
+     * transaction.
+     */
+    public static final byte PINNED = 9;
+    /** The transaction has taken effect in this partition, so it takes effect in all its partitions. */
+    public static final byte COMMITTED = 10;
+
+    private static final String[] NAMES = {
+        null, "YES", "NO", "BUSY", "DONE", "OUT_OF_MEMORY", "TOO_LARGE", "NOTHING", "GONE", "PINNED", "COMMITTED"
+    };
+
+    private Vote() {}
+
+    static boolean isKnown(byte vote) {
+        return vote >= YES && vote <= COMMITTED;
+    }
+
+    public static String name(byte vote) {
+        return isKnown(vote) ? NAMES[vote] : "unknown vote " + (vote & 0xff);
+    }
+}

@@ -1,0 +1,197 @@
+package io.ringleader.storage.disk;
+
+import static io.ringleader.Failures.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.JavaCommand;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.snapshot.SnapshotFiles;
+import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
+import io.ringleader.storage.snapshot.SnapshotFilesTest;
+import io.ringleader.storage.wal.LogHistory;
+import io.ringleader.storage.wal.WriteAheadLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class FileDiskTest {
+    private static final int LARGE_BYTES = 16 << 20;
+
+    @TempDir
+    Path root;
+
+    private FileDisk disk;
+
+    @BeforeEach
+    void openDisk() {
+        disk = new FileDisk(root);
+    }
+
+    @Test
+    void anotherThreadSeesACallOnlyUntilItReturns() throws IOException {
+        try (DiskFile file = disk.create("watched")) {
+            CompletableFuture<Void> seen = CompletableFuture.runAsync(() -> {
+                while (disk.oldestOpenCall() == 0) {
+                    Thread.onSpinWait();
+                }
+            });
+            while (!seen.isDone()) {
+                file.write(0, ByteBuffer.allocate(4_096));
+                file.sync();
+            }
+        }
+        assertThatThrownBy(() -> disk.create("watched")).isInstanceOf(FileAlreadyExistsException.class);
+        assertThat(disk.oldestOpenCall()).isZero();
+    }
+
+    @Test
+    void aFailedReadNamesItsPlace() throws IOException {
+        DiskFile file = disk.create("broken");
+        file.close();
+        assertFails(
+                () -> file.read(17, ByteBuffer.allocate(1)), IOException.class, "broken cannot be read at offset 17");
+    }
+
+    @Test
+    void bytesAreReadAsTheyWereWritten() throws IOException {
+        byte[] bytes = new byte[3 << 20];
+        new Random(1).nextBytes(bytes);
+        try (DiskFile file = disk.create("a")) {
+            file.write(10, ByteBuffer.wrap(bytes));
+            file.sync();
+            assertThat(file.size()).isEqualTo(bytes.length + 10);
+        }
+        try (DiskFile file = disk.open("a")) {
+            ByteBuffer read = ByteBuffer.allocate(bytes.length + 50);
+            assertThat(file.read(10, read)).isEqualTo(bytes.length);
+            assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(bytes));
+            assertThat(file.read(bytes.length + 10L, ByteBuffer.allocate(1))).isZero();
+            file.truncate(5);
+            file.sync();
+            assertThat(file.size()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void namesAreListedInOrder() throws IOException {
+        disk.createDirectories("x/y");
+        disk.create("x/b").close();
+        disk.create("x/a").close();
+        disk.syncDirectory("x");
+        disk.syncDirectory("");
+        assertThat(disk.list("x")).containsExactly("a", "b", "y");
+    }
+
+    @Test
+    void aDiscardedFileKeepsItsBytesUnderAnotherName() throws IOException {
+        writeLarge("large");
+        Files.createLink(root.resolve("backup"), root.resolve("large"));
+        disk.discard("large");
+        assertThat(disk.exists("large")).isFalse();
+        discardAndAwaitRoom("next"); // the files are shortened one after the other
+        assertThat(root.resolve("backup")).hasSize(LARGE_BYTES);
+    }
+
+    /** Before the directory is synced, a power loss may bring the file back. */
+    @Test
+    void aDiscardedFileKeepsItsBytesUntilItsDirectoryIsSynced() throws IOException {
+        writeLarge("large");
+        Map<Path, Long> bytesAtSync = new ConcurrentHashMap<>();
+        try (FileChannel reader = FileChannel.open(root.resolve("large"))) {
+            GradualDeletion.delete(root.resolve("large"), directory -> bytesAtSync.put(directory, reader.size()));
+            awaitRoom(reader);
+        }
+        assertThat(bytesAtSync).containsExactly(Map.entry(root, (long) LARGE_BYTES));
+    }
+
+    private void discardAndAwaitRoom(String path) throws IOException {
+        writeLarge(path);
+        try (FileChannel reader = FileChannel.open(root.resolve(path))) {
+            disk.discard(path);
+            assertThat(disk.exists(path)).isFalse();
+            awaitRoom(reader);
+        }
+    }
+
+    private static void awaitRoom(FileChannel reader) throws IOException {
+        while (reader.size() > LARGE_BYTES / 2) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private void writeLarge(String path) throws IOException {
+        try (DiskFile file = disk.create(path)) {
+            file.write(0, ByteBuffer.allocate(LARGE_BYTES));
+        }
+    }
+
+    @Test
+    void openNeedsAnExistingFile() {
+        assertThatThrownBy(() -> disk.open("b")).isInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void filesOutsideTheDataDirectoryAreRefused() {
+        assertThatThrownBy(() -> disk.open("../b")).hasMessageContaining("leaves the data directory");
+    }
+
+    @Test
+    void aLogIsRecoveredFromRealFiles() throws IOException {
+        WriteAheadLog.Options options = new WriteAheadLog.Options(64 * 1024, 1 << 20);
+        LogHistory history = new LogHistory(5);
+        for (int start = 0; start < 5; start++) {
+            NodeRecovery.Recovered node = NodeRecovery.open(disk, options, 4096, new Random(start));
+            WriteAheadLog log = node.log();
+            for (int step = 0; step < 300; step++) {
+                history.step(log);
+            }
+            history.sync(log);
+            log.close();
+            WriteAheadLog.Recovery found = WriteAheadLog.open(disk, "wal", options, new Random(start), group -> 0);
+            assertThat(history.possible()).containsExactly(found.groups());
+            for (int group = 0; group < LogHistory.GROUPS; group++) {
+                node.snapshots().deleteAll(group);
+            }
+            found.groups().forEach((group, state) -> writeSnapshotAtMark(node.snapshots(), group, state.snapshot()));
+            // the next start forgets the groups whose replicas were deleted
+            history.restartFrom(found.groups(), Set.of());
+        }
+    }
+
+    private static void writeSnapshotAtMark(SnapshotFiles snapshots, int group, SnapshotPoint mark) {
+        if (mark.index() > 0) {
+            try {
+                SnapshotFilesTest.write(snapshots, new SnapshotId(group, mark), SnapshotFilesTest.payload(10_000));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+    }
+
+    @Test
+    void aLackOfDescriptorsIsNoBrokenDisk() throws Exception {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 60 && exec \"$@\"", "sh"));
+        command.addAll(JavaCommand.of(List.of(), CrowdedProcess.class, root.toString()));
+        Process process = new ProcessBuilder(command).inheritIO().start();
+        assertThat(process.waitFor()).isEqualTo(CrowdedProcess.AS_TOLD);
+    }
+}
