@@ -71,8 +71,12 @@ class ArchitectureTest {
         arrows.put("raft", List.of());
         arrows.put("driver", List.of("raft"));
         arrows.put("mark", List.of());
+        arrows.put("store.command", List.of("budget", "ring"));
         arrows.put("store", List.of("mark", "budget", "ring"));
         arrows.put("memcached", List.of("store"));
+        arrows.put("storage.disk", List.of("mark", "loop"));
+        arrows.put("storage.snapshot", List.of("mark", "loop", "raft", "storage.disk"));
+        arrows.put("storage.wal", List.of("mark", "loop", "raft", "storage.disk", "storage.snapshot"));
         arrows.put("storage", List.of("mark", "loop", "raft"));
         arrows.put("net", List.of("loop", "budget"));
         arrows.put("config", List.of("loop", "budget", "ring"));
@@ -180,6 +184,31 @@ class ArchitectureTest {
                                     .or(describe("are primitive", ArchitectureTest::isPrimitive))
                                     .or(describe("are shared", ArchitectureTest::isSharedInNode))));
                 }));
+    }
+
+    @Test
+    void socketsAndPeersDoNotKnowEachOther() {
+        check(slices().matching(ROOT + "net.(*)").should().notDependOnEachOther());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"net", "storage", "store"})
+    void theFoldersOfAPackageFormNoCycle(String name) {
+        check(slices().assignedFrom(new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        return type.getName().startsWith(ROOT + name + ".")
+                                ? SliceIdentifier.of(type.getPackageName())
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return "the folders of " + name;
+                    }
+                })
+                .should()
+                .beFreeOfCycles());
     }
 
     @Test

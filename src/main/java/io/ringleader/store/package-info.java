@@ -1,7 +1,13 @@
 /**
- * The state machine of a partition: items, commands, results, expiry, exactly-once sessions, and its snapshots.
+ * The state machine of a partition: items, expiry, exactly-once sessions, transactions and snapshots.
  *
  * <p>This package uses no clock, thread, randomness or file. The leader stamps the time on each entry. So replicas that
- * have applied the same entries hold the same state, except for the {@link io.ringleader.store.AccessHints}.
+ * have applied the same entries hold the same state, except for the {@code AccessHints}.
+ *
+ * <p>Read {@code store.command} first, and then four layers from the bottom up. {@code Items} keeps each {@code Item}
+ * in {@code ItemPages}, finds it by the {@code ItemTable}, and lets it expire by the {@code ExpiryIndex}.
+ * {@code CommandExecutor} executes one command. {@code Transactions} locks keys and votes. {@code PartitionStore}
+ * applies an entry once ({@code Sessions}), and {@code SnapshotCapture} and {@code StoreSnapshot} save and load the
+ * state.
  */
 package io.ringleader.store;
