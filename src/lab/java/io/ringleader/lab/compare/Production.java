@@ -29,7 +29,8 @@ final class Production {
     private static final ProductionCache WARM_UP = ProductionCache.parse(
             "0 30 300 12000 1 0.99 get:0.6 set:0.2 add:0.05 gets:0.05 cas:0.03 incr:0.04 delete:0.03");
 
-    private static final int WARM_UPS_PER_NODE = 3;
+    private static final int WARM_UPS_OF_GENERATOR = 4;
+    private static final int WARM_UPS_PER_NODE = 4;
     private static final int WARM_UP_SECONDS = 4;
 
     /** @param build empty for the present build */
@@ -49,11 +50,11 @@ final class Production {
         caches = ProductionCache.ALL.stream()
                 .filter(cache -> rows.contains(cache.row()))
                 .toList();
+        setups.add(new Setup("memcached", "", new Memcached(1500)));
         add("one node", new Ringleader(1), oldPrograms);
         for (String reads : List.of("local", "index")) {
             add("3 nodes, " + reads, new Ringleader(3, Map.of("cluster.reads", '"' + reads + '"')), oldPrograms);
         }
-        setups.add(new Setup("memcached", "", new Memcached(1500)));
         setups.removeIf(setup -> !isWanted.test(setup.name()) || setup.system.version() == null);
     }
 
@@ -88,8 +89,8 @@ final class Production {
         List<BenchResult> results = new ArrayList<>();
         try {
             system.start(Candidate.emptied(work.resolve("production")).toAbsolutePath());
-            int warmUps = system instanceof Ringleader ? WARM_UPS_PER_NODE * system.servers.size() : 1;
-            for (int i = 0; i < warmUps; i++) {
+            int nodes = system instanceof Ringleader ? system.servers.size() : 0;
+            for (int i = 0; i < WARM_UPS_OF_GENERATOR + WARM_UPS_PER_NODE * nodes; i++) {
                 WARM_UP.run(system.servers, WARM_UP_SECONDS, i > 1); // a preload can overload cold nodes
             }
             for (ProductionCache cache : caches) {
