@@ -71,7 +71,7 @@ class ArchitectureTest {
         arrows.put("raft", List.of());
         arrows.put("driver", List.of("raft"));
         arrows.put("mark", List.of());
-        arrows.put("store.command", List.of("budget", "ring"));
+        arrows.put("store.command", List.of("mark", "budget", "ring"));
         arrows.put("store", List.of("mark", "budget", "ring"));
         arrows.put("memcached", List.of("store"));
         arrows.put("storage.disk", List.of("mark", "loop"));
