@@ -89,6 +89,20 @@ class ClonesTest {
         requireCloneStaysOut(copyOf(3));
     }
 
+    @Test
+    void anOutdatedCloneStaysOutEvenIfTheRealNodeDiesJustAfterTheFirstRefusal() {
+        start(1);
+        MemoryDisk disk = copyOf(3);
+        setAll("new");
+        SecondProcess.withFile(cluster, 3, disk, fileWithCopies(3));
+        cluster.runMillis(100);
+        cluster.kill(3);
+        cluster.runMillis(20_000);
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        requireAll("new");
+    }
+
     /** A recovery gives the log of the real node a new id. */
     @Test
     void aRefusedCloneFromBeforeARecoveryStaysOut() throws InterruptedException {

@@ -136,6 +136,9 @@ final class Admission {
         if (objects) {
             rival = other.place();
             claim.onObjection(done.peer(), other.incarnation() > own, mayReturnAfter(other), owner.nowNanos());
+            if (claim.state() != State.ACTIVE && isOutdatedCloneOf(other)) {
+                claim.bar();
+            }
         } else {
             claim.onConsent(done.peer(), owner.nowNanos());
         }
@@ -152,6 +155,17 @@ final class Admission {
      */
     private boolean mayReturnAfter(Newest other) {
         return wasMember() && directoryOf(other) != self.ids().directory();
+    }
+
+    /**
+     * Returns whether the rival listens at another address, and has written this node's log beyond what this directory
+     * has. Then it does not matter whether the rival still lives. At the same address, it may be the previous process
+     * of a reverted machine.
+     */
+    private boolean isOutdatedCloneOf(Newest other) {
+        return !PeerConnection.listensAt(other.place(), self.address())
+                && directoryOf(other) == self.ids().directory()
+                && other.marks().stream().anyMatch(owner::lacks);
     }
 
     /**

@@ -95,6 +95,11 @@ final class Claim {
         }
     }
 
+    /** Called when this process turns out to run on an outdated copy of the other process's directory. */
+    void bar() {
+        state = State.BARRED;
+    }
+
     /** Called when a node is connected to no other process with the id of this process. */
     void onConsent(int node, long nowNanos) {
         consentNanos = Math.min(consentNanos, nowNanos);

@@ -102,6 +102,11 @@ final class PeerConnection implements ConnectionHandler {
         return AddressBook.text(listening) + " (connected from " + dialledFrom + ")";
     }
 
+    /** Returns whether the process with this {@link #place} listens at the address. */
+    static boolean listensAt(String place, InetSocketAddress address) {
+        return place.startsWith(AddressBook.text(address) + " ");
+    }
+
     /** Returns the version that both sides can speak, after the other side has refused a newer one. */
     int handshakeVersion() {
         return handshake.version();

@@ -171,6 +171,11 @@ public final class Peers {
         /** Called in each handshake, before any frame: the other node remembers this mark of this node's log. */
         default void onRemembered(int node, LogMark mark) {}
 
+        /** Returns whether the mark is of this node's log, and the log has never reached it. */
+        default boolean lacks(LogMark mark) {
+            return false;
+        }
+
         /** Called in a handshake, before any frame, if the other node knows a later {@link Identity#recovery}. */
         default void onRecovery(int node, long clusterId, long recovery) {}
     }
@@ -390,6 +395,10 @@ public final class Peers {
 
     void recovered(int node, long clusterId, long recovery) {
         handler.onRecovery(node, clusterId, recovery);
+    }
+
+    boolean lacks(LogMark mark) {
+        return handler.lacks(mark);
     }
 
     void remembered(int node, LogMark mark) {

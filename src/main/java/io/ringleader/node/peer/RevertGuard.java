@@ -74,12 +74,16 @@ public final class RevertGuard {
                 : LogMark.NONE;
     }
 
+    boolean lacks(LogMark mark) {
+        return mark.log() == entry.logId()
+                && history.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()));
+    }
+
     /**
      * Called when another node has returned a mark of this node. Returns whether it proves that the log was reverted.
      */
     boolean onRemembered(int node, LogMark mark, RaftHost replicas) {
-        if (mark.log() != entry.logId()
-                || !history.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))) {
+        if (!lacks(mark)) {
             return false;
         }
         Marks.reached("a node notices that it has gone back in time");
