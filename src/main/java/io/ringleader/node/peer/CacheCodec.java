@@ -6,6 +6,7 @@ import io.ringleader.net.peer.Feature;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.MalformedBytesException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,11 @@ final class CacheCodec {
     }
 
     private static CachePrefixes decode(byte[] bytes) {
-        return CachePrefixes.decode(bytes, 0, bytes.length);
+        try {
+            return CachePrefixes.decode(bytes, 0, bytes.length);
+        } catch (MalformedBytesException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     private static CachePrefixes readPrefixes(ByteBuffer in) {

@@ -231,6 +231,17 @@ class PeerCodecTest {
         readOrRefuse(bytes);
     }
 
+    @Property(tries = 300)
+    void aMessageWithAnyOtherKindIsReadOrRefused(@ForAll("messages") Object message) {
+        ByteWriter out = new ByteWriter();
+        write(out, 7, message);
+        byte[] bytes = out.toByteArray();
+        for (byte kind = 0; kind < Byte.MAX_VALUE; kind++) {
+            bytes[0] = kind;
+            readOrRefuse(bytes);
+        }
+    }
+
     private static void readOrRefuse(byte[] bytes) {
         try {
             read(NODE, bytes, 0, bytes.length);
