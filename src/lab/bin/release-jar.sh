@@ -27,6 +27,7 @@ sources=$(mktemp -d "target/releases/$commit.XXXX")
 trap 'rm -rf "$sources"' EXIT
 mapfile -t parts < <(git ls-tree --name-only "$commit" pom.xml src/main src/verify src/lab) # those that the commit has
 git archive "$commit" "${parts[@]}" | tar -x -C "$sources"
-${MVN:-mvn -q -B} -f "$sources/pom.xml" -Dmaven.test.skip=true package >&2
+# The linter of the profile "strict" has checked the commit before, and would double the time.
+${MVN:-mvn -q -B} -f "$sources/pom.xml" -P-strict -Dmaven.test.skip=true package >&2
 mv "$sources/target/ringleader.jar" "$jar"
 echo "$jar"
