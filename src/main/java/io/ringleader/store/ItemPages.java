@@ -21,7 +21,7 @@ import java.util.BitSet;
  * a page can grow, see {@link #resize}. The first pages are small, so that a partition with few items takes little memory.
  *
  * <p>An item of more than {@value #LARGE_BYTES} bytes gets a tiny page of its own for its header and key, and a
- * {@link LargeValue}. So does an item of more than {@value #GROWING_BYTES} bytes if a client appends to it.
+ * {@link LargeValue}. The same holds for an item of more than {@value #GROWING_BYTES} bytes if a client appends to it.
  *
  * <p>New cells of {@link CachedItems} go to pages of their own, which have their own pins. So a backup of the durable items
  * keeps no memory for the cached items that are evicted meanwhile. All other pages may have both kinds of items.

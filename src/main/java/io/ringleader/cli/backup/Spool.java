@@ -38,7 +38,8 @@ public final class Spool {
         return "A backup in a pipe needs a temporary copy in " + directory() + "; TMPDIR chooses another directory.";
     }
 
-    private static Path directory() {
+    /** Returns the directory for temporary files. */
+    public static Path directory() {
         String chosen = System.getenv().getOrDefault("TMPDIR", "");
         return Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
     }

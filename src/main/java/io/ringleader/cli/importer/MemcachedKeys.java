@@ -2,6 +2,7 @@ package io.ringleader.cli.importer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.cli.backup.Spool;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.store.ItemRecord;
 import java.io.BufferedReader;
@@ -63,7 +64,7 @@ record MemcachedKeys(Memcached memcached, ImportTally tally, int pauseMillis) im
      */
     @Override
     public void list(Taker taker) throws IOException, InterruptedException {
-        Path list = Files.createTempFile("ringleader-import", ".keys");
+        Path list = Files.createTempFile(Spool.directory(), "ringleader-import", ".keys");
         try {
             long storedBefore = Memcached.number(stats(), "total_items");
             Listing listing;
