@@ -112,7 +112,7 @@ final class PutBack implements Callable<Integer> {
     private int search(List<String> faults) throws InterruptedException {
         System.setProperty(LogSettings.LEVEL, "off");
         LoggerFactory.getILoggerFactory(); // otherwise slf4j warns that several threads log while it starts
-        System.out.println("| fault | seeds tried | seed | message |\n| --- | ---: | --- | --- |");
+        System.out.println("| fault | seconds | seeds tried | seed | message |\n| --- | ---: | ---: | --- | --- |");
         FaultSearch search = new FaultSearch(faults, DISTURBING, PutBack::failure, this::print);
         AtomicLong seeds = new AtomicLong(firstSeed);
         List<Thread> workers = new ArrayList<>();
@@ -128,8 +128,8 @@ final class PutBack implements Callable<Integer> {
             worker.join();
         }
         search.unnoticed()
-                .forEach(fault -> System.out.println("| `" + fault + "` | " + search.tried() + " | | **not noticed:** "
-                        + TOO_RARE.getOrDefault(fault, "no reason is known") + " |"));
+                .forEach(fault -> System.out.println("| `" + fault + "` | " + usedSeconds() + " | " + search.tried()
+                        + " | | **not noticed:** " + TOO_RARE.getOrDefault(fault, "no reason is known") + " |"));
         List<String> missed = search.unnoticed().stream()
                 .filter(fault -> !TOO_RARE.containsKey(fault))
                 .toList();
@@ -157,8 +157,12 @@ final class PutBack implements Callable<Integer> {
                 ? "**the unchanged program**"
                 : faults.size() == 1 ? "`" + faults.get(0) + "`" : faults.size() + " faults, but none of them alone";
         String message = finding.failure().lines().findFirst().orElse("").replace("|", "\\|");
-        System.out.println("| " + cause + " | " + finding.tried() + " | " + finding.seed() + " | "
-                + message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX)) + " |");
+        System.out.println("| " + cause + " | " + usedSeconds() + " | " + finding.tried() + " | " + finding.seed()
+                + " | " + message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX)) + " |");
+    }
+
+    private static long usedSeconds() {
+        return Math.round(60 * usedMinutes());
     }
 
     private static double usedMinutes() {

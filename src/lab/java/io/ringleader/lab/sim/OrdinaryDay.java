@@ -10,6 +10,7 @@ import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Caches;
 import io.ringleader.lab.sim.workload.PopularPages;
 import io.ringleader.lab.sim.workload.Regulars;
+import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
  */
 record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Coverage coverage) {
     private static final long WAIT_MAX_MILLIS = 1_000;
+    /** Each backup pauses transactions for up to 400 ms, and a contended transaction may miss its turn between two backups. */
+    private static final long BACKUPS_MILLIS = 800;
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
 
@@ -43,13 +46,23 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         QUORUM
     }
 
+    /** On most days, the victims stay connected but are slow, because the other nodes find this hardest to notice. */
+    static Fault drawFault(Random random) {
+        List<Fault> kinds = new ArrayList<>(Faults.with(Fault.Trait.MASKED));
+        if (random.nextBoolean()) {
+            kinds.removeIf(kind -> !kind.is(Fault.Trait.SLOW_FAILOVER));
+        }
+        return kinds.get(random.nextInt(kinds.size()));
+    }
+
     private SimCluster cluster() {
         return scene.cluster();
     }
 
     /** Called before the clients start. */
     void begin() {
-        answers.promise(cluster().nodes(), WAIT_MAX_MILLIS);
+        boolean hasBackups = plan.workloads.contains(Workload.BACKUPS);
+        answers.promise(cluster().nodes(), WAIT_MAX_MILLIS + (hasBackups ? BACKUPS_MILLIS : 0));
         if (plan.cache.overfills()) {
             new PopularPages(cluster(), random).run();
             coverage.saw(Sight.POPULAR_PAGES_STAYED);
@@ -91,8 +104,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         answers.promise(isMasked ? others : List.of(), FAILOVER_MAX_MILLIS);
         Regulars regulars = regulars(24, others, healthy, 2);
         cluster().runMillis(random.nextInt(300));
-        plan.faults.strikeForEver(
-                Draws.some(random, Faults.with(Fault.Trait.MASKED), 1).get(0), victims);
+        plan.faults.strikeForEver(plan.faultOfDay, victims);
         coverage.saw(isMasked ? Sight.MINORITY_MASKED : Sight.QUORUM_LOST);
         if (plan.cache.overfills() && !healthy.isEmpty() && victims.stream().noneMatch(cluster()::isUp)) {
             storeLargePage(others.get(0), Draws.some(random, healthy, 1).get(0), isMasked);
@@ -104,7 +116,9 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
             requireNothingRemembered(others.get(0), healthy);
         }
         regulars = regulars(4, others, healthy, 4);
-        cluster().runMillis(pick(random, 0L, RETURN_MILLIS + FAILOVER_MAX_MILLIS));
+        if (plan.faultOfDay.is(Fault.Trait.SLOW_FAILOVER) || random.nextBoolean()) {
+            cluster().runMillis(RETURN_MILLIS + FAILOVER_MAX_MILLIS); // a slow node must not get its leaderships back
+        }
         if (plan.lasting != Plan.Lasting.NEVER) {
             new HeapWatch(cluster()).requireNoGrowth(cluster()::runMillis);
         }

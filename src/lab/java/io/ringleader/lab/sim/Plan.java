@@ -63,6 +63,9 @@ final class Plan {
 
     final Theme theme;
     final OrdinaryDay.Victims victims;
+    /** The fault that hits the victims; null if there are none. */
+    final Fault faultOfDay;
+
     final ClusterOptions cluster = new ClusterOptions();
     /**
      * Stretches the time with faults, and the pauses between faults and commands. With 6, partitions are often idle.
@@ -137,7 +140,9 @@ final class Plan {
                 : null;
         greedy = drawCrowd(random);
         mix = drawWorkloads(random);
-        smallShare = heapBytes > 0 || syncMillis > 0 ? 0 : pick(random, 0.0, 0.2, 0.6);
+        smallShare = heapBytes > 0 || syncMillis > 0
+                ? 0
+                : pick(random, 0.0, theme == Theme.SECOND_PROCESSES ? 1.0 : 0.2, 0.6);
         boolean isLight = greedy == null || (heapBytes > 0 && greedy.clients() <= 30 && !greedy.isRude());
         load = new Answers.Load(
                 isFast && isLight,
@@ -157,6 +162,12 @@ final class Plan {
                 && !mix.plansFlushes()
                 && mode == Mode.STORM
                 && random.nextInt(isShort ? 12 : 3) == 0;
+        faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random);
+    }
+
+    /** Returns whether any fault of the run has this trait. */
+    boolean has(Fault.Trait trait) {
+        return faults.has(trait) || (faultOfDay != null && faultOfDay.is(trait));
     }
 
     private void drawCluster(Random random) {
@@ -365,6 +376,6 @@ final class Plan {
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
                 + (hasDisaster ? ", a disaster" : "") + (hasMistakes ? ", mistakes" : "") + "; " + faultMillis
-                + " ms of faults: " + faults;
+                + " ms of faults: " + faults + (faultOfDay == null ? "" : ", then " + faultOfDay.name());
     }
 }

@@ -96,8 +96,8 @@ public final class Simulation {
         if (plan.heapBytes == 0 || plan.cluster.settings.has(Schema.SNAPSHOT_LOG)) {
             checks.add(spec);
         }
-        if (!plan.faults.has(Fault.Trait.FAST_CLOCK)) {
-            checks.add(new Stamps(this::nowMillis, plan.faults.has(Fault.Trait.LATE)));
+        if (!plan.has(Fault.Trait.FAST_CLOCK)) {
+            checks.add(new Stamps(this::nowMillis, plan.has(Fault.Trait.LATE)));
         }
         if (plan.mix.flushes() > 0 && plan.cluster.trashMillis == Draws.DAY_MILLIS) {
             checks.add(flushUndo);

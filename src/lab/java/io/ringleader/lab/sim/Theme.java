@@ -40,7 +40,7 @@ enum Theme {
             "damage of what is durable"),
     /** Most nodes have no replica, so a {@link SecondProcess} lives on. Commands wait for longer than it lives. */
     SECOND_PROCESSES(
-            List.of(Workload.BANK, Workload.LISTS, Workload.OWN_KEYS),
+            List.of(Workload.BANK, Workload.LISTS, Workload.WHOLE_TRANSACTIONS, Workload.OWN_KEYS),
             "second process while the node hears nothing",
             "second process while the node hears nothing",
             "connection reset"),

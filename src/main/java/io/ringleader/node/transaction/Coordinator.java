@@ -359,7 +359,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private int[] order(Transaction transaction) {
         int[] partitions = transaction.plan.partitions();
         int[] silent = Arrays.stream(partitions).filter(router::isSilent).toArray();
-        if (silent.length == 0 && transaction.attempts < ORDERLY_FROM) {
+        if (silent.length == 0 && transaction.attempts < Marks.size("first orderly attempt", 1, ORDERLY_FROM)) {
             return silent;
         }
         IntStream name =
