@@ -1,6 +1,7 @@
 package io.ringleader.backup;
 
 import io.ringleader.net.peer.LogMark;
+import io.ringleader.node.persist.NodesFile;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Entry;
@@ -10,7 +11,6 @@ import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.FirstFormats;
 import io.ringleader.storage.NodeRecovery;
-import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.wal.EntryReader;
@@ -103,8 +103,7 @@ public final class StoppedNode implements Closeable {
         this.lock = lock;
         isFirst = FirstFormats.areIn(disk);
         seen = isFirst ? FirstFormats.look(disk) : NodeRecovery.look(disk, upToDamage);
-        marks = LogMark.allIn(
-                disk.exists("nodes") ? CheckedText.read(disk, "nodes").orElse("") : "");
+        marks = NodesFile.read(disk).marks();
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
         trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
     }

@@ -4,8 +4,9 @@ import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.node.persist.NodesFile;
 import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.wal.LogPositions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,9 +67,9 @@ public record MachineSnapshot(
 
     /** Returns whether the disk of another node has the mark of a later state of the log. */
     public boolean isOlderThanMarkOn(MemoryDisk other) {
-        boolean isSettled = other.exists("nodes") && !other.exists("nodes.tmp");
-        String marks = isSettled ? new String(other.content("nodes"), StandardCharsets.UTF_8) : "";
-        return LogMark.allIn(marks).stream()
+        boolean isSettled = other.exists(NodesFile.NAME) && !other.exists(NodesFile.NAME + Disk.TEMPORARY_SUFFIX);
+        String marks = isSettled ? new String(other.content(NodesFile.NAME), StandardCharsets.UTF_8) : "";
+        return NodesFile.marksIn(marks).stream()
                 .anyMatch(mark -> mark.log() == log
                         && positions.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset())));
     }

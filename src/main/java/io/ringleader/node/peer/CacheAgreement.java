@@ -1,18 +1,12 @@
 package io.ringleader.node.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ringleader.node.apply.CacheMessage.Prefixes;
+import io.ringleader.node.persist.NodesFile;
 import io.ringleader.store.command.CachePrefixes;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -27,9 +21,6 @@ import org.slf4j.event.Level;
  */
 final class CacheAgreement {
     private static final Logger log = LoggerFactory.getLogger(CacheAgreement.class);
-    private static final Pattern LINE = Pattern.compile(
-            "^node (\\d{1,5}) incarnation (\\d{1,18}) caches((?: \"\\S*\")*)(?: keeps(.*))?$", Pattern.MULTILINE);
-    private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
 
     private final int self;
     final CachePrefixes own;
@@ -41,40 +32,17 @@ final class CacheAgreement {
 
     private String logged = "";
 
-    /** @param file a text that contains the {@link #lines} of an earlier process */
-    CacheAgreement(int self, CachePrefixes own, String file) {
+    /** @param kept what an earlier process has {@linkplain #toKeep kept} */
+    CacheAgreement(int self, CachePrefixes own, List<NodesFile.Caches> kept) {
         this.self = self;
         this.own = own;
-        LINE.matcher(file).results().forEach(line -> {
-            CachePrefixes prefixes =
-                    new CachePrefixes(unquoted(line.group(3)), unquoted(Objects.toString(line.group(4), "")));
-            int node = Integer.parseInt(line.group(1));
-            learn(new Prefixes(node, Long.parseLong(line.group(2)), prefixes), true);
-        });
+        kept.forEach(file -> learn(new Prefixes(file.node(), file.incarnation(), file.prefixes()), true));
     }
 
-    private static List<String> unquoted(String words) {
-        return QUOTED.matcher(words)
-                .results()
-                .map(quoted -> URLDecoder.decode(quoted.group(1), UTF_8))
-                .toList();
-    }
-
-    private static String quoted(List<String> texts) {
-        return texts.stream()
-                .map(text -> " \"" + URLEncoder.encode(text, UTF_8) + '"')
-                .collect(Collectors.joining());
-    }
-
-    String lines() {
+    List<NodesFile.Caches> toKeep() {
         return others.values().stream()
-                .map(file -> "node " + file.node() + " incarnation " + file.incarnation() + " caches"
-                        + quoted(file.prefixes().texts())
-                        + (file.prefixes().keptTexts().isEmpty()
-                                ? ""
-                                : " keeps" + quoted(file.prefixes().keptTexts()))
-                        + "\n")
-                .collect(Collectors.joining());
+                .map(file -> new NodesFile.Caches(file.node(), file.incarnation(), file.prefixes()))
+                .toList();
     }
 
     Collection<Prefixes> others() {

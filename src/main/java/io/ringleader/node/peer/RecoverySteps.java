@@ -35,7 +35,8 @@ public final class RecoverySteps {
     private static final Logger log = LoggerFactory.getLogger(RecoverySteps.class);
 
     private final ClusterEntry entry;
-    private final PeerDirectory directory;
+    private final OwnIdentity identity;
+    private final SettingsAgreement settings;
     private final Peers peers;
     private final RevertGuard guard;
     private final RaftHost replicas;
@@ -44,13 +45,14 @@ public final class RecoverySteps {
     public RecoverySteps(
             ClusterEntry entry,
             PeerDirectory directory,
-            Peers peers,
+            SettingsAgreement settings,
             RevertGuard guard,
             RaftHost replicas,
             LoopRef<Router> router) {
         this.entry = entry;
-        this.directory = directory;
-        this.peers = peers;
+        identity = directory.identity;
+        this.settings = settings;
+        peers = directory.peers;
         this.guard = guard;
         this.replicas = replicas;
         this.router = router;
@@ -82,7 +84,7 @@ public final class RecoverySteps {
             entry.separate(step.newClusterId());
             entry.whenKept(() -> peers.reconnect("the cluster has a new id"));
         }
-        directory.settings().onRecovery();
+        settings.onRecovery();
         entry.setRecovery(new Recovery(entry.recovery().inForce(), step.term()));
     }
 
@@ -94,7 +96,7 @@ public final class RecoverySteps {
             return "a later recovery has begun";
         } else if (order instanceof RecoveryOrder.Continue step) {
             return order.term() == known.inForce() ? mistake(step) : "this recovery is not in force";
-        } else if (order instanceof RecoveryOrder.Prepare step && step.newClusterId() == 0 && directory.actsAsCopy()) {
+        } else if (order instanceof RecoveryOrder.Prepare step && step.newClusterId() == 0 && identity.actsAsCopy()) {
             return "this node acts as a copy, so it needs the \"ringleader recover\" of release 0.6.0 or later";
         }
         boolean isUnprepared = order instanceof RecoveryOrder.Fence && order.term() != known.prepared();

@@ -13,6 +13,7 @@ import io.ringleader.net.peer.Peers;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.cluster.SettingsInForce;
+import io.ringleader.node.persist.NodesFile;
 import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.command.CachePrefixes;
@@ -75,14 +76,13 @@ public final class SettingsAgreement {
     private boolean hasHeardReport;
     private ClusterSettings logged = ClusterSettings.NONE;
 
-    /** @param kept a text that contains the {@link #lines} of an earlier process */
-    SettingsAgreement(ClusterConfig config, int self, ClusterEntry entry, String kept) {
+    public SettingsAgreement(ClusterConfig config, int self, ClusterEntry entry, NodesFile kept) {
         this.self = self;
         this.entry = entry;
         ClusterSettings settings = entry.settings();
         versionAtStart = settings.version();
         file = FileSettings.of(config.settings());
-        caches = new CacheAgreement(self, prefixesOf(config.settings()), kept);
+        caches = new CacheAgreement(self, prefixesOf(config.settings()), kept.caches());
         inForce = new SettingsInForce(settings.values(), CachePrefixes.NONE, settings.leases(), false);
     }
 
@@ -128,9 +128,9 @@ public final class SettingsAgreement {
         look();
     }
 
-    /** Returns the text that the node keeps for its next process. */
-    String lines() {
-        return hasSettings() ? "" : caches.lines();
+    /** Returns the prefixes that the node keeps for its next process. */
+    List<NodesFile.Caches> cachesToKeep() {
+        return hasSettings() ? List.of() : caches.toKeep();
     }
 
     private boolean hasSettings() {

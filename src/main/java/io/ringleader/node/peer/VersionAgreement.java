@@ -47,6 +47,8 @@ public final class VersionAgreement {
     private final Map<Integer, Integer> ready = new HashMap<>();
 
     private Report own = new Report(0, 0);
+    /** The needed nodes that are not connected with a version that knows copysets. */
+    private volatile List<Integer> lackCopysets = List.of();
 
     /** The ring for which {@link #ownPartitions} were computed. */
     private RingRecord computedRing;
@@ -80,6 +82,17 @@ public final class VersionAgreement {
             own = now;
             List.copyOf(peers.nodes()).forEach(this::report);
         }
+        lackCopysets = needed.stream()
+                .filter(node -> !Feature.COPYSETS.isIn(peers.version(node)))
+                .toList();
+    }
+
+    /**
+     * Returns the nodes that would have to read the next ring, and perhaps cannot, because their release is too old or
+     * unknown. Any thread may call this.
+     */
+    public List<Integer> unableToRead(RingRecord next) {
+        return next.layout() == Layout.SPREAD || entry.version().allKnow(Feature.COPYSETS) ? List.of() : lackCopysets;
     }
 
     private int ownReady(Set<Integer> needed) {

@@ -12,7 +12,7 @@ class CacheAgreementTest {
 
     @Test
     void aNewNodeThatHasNotSentItsPrefixesNeitherStopsNorWidensEviction() {
-        CacheAgreement wrongFile = new CacheAgreement(1, new CachePrefixes(List.of("")), "");
+        CacheAgreement wrongFile = new CacheAgreement(1, new CachePrefixes(List.of("")), List.of());
         wrongFile.learn(new Prefixes(2, 1, PAGES), true);
         wrongFile.agreed(List.of(1, 2), true);
 

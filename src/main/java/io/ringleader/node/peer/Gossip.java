@@ -1,0 +1,155 @@
+package io.ringleader.node.peer;
+
+import io.ringleader.loop.LoopRef;
+import io.ringleader.net.peer.AddressBook;
+import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.Peers;
+import io.ringleader.node.Environment;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.SettingsInForce;
+import io.ringleader.node.persist.NodesFile;
+import io.ringleader.node.replica.RaftHost;
+import io.ringleader.node.routing.Router;
+import io.ringleader.store.command.ByteWriter;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Spreads what this node knows about itself and the other nodes: addresses, marks of logs, clocks, memory, versions and
+ * settings. This class decides when these facts are refreshed and sent: once a second, on each new connection, and when
+ * there is news. Only the raft loop uses this class.
+ */
+public final class Gossip {
+    private static final long TICK_NANOS = 1_000_000_000L;
+
+    final PeerDirectory directory;
+    public final VersionAgreement versions;
+    final SettingsAgreement settings;
+    final SizeRelay sizes;
+    private final NodesKeeper keeper;
+    private final int self;
+    private final Environment env;
+    private final Peers peers;
+    private final AddressBook book;
+    private final Outbox outbox;
+    private final RaftHost replicas;
+    private boolean isStarted;
+
+    public Gossip(
+            int self,
+            Environment env,
+            ClusterEntry entry,
+            PeerDirectory directory,
+            SettingsAgreement settings,
+            Outbox outbox,
+            RaftHost replicas,
+            NodesFile kept) {
+        this.self = self;
+        this.env = env;
+        this.directory = directory;
+        this.settings = settings;
+        this.outbox = outbox;
+        this.replicas = replicas;
+        peers = directory.peers;
+        book = directory.book;
+        versions = new VersionAgreement(self, entry, peers, outbox, replicas);
+        sizes = new SizeRelay(peers, outbox, replicas);
+        keeper = new NodesKeeper(env, entry, directory, settings, kept);
+    }
+
+    /** Called once, before the connections are started. */
+    public void start(LoopRef<Router> router, Consumer<SettingsInForce> settingsChanged) {
+        isStarted = true;
+        keeper.memory.forEach(replicas.shares()::remember);
+        settings.start(
+                new SettingsAgreement.Links(peers, outbox, router, replicas.replicas()::areInPlace, settingsChanged));
+        tick();
+    }
+
+    private void tick() {
+        refresh();
+        keeper.onMemory(replicas.shares().ofOthers());
+        directory.publishAddresses();
+        keeper.tick();
+        List.copyOf(peers.nodes()).forEach(outbox::sendMark);
+        outbox.broadcast(this::describeMachine);
+        settings.tick(directory.incarnation());
+        sizes.ask(directory.needed());
+        // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
+        long untilNextNanos = TICK_NANOS - Math.floorMod(env.clock().monotonicNanos(), TICK_NANOS);
+        env.raftLoop().schedule(untilNextNanos, this::tick);
+    }
+
+    /** Called once a second, and when the ring or the replicas of this node have changed. */
+    public void refresh() {
+        if (!isStarted) {
+            return; // start() calls this again
+        }
+        if (directory.identity.confirm()) {
+            keeper.saveSoon();
+        }
+        if (directory.dialNeeded(replicas)) {
+            keeper.saveSoon();
+        }
+        refreshAgreements();
+    }
+
+    void refreshAgreements() {
+        versions.look(directory.needed());
+        settings.look();
+    }
+
+    /** Begins to write the file {@code nodes} now, without waiting for the next tick. */
+    public void save() {
+        keeper.save();
+    }
+
+    /**
+     * Called when this node has connected to another node. Sends that node the address book, and the facts about this
+     * node: its clock, how much memory it has for items, and which partitions it leads.
+     */
+    void onPeerUp(int node) {
+        settings.onPeerUp(node, directory.incarnation());
+        versions.report(node);
+        outbox.sendMark(node);
+        refreshAgreements();
+        book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
+        book.marks().forEach(mark -> outbox.send(node, mark));
+        outbox.sendSmall(node, this::describeMachine);
+        replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
+    }
+
+    /** Writes the time on this machine's clock, and how much memory this node has for items. */
+    private void describeMachine(ByteWriter out) {
+        PeerCodec.writeClocks(out, env.clock().wallMillis());
+        PeerCodec.write(out, replicas.shares().own());
+    }
+
+    /**
+     * Called when the address book has learned of a newer process of another node. Also called with the id of this
+     * node, when this process has taken a higher incarnation. Sends the address and the incarnation of the newer
+     * process to the other nodes.
+     */
+    void onNewest(int node) {
+        keeper.saveSoon();
+        List.copyOf(peers.nodes())
+                .forEach(other -> outbox.send(other, node, book.entries().get(node)));
+    }
+
+    /**
+     * Remembers a mark of another node's log. A mark from a third node may be old, so this node keeps it only if it has
+     * none, for example with a new disk. But it passes the mark on to the owner of the log. Suppose this node is new, and
+     * the owner was put back to a snapshot and reaches no other node: otherwise this node would use its old data.
+     */
+    void onLogMark(int from, LogMark mark) {
+        if (mark.node() == self) {
+            return;
+        }
+        if (book.remember(mark, mark.node() == from)) {
+            keeper.saveSoon();
+        }
+        if (mark.node() != from) {
+            outbox.send(mark.node(), mark);
+        }
+    }
+}
