@@ -1,8 +1,6 @@
 package io.ringleader.node.apply;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.budget.ItemHeap;
-import io.ringleader.config.HeapLimits;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -29,16 +27,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries to the state machines of all partitions of this node. A single thread does this and
@@ -46,7 +40,6 @@ import org.slf4j.LoggerFactory;
  * this class, except where a method says otherwise.
  */
 public final class StoreHost {
-    private static final Logger log = LoggerFactory.getLogger(StoreHost.class);
     /**
      * A replica computes no digest for an entry that is at least this much older than the newest entry that is applied
      * with it. Suppose a replica has just started: it applies many old entries at once, and old digests would only cost
@@ -55,10 +48,7 @@ public final class StoreHost {
     private static final long RECENT_MILLIS = 10_000;
 
     private static final long HOUSEKEEPING_NANOS = 1_000_000_000L;
-    /** If the sum of all partition sizes has changed by 1 / REPORT_SHARE, the sizes are reported immediately. */
-    private static final int REPORT_SHARE = 32;
 
-    private static final long REPORT_MIN_BYTES = 4 << 10;
     /** An item takes this much of a snapshot, apart from its key and its value. */
     private static final int SNAPSHOT_ITEM_BYTES = 26;
 
@@ -69,8 +59,6 @@ public final class StoreHost {
     private static final long PURGE_NANOS = 5_000_000L;
 
     private static final long PURGE_ENTRIES = 32;
-    /** Readers of captures must leave 1 / SPARE_SHARE of the memory for items free. */
-    private static final int SPARE_SHARE = 32;
     /**
      * Transactions that have not ended are reported at this interval, see {@link #whenUnsettled}. Most transactions end
      * within one interval.
@@ -108,7 +96,7 @@ public final class StoreHost {
          * Reports the sizes of all partitions of this node, in bytes of items. Called once a second, and also when the
          * sum of the sizes has changed by some percent.
          */
-        void onSizes(Map<Integer, Long> sizes, HeapUse use);
+        void onSizes(Map<Integer, Long> sizes, StoreHeap.HeapUse use);
     }
 
     /**
@@ -137,47 +125,31 @@ public final class StoreHost {
 
     public final StoreReads reads;
     public final StoreCache cache;
+    public final StoreHeap heap;
     private final ResultSender resultSender;
     private final LoopRef<? extends Ticks> raft;
     private final TreeMap<Integer, Slot> slots = new TreeMap<>();
     /** The sum of the counters of all stores that were deleted or replaced since the process started. */
     private final StoreCounters ofRemoved = new StoreCounters();
 
-    private final CaptureReaders readers = new CaptureReaders();
-    /** How much heap the items of all partitions may take; 0 if unknown. */
-    private long itemHeapBytes;
-
-    private ItemHeap heap = ItemHeap.unlimited();
-
     private final ByteWriter results;
     private final FullMemory full = new FullMemory();
-    private final PeakSizes peaks = new PeakSizes();
     private final LockWaiters waiters;
     /** Reports transactions that have not ended. Runs only while there are such transactions. */
     private final Ticker transactions;
     /** Asks for entries that remove expired items. Runs only while there are such items. */
     private final Ticker purging;
 
-    /** Closes the holes that have piled up during a backup. Runs only while there are such holes. */
-    private final Ticker compacting;
-
-    /** The memory of old versions when the sizes were last reported. */
-    private long reportedKeptBytes;
-
     private Digester comparison;
     private BiConsumer<Integer, List<Unsettled>> whenUnsettled = (partition, transactions) -> {};
     private Consumer<StoredRing> whenRingChanged = ring -> {};
-    private LongConsumer whenHeapUsed = bytes -> {};
     private long ringVersion;
     private long itemSum;
     private long byteSum;
-    /** The value of {@link #byteSum} when the sizes were last reported. */
-    private long reportedSum;
     /** Number of items in all partitions at the end of the last burst of tasks. Other threads read this number. */
     private volatile long items;
 
     private volatile long bytes;
-    private volatile OptionalLong restartHeapBytes = OptionalLong.empty();
 
     /** @param resultSender sends the results of the store loop */
     public StoreHost(
@@ -194,7 +166,7 @@ public final class StoreHost {
         results = ByteWriter.keeping((int) readSize.reserveBytes() / 2);
         cache = new StoreCache(loop, clock, times);
         purging = new Ticker(loop, PURGE_NANOS, this::reportExpired);
-        compacting = new Ticker(loop, Clock.NANOS_PER_MILLI, this::compact);
+        heap = new StoreHeap(loop, cache, raft, this::hasReplayed);
         this.resultSender = resultSender;
         this.raft = raft;
         waiters = new LockWaiters(loop, clock, this::storeOf);
@@ -217,7 +189,7 @@ public final class StoreHost {
         times.restored(partition, store.stateTimeMillis());
         slots.put(partition, slot);
         cache.add(store);
-        peaks.onSize(partition, store.itemHeapBytes());
+        heap.add(store);
         itemSum += store.itemCount();
         byteSum += store.usedBytes();
     }
@@ -232,11 +204,15 @@ public final class StoreHost {
         slots.get(partition).recoveredIndex = lastIndex;
     }
 
+    private boolean hasReplayed() {
+return slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.recoveredIndex);
+}
+
     /** Drops a partition whose replica was deleted. */
     public void remove(int partition) {
         Slot slot = slots.remove(partition);
         cache.remove(partition);
-        peaks.forget(partition);
+        heap.remove(partition);
         ofRemoved.add(slot.store.counters());
         itemSum -= slot.store.itemCount();
         byteSum -= slot.store.usedBytes();
@@ -318,7 +294,7 @@ public final class StoreHost {
     }
 
     public void start() {
-        loop.execute(this::reportSizes);
+        loop.execute(heap::reportSizes);
         loop.schedule(HOUSEKEEPING_NANOS, this::housekeeping);
     }
 
@@ -335,23 +311,9 @@ public final class StoreHost {
         whenRingChanged = then;
     }
 
-    /** Sets the function that receives how much heap the items and their old versions take, at least once a second. */
-    public void whenHeapUsed(LongConsumer then) {
-        whenHeapUsed = then;
-    }
-
     /** Sets who computes and compares the digests of replicas. Called before the node starts. */
     public void compareWith(Digester compares) {
         comparison = compares;
-    }
-
-    /**
-     * Sets how much heap the items of all partitions may take. If old versions of items, which only backups and the like
-     * still read, take the last of it, the store ends these readers. Called before the node starts.
-     */
-    public void limitHeap(long bytes, ItemHeap ofNode) {
-        heap = ofNode;
-        itemHeapBytes = bytes;
     }
 
     /** @param arrived see {@link PartitionTimes#applied} */
@@ -365,7 +327,7 @@ public final class StoreHost {
                 times.applied(partition, slot.store.stateTimeMillis(), arrived, each.proposal() != null);
             }
             compare(partition, slot.store, committed);
-            peaks.onSize(partition, slot.store.itemHeapBytes());
+            heap.onChanged(slot.store);
             waiters.look(); // the next entry may lock the same key again
         }
         itemSum += slot.store.itemCount() - itemsBefore;
@@ -382,7 +344,7 @@ public final class StoreHost {
     private void compare(int partition, PartitionStore store, List<Committed> committed) {
         if (store.isDigestWanted() && newestStampMillis(committed) - store.stateTimeMillis() < RECENT_MILLIS) {
             SnapshotCapture capture = store.beginCapture();
-            readers.add(capture, null, () -> comparison.drop(capture));
+            heap.readers.add(capture, null, () -> comparison.drop(capture));
             comparison.digest(capture);
         }
         if (!store.digests().isEmpty()) {
@@ -476,8 +438,7 @@ public final class StoreHost {
     public Captured capture(int partition) {
         Slot slot = slots.get(partition);
         SnapshotPoint point = new SnapshotPoint(slot.store.appliedIndex(), slot.appliedTerm);
-        peaks.forget(partition);
-        peaks.onSize(partition, slot.store.itemHeapBytes());
+        heap.onSnapshot(slot.store);
         long aboutBytes = slot.store.usedBytes() - slot.store.itemCount() * (Item.OVERHEAD_BYTES - SNAPSHOT_ITEM_BYTES);
         return new Captured(point, slot.store.beginCapture(), slot.store.flushIndex(), slot.flushes, aboutBytes);
     }
@@ -546,7 +507,7 @@ public final class StoreHost {
                 taker.accept(partition, null);
             } else {
                 SnapshotCapture capture = next.getValue().store.beginCapture(true);
-                readers.add(capture, omit, end);
+                heap.readers.add(capture, omit, end);
                 taker.accept(next.getKey(), capture);
             }
         });
@@ -608,92 +569,6 @@ public final class StoreHost {
 
     // ---- housekeeping
 
-    private void reportSizes() {
-        reportedSum = byteSum;
-        Map<Integer, Long> sizes = new TreeMap<>();
-        slots.forEach((partition, slot) -> sizes.put(partition, slot.store.usedBytes()));
-        HeapUse use = heapUse();
-        reportedKeptBytes = use.keptBytes();
-        heap.onStored(
-                slots.values().stream()
-                        .mapToLong(slot -> slot.store.itemHeapBytes())
-                        .sum(),
-                byteSum);
-        cache.report();
-        whenHeapUsed.accept(use.presentBytes() + Math.max(0, use.oldBytes() - itemHeapBytes / HeapLimits.LOG_SHARE));
-        if (slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.recoveredIndex)) {
-            restartHeapBytes = OptionalLong.of(peaks.sum());
-        }
-        raft.run(ticks -> ticks.onSizes(sizes, use));
-    }
-
-    /**
-     * How much heap the items of all partitions need.
-     *
-     * @param presentBytes the present items, including the holes that removed items have left
-     * @param keptBytes old versions of items, which only captures still read
-     * @param copyBytes the heap of the largest partition. A snapshot may keep old versions of all its items, so this
-     *     much room is always reserved
-     */
-    public record HeapUse(long presentBytes, long keptBytes, long copyBytes) {
-        /** Returns the heap for old versions: the reserved room, or more if captures keep more. */
-        public long oldBytes() {
-            return Math.max(keptBytes, copyBytes);
-        }
-    }
-
-    private HeapUse heapUse() {
-        long presentBytes = 0;
-        long keptBytes = 0;
-        long copyBytes = 0;
-        for (Slot slot : slots.values()) {
-            presentBytes += slot.store.heapBytes() - slot.store.keptBytes();
-            keptBytes += slot.store.keptBytes();
-            copyBytes = Math.max(copyBytes, slot.store.itemHeapBytes());
-        }
-        return new HeapUse(presentBytes, keptBytes, copyBytes);
-    }
-
-    /**
-     * Makes a backup or another reader of a capture release memory, if old versions of items take the last of it.
-     * Otherwise clients could add no items until the backup has ended. If they overwrite items with values of the same
-     * size, no limit for items would stop them, and the heap would overflow.
-     */
-    private void limitReaders() {
-        if (readers.isEmpty() || itemHeapBytes == 0) {
-            return;
-        }
-        HeapUse use = heapUse();
-        long spareBytes = itemHeapBytes / SPARE_SHARE;
-        long roomBytes = itemHeapBytes + itemHeapBytes / HeapLimits.LOG_SHARE - spareBytes;
-        long lackingBytes = use.presentBytes() + use.keptBytes() - roomBytes;
-        if (use.keptBytes() <= use.copyBytes() || lackingBytes <= 0) {
-            // With few partitions, the room for a snapshot is large. Holes must leave most of it free, because the next
-            // snapshot would keep them, too, and the node would evict as much.
-            long holeBytes = slots.values().stream()
-                    .mapToLong(slot -> slot.store.surplusBytes())
-                    .sum();
-            if (holeBytes > 2 * spareBytes
-                    && use.presentBytes() + use.copyBytes() + holeBytes > roomBytes + 2 * spareBytes
-                    && !compact()) {
-                readers.omitOnce();
-            }
-            return;
-        }
-        // A reader that has ended leaves holes, and their memory may be enough.
-        if (!compact() || lackingBytes > spareBytes) {
-            readers.relieve(lackingBytes < Math.min(cache.bytes(), 2 * spareBytes));
-        }
-        if (cache.isOn() && Math.abs(use.keptBytes() - reportedKeptBytes) > itemHeapBytes / StoreCache.REPORT_SHARE) {
-            reportSizes(); // so that leaders evict in time
-        }
-    }
-
-    /** Returns whether a partition had holes that have piled up. */
-    private boolean compact() {
-        return slots.values().stream().anyMatch(slot -> slot.store.catchUpCompaction());
-    }
-
     /**
      * Asks for a new time stamp in the log, because a follower has connected. Suppose the follower receives a stamp 30 s
      * late, and then becomes the leader: without a newer stamp, items would live 30 s too long.
@@ -717,10 +592,7 @@ public final class StoreHost {
 
     private void housekeeping() {
         times.look();
-        if (compact()) {
-            compacting.start();
-        }
-        reportSizes();
+        heap.tick();
         slots.forEach((partition, slot) -> {
             long nowMillis = times.millis(partition);
             long sinceStampMillis = nowMillis - slot.store.stateTimeMillis();
@@ -736,12 +608,7 @@ public final class StoreHost {
     }
 
     private void endOfBurst() {
-        long stepBytes = reportedSum / (cache.isOn() ? StoreCache.REPORT_SHARE : REPORT_SHARE);
-        if (cache.isReportDue() || Math.abs(byteSum - reportedSum) > Math.max(REPORT_MIN_BYTES, stepBytes)) {
-            reportSizes();
-        }
-        limitReaders();
-        peaks.due(itemHeapBytes).ifPresent(partition -> raft.run(ticks -> ticks.onShrunk(partition)));
+        heap.atEndOfBurst(byteSum);
         items = itemSum;
         bytes = byteSum;
         results.clear();
@@ -751,14 +618,6 @@ public final class StoreHost {
 
     public Budget readBudget() {
         return reads.room.budget;
-    }
-
-    /**
-     * Returns how much heap the items would need at a restart, see {@link PeakSizes}; empty until the node has applied its
-     * log. Any thread may call this.
-     */
-    public OptionalLong restartHeapBytes() {
-        return restartHeapBytes;
     }
 
     /** Returns the number of items in all partitions of this node. Any thread may call this. */

@@ -46,7 +46,7 @@ public final class GroupRecovery {
         MemoryShares shares = raftHost.shares();
         ItemHeap heap = new ItemHeap(heapMaxBytes, () -> Math.max(diskBytes, shares.limitBytes()));
         snapshots.limitHeap(heap);
-        storeHost.limitHeap(itemHeapBytes, heap);
+        storeHost.heap.limit(itemHeapBytes, heap);
         Map<Integer, Future<PartitionStore>> stores = beginToLoad(recovered, heap);
         for (Map.Entry<Integer, PersistentState> each : recovered.groups().entrySet()) {
             int partition = each.getKey();

@@ -82,7 +82,7 @@ public final class StoreHostSchedule {
             }
 
             @Override
-            public void onSizes(Map<Integer, Long> sizes, StoreHost.HeapUse use) {}
+            public void onSizes(Map<Integer, Long> sizes, StoreHeap.HeapUse use) {}
         });
         host = new StoreHost(
                 PARTITION + 1, storeLoop, world, new Budget.Size("reads", 1 << 30, 1 << 30), this::onBatchResult, raft);

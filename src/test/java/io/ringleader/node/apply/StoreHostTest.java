@@ -52,7 +52,7 @@ class StoreHostTest {
             public void onTickNeeded(int partition, Proposal.ReadWork read, long nowMillis) {}
 
             @Override
-            public void onSizes(Map<Integer, Long> sizes, StoreHost.HeapUse use) {}
+            public void onSizes(Map<Integer, Long> sizes, StoreHeap.HeapUse use) {}
         });
     }
 
@@ -88,7 +88,7 @@ class StoreHostTest {
     void readersOfCapturesEndWhenOldVersionsTakeTheLastOfTheMemory() {
         host.add(0);
         host.add(1);
-        host.limitHeap(1 << 20, ItemHeap.unlimited());
+        host.heap.limit(1 << 20, ItemHeap.unlimited());
         fill(1);
         for (int reader = 1; reader <= 3; reader++) {
             int number = reader;

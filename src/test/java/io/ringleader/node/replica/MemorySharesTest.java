@@ -8,7 +8,7 @@ import io.ringleader.lab.script.Settings;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.OneThreadCluster;
-import io.ringleader.node.apply.StoreHost.HeapUse;
+import io.ringleader.node.apply.StoreHeap.HeapUse;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.PersistentState;

@@ -1,0 +1,200 @@
+package io.ringleader.node.apply;
+
+import io.ringleader.budget.ItemHeap;
+import io.ringleader.config.HeapLimits;
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.loop.Ticker;
+import io.ringleader.store.PartitionStore;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
+
+/**
+ * Watches how much heap the stores of this node take. Reports their sizes to the raft loop, and frees memory when it is
+ * short: closes holes, and makes the readers of captures release old versions of items. Only the store loop uses this
+ * class, except where a method says otherwise.
+ */
+public final class StoreHeap {
+    /** If the sum of all partition sizes has changed by 1 / REPORT_SHARE, the sizes are reported immediately. */
+    private static final int REPORT_SHARE = 32;
+
+    private static final long REPORT_MIN_BYTES = 4 << 10;
+    /** Readers of captures must leave 1 / SPARE_SHARE of the memory for items free. */
+    private static final int SPARE_SHARE = 32;
+
+    /**
+     * How much heap the items of all partitions need.
+     *
+     * @param presentBytes the present items, including the holes that removed items have left
+     * @param keptBytes old versions of items, which only captures still read
+     * @param copyBytes the heap of the largest partition. A snapshot may keep old versions of all its items, so this
+     *     much room is always reserved
+     */
+    public record HeapUse(long presentBytes, long keptBytes, long copyBytes) {
+        /** Returns the heap for old versions: the reserved room, or more if captures keep more. */
+        public long oldBytes() {
+            return Math.max(keptBytes, copyBytes);
+        }
+    }
+
+    final CaptureReaders readers = new CaptureReaders();
+    private final PeakSizes peaks = new PeakSizes();
+    private final Map<Integer, PartitionStore> stores = new TreeMap<>();
+    private final StoreCache cache;
+    private final LoopRef<? extends StoreHost.Ticks> raft;
+    private final BooleanSupplier hasReplayed;
+    /** Closes the holes that have piled up during a backup. Runs only while there are such holes. */
+    private final Ticker compacting;
+    /** How much heap the items of all partitions may take; 0 if unknown. */
+    private long itemHeapBytes;
+
+    private ItemHeap heap = ItemHeap.unlimited();
+    private LongConsumer whenUsed = bytes -> {};
+    /** The size of all items when the sizes were last reported. */
+    private long reportedSum;
+    /** The memory of old versions when the sizes were last reported. */
+    private long reportedKeptBytes;
+
+    private volatile OptionalLong restartHeapBytes = OptionalLong.empty();
+
+    /** @param hasReplayed whether all stores have applied the entries that were in the log when the node started */
+    StoreHeap(Loop loop, StoreCache cache, LoopRef<? extends StoreHost.Ticks> raft, BooleanSupplier hasReplayed) {
+        this.cache = cache;
+        this.raft = raft;
+        this.hasReplayed = hasReplayed;
+        compacting = new Ticker(loop, Clock.NANOS_PER_MILLI, this::compact);
+    }
+
+    /**
+     * Sets how much heap the items of all partitions may take. If old versions of items, which only backups and the like
+     * still read, take the last of it, the store ends these readers. Called before the node starts.
+     */
+    public void limit(long bytes, ItemHeap ofNode) {
+        heap = ofNode;
+        itemHeapBytes = bytes;
+    }
+
+    /** Sets the function that receives how much heap the items and their old versions take, at least once a second. */
+    public void whenUsed(LongConsumer then) {
+        whenUsed = then;
+    }
+
+    /**
+     * Returns how much heap the items would need at a restart, see {@link PeakSizes}; empty until the node has applied its
+     * log. Any thread may call this.
+     */
+    public OptionalLong restartHeapBytes() {
+        return restartHeapBytes;
+    }
+
+    void add(PartitionStore store) {
+        stores.put(store.partition(), store);
+        onChanged(store);
+    }
+
+    void remove(int partition) {
+        stores.remove(partition);
+        peaks.forget(partition);
+    }
+
+    void onChanged(PartitionStore store) {
+        peaks.onSize(store.partition(), store.itemHeapBytes());
+    }
+
+    void onSnapshot(PartitionStore store) {
+        peaks.forget(store.partition());
+        onChanged(store);
+    }
+
+    /** Called once a second. */
+    void tick() {
+        if (compact()) {
+            compacting.start();
+        }
+        reportSizes();
+    }
+
+    /** @param byteSum the present size of all items */
+    void atEndOfBurst(long byteSum) {
+        long stepBytes = reportedSum / (cache.isOn() ? StoreCache.REPORT_SHARE : REPORT_SHARE);
+        if (cache.isReportDue() || Math.abs(byteSum - reportedSum) > Math.max(REPORT_MIN_BYTES, stepBytes)) {
+            reportSizes();
+        }
+        limitReaders();
+        peaks.due(itemHeapBytes).ifPresent(partition -> raft.run(ticks -> ticks.onShrunk(partition)));
+    }
+
+    void reportSizes() {
+        reportedSum = sum(PartitionStore::usedBytes);
+        Map<Integer, Long> sizes = new TreeMap<>();
+        stores.forEach((partition, store) -> sizes.put(partition, store.usedBytes()));
+        HeapUse use = heapUse();
+        reportedKeptBytes = use.keptBytes();
+        heap.onStored(sum(PartitionStore::itemHeapBytes), reportedSum);
+        cache.report();
+        whenUsed.accept(use.presentBytes() + Math.max(0, use.oldBytes() - itemHeapBytes / HeapLimits.LOG_SHARE));
+        if (hasReplayed.getAsBoolean()) {
+            restartHeapBytes = OptionalLong.of(peaks.sum());
+        }
+        raft.run(ticks -> ticks.onSizes(sizes, use));
+    }
+
+    private HeapUse heapUse() {
+        long presentBytes = 0;
+        long keptBytes = 0;
+        long copyBytes = 0;
+        for (PartitionStore store : stores.values()) {
+            presentBytes += store.heapBytes() - store.keptBytes();
+            keptBytes += store.keptBytes();
+            copyBytes = Math.max(copyBytes, store.itemHeapBytes());
+        }
+        return new HeapUse(presentBytes, keptBytes, copyBytes);
+    }
+
+    /**
+     * Makes a backup or another reader of a capture release memory, if old versions of items take the last of it.
+     * Otherwise clients could add no items until the backup has ended. If they overwrite items with values of the same
+     * size, no limit for items would stop them, and the heap would overflow.
+     */
+    private void limitReaders() {
+        if (readers.isEmpty() || itemHeapBytes == 0) {
+            return;
+        }
+        HeapUse use = heapUse();
+        long spareBytes = itemHeapBytes / SPARE_SHARE;
+        long roomBytes = itemHeapBytes + itemHeapBytes / HeapLimits.LOG_SHARE - spareBytes;
+        long lackingBytes = use.presentBytes() + use.keptBytes() - roomBytes;
+        if (use.keptBytes() <= use.copyBytes() || lackingBytes <= 0) {
+            // With few partitions, the room for a snapshot is large. Holes must leave most of it free, because the next
+            // snapshot would keep them, too, and the node would evict as much.
+            long holeBytes = sum(PartitionStore::surplusBytes);
+            if (holeBytes > 2 * spareBytes
+                    && use.presentBytes() + use.copyBytes() + holeBytes > roomBytes + 2 * spareBytes
+                    && !compact()) {
+                readers.omitOnce();
+            }
+            return;
+        }
+        // A reader that has ended leaves holes, and their memory may be enough.
+        if (!compact() || lackingBytes > spareBytes) {
+            readers.relieve(lackingBytes < Math.min(cache.bytes(), 2 * spareBytes));
+        }
+        if (cache.isOn() && Math.abs(use.keptBytes() - reportedKeptBytes) > itemHeapBytes / StoreCache.REPORT_SHARE) {
+            reportSizes(); // so that leaders evict in time
+        }
+    }
+
+    /** Returns whether a partition had holes that have piled up. */
+    private boolean compact() {
+        return stores.values().stream().anyMatch(PartitionStore::catchUpCompaction);
+    }
+
+    private long sum(ToLongFunction<PartitionStore> bytes) {
+        return stores.values().stream().mapToLong(bytes).sum();
+    }
+}
