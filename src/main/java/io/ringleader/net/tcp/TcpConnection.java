@@ -1,7 +1,6 @@
 package io.ringleader.net.tcp;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.budget.Pace;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.Connection;
@@ -17,15 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection of a {@link TcpNetwork}. Only the loop of this network uses this class.
- *
- * <p>The loop reads input into one buffer that all connections share, and the handler consumes it there. If the handler
- * leaves some bytes, only these are moved to a buffer of this connection. So an idle connection needs no buffer. Input
- * that is larger than one read, such as a value of a megabyte, is read directly into the buffer of this connection, so
- * that it is not copied repeatedly.
- *
- * <p>Before each read, the connection claims the buffer that it needs if the handler consumes nothing. If there is no
- * spare room, it reads only as much as the handler needs. If there is no room for that either, it waits.
+ * A connection of a {@link TcpNetwork}: decides when its socket is read, written and closed, and notifies the handler. The
+ * bytes wait in an {@link InputBuffer} and an {@link OutputQueue}. Only the loop of the network uses this class.
  */
 final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.Waiter {
     private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
@@ -59,8 +51,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
     private final boolean accepted;
     private final String remoteAddress;
     private final OutputQueue output;
-    private final Budget.Claim claim;
-    private final Pace pace = new Pace();
+    private final InputBuffer input;
     private final Runnable presentAgain = this::presentAgain;
 
     /** Null if a socket loop polls the socket. */
@@ -70,28 +61,8 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
 
     private State state = State.CONNECTING;
 
-    /** Input that the handler has not consumed, ready to be read; null if there is none. */
-    private ByteBuffer input;
-
-    /**
-     * The number of bytes that {@link #input} must contain before the handler can continue; 0 if the handler does not
-     * know this number.
-     */
-    private int neededBytes;
-
-    private long receivedBytes;
-    /** The {@link #receivedBytes} at the last {@link #releaseUnusedRoom}. */
-    private long lastSeenBytes;
-
-    private boolean hasReleasedRoom;
-    private long countedInCrowd = -1;
     private boolean reading = true;
     private boolean inputEnded;
-
-    /**
-     * Whether the handler is running and may be reading {@link #input}. Then this buffer must not go back to the pool.
-     */
-    private boolean presenting;
 
     private boolean presentAgainDue;
     private boolean flushQueued;
@@ -110,7 +81,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         this.accepted = accepted;
         this.remoteAddress = remoteAddress;
         output = new OutputQueue(network.outputPool(), network.limits().outputChunkBytes());
-        claim = network.inputBudget().orElseThrow().claim(this);
+        input = new InputBuffer(network, this);
     }
 
     void setKey(SelectionKey key) {
@@ -197,16 +168,15 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
             dropInput();
             return;
         }
-        if (state != State.OPEN || !reading || inputEnded || claim.isWaiting()) {
+        if (state != State.OPEN || !reading || inputEnded || input.isWaiting()) {
             return;
         }
-        int heldBytes = input == null ? 0 : input.remaining();
-        int roomBytes = claimRoom(heldBytes);
+        int roomBytes = claimRoom();
         if (roomBytes == 0) {
             return;
         }
-        boolean shared = Math.max(heldBytes, neededBytes) <= network.limits().readChunkBytes();
-        ByteBuffer target = shared ? sharedBufferWithHeldInput() : ownBuffer(roomBytes);
+        boolean shared = input.fitsSharedBuffer();
+        ByteBuffer target = shared ? input.sharedBufferWithHeldInput() : input.ownBuffer(roomBytes);
         int start = target.position();
         int end = target.limit();
         int mostBytes = shared ? Math.min(target.capacity(), roomBytes) : target.capacity();
@@ -214,107 +184,62 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
                 handed != null && handed.hasInput() ? network.limits().readChunkBytes() : network.readMaxBytes();
         target.limit(Math.min(mostBytes, end + shareBytes)).position(end);
         int count = receive(target);
-        receivedBytes += Math.max(0, count);
+        input.onReceived(Math.max(0, count));
 
         network.countRead(count, target.hasRemaining());
         target.limit(target.position()).position(start);
         if (count > 0) {
             present(target, shared);
         } else if (shared) {
-            keep(target, neededBytes);
+            keepIfOpen(target);
         }
-        releaseSurplus();
+        input.releaseSurplus();
         if (count < 0 && state == State.OPEN) {
             endInput();
         }
     }
 
-    /**
-     * Returns how many bytes of input this connection may have after the next read, including the bytes that it holds.
-     * Returns 0 if it has to wait for memory, or was closed because of a limit.
-     */
-    private int claimRoom(int heldBytes) {
+    /** Like {@link InputBuffer#claimRoom}, but closes this connection and returns 0 if its request is too long. */
+    private int claimRoom() {
+        int heldBytes = input.heldBytes();
         int maxBytes = network.limits().inputMaxBytes();
         if (heldBytes >= maxBytes) {
             log.info("Closing {}: it sent {} bytes without a complete request.", remoteAddress, heldBytes);
             close("it sent " + heldBytes + " bytes without a complete request; the limit is " + maxBytes);
             return 0;
         }
-        int chunkBytes = network.limits().readChunkBytes();
-        boolean isLarge = Math.max(heldBytes, neededBytes) > chunkBytes;
-        if (!isLarge && claim.growIfSpare(claimFor(heldBytes + chunkBytes))) {
-            return heldBytes + chunkBytes;
-        }
-        // Suppose a client announces a value of 1 MB, but sends only the beginning. The buffer gets the announced size
-        // only when a whole chunk has come, so that an announcement alone takes little memory.
-        int wantedBytes = neededBytes > heldBytes ? neededBytes : (int) Math.min(maxBytes, 2L * heldBytes);
-        wantedBytes = heldBytes < chunkBytes ? Math.min(wantedBytes, chunkBytes) : wantedBytes;
-        if (!claim.grow(claimFor(wantedBytes), Budget.ANY)) {
+        int roomBytes = input.claimRoom();
+        if (roomBytes == 0) {
             updateInterest();
-            return 0;
         }
-        return network.inputPool().capacityFor(wantedBytes);
-    }
-
-    private long claimFor(int bytes) {
-        return bytes <= TcpNetwork.INPUT_BUFFER_MIN_BYTES
-                ? 0
-                : network.inputPool().capacityFor(bytes);
-    }
-
-    private void releaseSurplus() {
-        claim.shrink(input == null ? 0 : claimFor(input.capacity()));
+        return roomBytes;
     }
 
     @Override
     public void onGranted() {
-        pace.reset();
+        input.onGranted();
         read(); // first, because the claim is lost if a socket loop gets a permit and reads later
-        releaseSurplus();
+        input.releaseSurplus();
         updateInterest();
     }
 
     @Override
     public void onOverdue() {
         if (handler.onNoRoomForInput()) {
-            claim.stopWaiting();
+            input.stopWaiting();
             updateInterest();
             presentAgainDue = true;
             presentAgain();
         }
     }
 
-    /**
-     * Called at intervals while other connections wait. If nothing has arrived since the last call, releases the room
-     * for the rest of the request. It does so once for each request: waiting for the room again restarts the
-     * {@link Pace}, so a client that sends a trickle would otherwise never count as stalled.
-     */
+    /** See {@link InputBuffer#releaseUnusedRoom}. */
     void releaseUnusedRoom() {
-        boolean isPaused = receivedBytes == lastSeenBytes && reading && !claim.isWaiting();
-        lastSeenBytes = receivedBytes;
-        if (isPaused
-                && !hasReleasedRoom
-                && input != null
-                && network.inputPool().capacityFor(input.remaining()) < input.capacity()) {
-            hasReleasedRoom = true;
-            fitInput();
-            releaseSurplus();
-        }
+        input.releaseUnusedRoom(reading);
     }
 
-    private void fitInput() {
-        ByteBuffer larger = input;
-        input = network.inputPool().take(larger.remaining()).put(larger).flip();
-        network.inputPool().give(larger);
-    }
-
-    /** Returns whether this connection holds memory for a request whose rest does not come. */
     boolean hasStalled(long nowNanos, Budget budget) {
-        if (claim.bytes() == 0 || claim.isWaiting() || !reading) {
-            pace.reset();
-            return false;
-        }
-        return pace.hasStalled(receivedBytes, nowNanos, budget);
+        return input.hasStalled(reading, nowNanos, budget);
     }
 
     /**
@@ -330,46 +255,16 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         }
     }
 
-    private ByteBuffer sharedBufferWithHeldInput() {
-        ByteBuffer shared = network.sharedInput().clear();
-        if (input != null) {
-            shared.put(input);
-            releaseInput();
-        }
-        return shared.flip();
-    }
-
-    /** Returns the buffer of this connection, with space for this many bytes, including its content. */
-    private ByteBuffer ownBuffer(int bytes) {
-        ByteBuffer held = input;
-        if (held != null && held.capacity() >= bytes) {
-            if (held.capacity() - held.position() < bytes) {
-                held.compact().flip();
-            }
-            return held;
-        }
-        ByteBuffer larger = network.inputPool().take(bytes);
-        if (held != null) {
-            larger.put(held);
-            releaseInput();
-        }
-        input = larger.flip();
-        return input;
-    }
-
     private void present(ByteBuffer bytes, boolean shared) {
-        presenting = true;
         int needed = 0;
         int start = bytes.position();
         try {
-            needed = handler.onBytes(bytes);
+            needed = input.present(bytes, handler);
         } catch (RuntimeException e) {
             handlerFailed(e);
-        } finally {
-            presenting = false;
         }
         if (state == State.CLOSED) {
-            releaseInput();
+            input.releaseBuffer();
             return;
         }
         int maxBytes = network.limits().inputMaxBytes();
@@ -378,37 +273,16 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
             close("a request needs " + needed + " bytes; the limit is " + maxBytes);
             return;
         }
-        if (bytes.position() > start) {
-            pace.reset();
-            hasReleasedRoom = false;
-        }
         if (shared) {
-            keep(bytes, needed);
-            return;
-        }
-        neededBytes = needed;
-        if (!bytes.hasRemaining()) {
-            releaseInput();
-        } else if (bytes.position() > start && bytes.remaining() <= bytes.capacity() / 4) {
-            // Otherwise the first bytes of the next request would keep the whole buffer of a large value.
-            fitInput();
+            keepIfOpen(bytes);
+        } else {
+            input.trim(bytes.position() > start);
         }
     }
 
-    /** Moves what the handler has left in the shared buffer, if anything, to a buffer of this connection. */
-    private void keep(ByteBuffer shared, int needed) {
-        neededBytes = needed;
-        if (shared.hasRemaining() && state == State.OPEN) {
-            input = network.inputPool().take(shared.remaining());
-            input.put(shared).flip();
-        }
-    }
-
-    private void releaseInput() {
-        if (input != null && !presenting) {
-            ByteBuffer released = input;
-            input = null;
-            network.inputPool().give(released);
+    private void keepIfOpen(ByteBuffer shared) {
+        if (state == State.OPEN) {
+            input.keep(shared);
         }
     }
 
@@ -455,9 +329,9 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
             return;
         }
         presentAgainDue = false;
-        if (state == State.OPEN && input != null) {
-            present(input, false);
-            releaseSurplus();
+        if (state == State.OPEN && input.unconsumed() != null) {
+            present(input.unconsumed(), false);
+            input.releaseSurplus();
         }
     }
 
@@ -632,8 +506,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
             return;
         }
         state = State.LINGERING;
-        releaseInput();
-        claim.release();
+        input.close();
         updateInterest();
         loop.schedule(LINGER_NANOS, () -> close(ALL_SENT));
     }
@@ -663,8 +536,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         }
         state = State.CLOSED;
         output.clear();
-        releaseInput();
-        claim.release();
+        input.close();
         if (handed != null) {
             handed.close();
         } else {
@@ -702,7 +574,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
 
     void updateInterest() {
         boolean wantsInput =
-                state == State.LINGERING || (state == State.OPEN && reading && !inputEnded && !claim.isWaiting());
+                state == State.LINGERING || (state == State.OPEN && reading && !inputEnded && !input.isWaiting());
         int interest = (wantsInput ? SelectionKey.OP_READ : 0) | (waitingForKernel ? SelectionKey.OP_WRITE : 0);
         if (handed != null) {
             handed.want(wantsInput, waitingForKernel);
