@@ -241,7 +241,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"node.replica", "node.session"})
+    @CsvSource({"node.replica", "node.session", "node.routing", "node.peer"})
     void noClassAssignsTheFieldsOfAnother(String name) {
         assertThat(CLASSES.that(resideInAPackage(ROOT + name)).stream()
                         .flatMap(type -> type.getFieldAccessesToSelf().stream())

@@ -55,7 +55,7 @@ final class PartitionQueue {
      * Whether this queue may have a batch to send. The router checks this when the tasks that are running now have
      * ended.
      */
-    boolean dirty;
+    private boolean dirty;
 
     /**
      * The number of the last batch of writes. The state machine recognises a repeated batch by its number (thesis
@@ -70,7 +70,7 @@ final class PartitionQueue {
     long avoidNearReplicaUntilNanos = Long.MIN_VALUE;
 
     /** Only in the usual queue of reads: the queue for the reads that were deferred. Otherwise null. */
-    PartitionQueue deferred;
+    final PartitionQueue deferred;
 
     /** In the order in which they were first sent. */
     final List<Batch> inFlight = new ArrayList<>(2);
@@ -87,12 +87,28 @@ final class PartitionQueue {
     private Batch gathering = new Batch(this);
     private long resultMaxBytes;
 
-    PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes) {
+    PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes, PartitionQueue deferred) {
         commands = ByteWriter.keeping(keptBytes);
         this.partition = partition;
         this.write = write;
         this.ofTransactions = ofTransactions;
+        this.deferred = deferred;
         beginBatch();
+    }
+
+    /** Returns false if this queue was {@link #dirty} already. */
+    boolean markDirty() {
+        boolean wasClean = !dirty;
+        dirty = true;
+        return wasClean;
+    }
+
+    void markClean() {
+        dirty = false;
+    }
+
+    void avoidNearReplica(long untilNanos) {
+        avoidNearReplicaUntilNanos = untilNanos;
     }
 
     /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
@@ -114,7 +130,7 @@ final class PartitionQueue {
      */
     void keepIncarnation(long old) {
         if (ofTransactions) {
-            unanswered().filter(batch -> batch.keptIncarnation == 0).forEach(batch -> batch.keptIncarnation = old);
+            unanswered().forEach(batch -> batch.keepIncarnation(old));
         }
     }
 
@@ -141,11 +157,7 @@ final class PartitionQueue {
             sequence += Sessions.FENCE;
             needsFence = false;
         }
-        int used = 0;
-        for (Batch batch : inFlight) {
-            used |= 1 << batch.channel;
-        }
-        next.channel = Integer.numberOfTrailingZeros(~used);
+        next.chooseChannel(inFlight);
         return next == gathering ? seal() : sealed.poll();
     }
 
@@ -226,13 +238,9 @@ final class PartitionQueue {
     void add(Encodable command, long resultBytes, ResultHandler handler, long slot, long nowNanos, long deadlineNanos) {
         int before = commands.length();
         command.encode(commands);
-        // This command may time out before the older commands of the batch. Suppose the client's session has already
-        // tried it together with other commands: then its time limit counts from that first try.
-        gathering.deadlineNanos =
-                gathering.commandCount() == 0 ? deadlineNanos : Math.min(gathering.deadlineNanos, deadlineNanos);
-        gathering.add(handler, slot, nowNanos, command.keyHash());
+        gathering.add(handler, slot, nowNanos, deadlineNanos, command.keyHash());
         resultMaxBytes += mostResultBytes(commands.length() - before, resultBytes);
-        gathering.mostBytes = Math.max(commands.length(), resultMaxBytes);
+        gathering.onGrown(commands.length(), resultMaxBytes);
     }
 
     /**
@@ -270,7 +278,7 @@ final class PartitionQueue {
     /** Called after a command was added. */
     void noteTime(Clock clock) {
         if (gathering.commandCount() == 1) {
-            gathering.queuedNanos = clock.monotonicNanos();
+            gathering.onQueued(clock.monotonicNanos());
         }
     }
 
@@ -297,19 +305,26 @@ final class PartitionQueue {
      * @return whether the whole batch has moved, so that it is not in flight any more
      */
     boolean letOthersPass(Batch rest, ResultHandler client, CommandReader cursor) {
-        int own = write ? 0 : Collections.frequency(rest.waitingHandlers(), client);
-        boolean isWhole = own == rest.commandCount();
-        if (own == 0 || (isWhole && sealed.isEmpty() && !isGathering()) || hasClientOf(List.of(client), waiting())) {
-            return false;
+        if (write || !rest.waitingHandlers().contains(client)) {
+            return false; // the client has no reads to move
+        }
+        if (hasClientOf(List.of(client), waiting())) {
+            return false; // its later reads would pass these reads
+        }
+        boolean isOnlyClient = rest.waitingHandlers().stream().allMatch(client::equals);
+        if (isOnlyClient && sealed.isEmpty() && !isGathering()) {
+            return false; // no other client waits
         }
         if (isGathering()) {
             sealed.add(seal());
         }
-        sealed.add(isWhole ? rest : rest.takeOut(each -> each == client, cursor, 0));
-        if (isWhole) {
+        if (isOnlyClient) {
             inFlight.remove(rest);
+            sealed.add(rest);
+        } else {
+            sealed.add(rest.takeOut(each -> each == client, cursor, 0));
         }
-        return isWhole;
+        return isOnlyClient;
     }
 
     private static boolean hasClientOf(List<ResultHandler> handlers, Stream<Batch> batches) {
@@ -341,8 +356,7 @@ final class PartitionQueue {
      */
     void replaceResults(long deadlineNanos) {
         if (sealed.isEmpty() && !isGathering()) {
-            gathering.deadlineNanos = deadlineNanos;
-            gathering.replacesResults = true;
+            gathering.replaceResults(deadlineNanos);
             sealed.add(seal());
         }
     }
@@ -350,7 +364,7 @@ final class PartitionQueue {
     /** Returns the batch that was being filled, and begins another one. */
     Batch seal() {
         Batch full = gathering;
-        full.bytes = commands.take();
+        full.seal(commands.take());
         gathering = new Batch(this);
         beginBatch();
         return full;

@@ -24,11 +24,11 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         Arrays.fill(owingSinceNanos, NEVER);
         int eachBytes = keptBytes / partitions / 3;
         for (int partition = 0; partition < partitions; partition++) {
-            queues.add(new PartitionQueue(partition, false, false, eachBytes));
-            queues.add(new PartitionQueue(partition, true, false, eachBytes));
-            queues.add(new PartitionQueue(partition, true, true, eachBytes));
-            queues.add(new PartitionQueue(partition, false, false, 0));
-            of(partition, false).deferred = queues.get(queues.size() - 1);
+            PartitionQueue deferred = new PartitionQueue(partition, false, false, 0, null);
+            queues.add(new PartitionQueue(partition, false, false, eachBytes, deferred));
+            queues.add(new PartitionQueue(partition, true, false, eachBytes, null));
+            queues.add(new PartitionQueue(partition, true, true, eachBytes, null));
+            queues.add(deferred);
         }
     }
 
@@ -59,8 +59,7 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
 
     /** Called when the queue may have a batch to send. */
     void touch(PartitionQueue queue) {
-        if (!queue.dirty) {
-            queue.dirty = true;
+        if (queue.markDirty()) {
             dirty.add(queue);
         }
     }
@@ -78,7 +77,7 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
     PartitionQueue pollTouched() {
         PartitionQueue queue = dirty.poll();
         if (queue != null) {
-            queue.dirty = false;
+            queue.markClean();
         }
         return queue;
     }

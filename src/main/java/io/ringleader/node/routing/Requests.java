@@ -17,10 +17,10 @@ final class Requests {
         nextId = BatchRequest.firstId(incarnation);
     }
 
-    /** Gives the batch the id of its next request. */
-    void begin(Batch batch) {
-        batch.requestId = nextId++;
-        batches.put(batch.requestId, batch);
+    /** Returns the id for the next request of the batch. */
+    long begin(Batch batch) {
+        batches.put(nextId, batch);
+        return nextId++;
     }
 
     /** Returns the batch that is answered; null if it has ended. */
@@ -28,20 +28,9 @@ final class Requests {
         return batches.remove(id);
     }
 
-    /** Prepares another request for the batch. The partition may have applied the batch, or may still apply it. */
-    void giveUp(Batch batch, String lastError) {
-        batch.earlierIds.add(batch.requestId);
-        batch.requestId = 0;
-        batch.uncertain = true;
-        batch.lastError = lastError;
-    }
-
     /** From now on, no result of a request with the present bytes of the batch counts. */
     void end(Batch batch) {
-        batches.remove(batch.requestId);
-        batch.requestId = 0;
-        batch.earlierIds.forEach(batches::remove);
-        batch.earlierIds.clear();
+        batch.endRequests(batches.keySet());
     }
 
     int size() {
