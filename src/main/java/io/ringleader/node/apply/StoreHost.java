@@ -205,8 +205,8 @@ public final class StoreHost {
     }
 
     private boolean hasReplayed() {
-return slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.recoveredIndex);
-}
+        return slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.recoveredIndex);
+    }
 
     /** Drops a partition whose replica was deleted. */
     public void remove(int partition) {
@@ -421,7 +421,7 @@ return slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slo
                 sends.add(() -> resultSender.sendResult(request.from(), result));
             }
             Runnable answer = () -> sends.forEach(Runnable::run);
-            if (slot.store.isStopped() && slot.store.answered() == 0) {
+            if (slot.store.hasMetLock() && slot.store.answered() == 0) {
                 waiters.add(partition, slot.store.obstacle(), answer);
             } else {
                 cache.answer(slot.store, session, answer);

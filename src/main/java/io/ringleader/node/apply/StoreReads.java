@@ -139,19 +139,21 @@ public final class StoreReads {
                 request.mayDefer());
     }
 
-    private int answer(PartitionStore store, ReadWork read, boolean mayWait) {
+    private int answer(PartitionStore store, ReadWork read, boolean mayWaitForLock) {
         BatchRequest request = read.request();
         int partition = request.partition();
         long nowMillis = timeOf(read);
-        int answered = read(store, request, nowMillis, null);
-        if (answered == 0 && !store.isStopped()) {
+        if (read(store, request, nowMillis, null) > 0) {
+            return send(store, request);
+        }
+        if (!store.hasMetLock()) {
             // The first item is due. Items expire only by the time stamps in the log, so the leader must first append
             // an entry with the time of this read. Suppose this replica used its own clock instead: another replica,
             // whose clock is behind, could still return the item to a later read.
             raft.run(ticks -> ticks.onTickNeeded(partition, read, nowMillis));
             return 0;
         }
-        if (answered == 0 && mayWait) {
+        if (mayWaitForLock) {
             long sinceIndex = store.appliedIndex();
             waiters.add(partition, store.obstacle(), () -> {
                 if (hasApplied(partition, sinceIndex)) {

@@ -149,12 +149,24 @@ final class Runs implements Coordinator.RunClient {
     public void onResults(byte[][] results) {
         triedSinceNanos = 0;
         isSecondTry = false;
+        shrinkClaim(results);
+        int answered = distribute(results);
+        commandsMax += answered;
+        steps.go();
+    }
+
+    /** Reduces the claimed memory to the size of the results, which count until the last reply of the run is written. */
+    private void shrinkClaim(byte[][] results) {
         if (queue.has(end - 1)) {
-            // All results stay in their arrays, which count until the last reply of the run is written.
             Command last = queue.get(end - 1);
             long bytes = Arrays.stream(results).mapToLong(each -> each.length).sum();
             queue.setAnswerBytes(last, Math.min(last.answerBytes, bytes));
         }
+    }
+
+    /** Gives each command of the run the next result of its partition. Returns the number of these commands. */
+    private int distribute(byte[][] results) {
+        int answered = 0;
         ResultReader[] readers = new ResultReader[partitions.length];
         Arrays.setAll(readers, i -> new ResultReader().reset(results[i], 0, results[i].length));
         for (long number = queue.head(); number < end && queue.has(number); number++) {
@@ -165,10 +177,10 @@ final class Runs implements Coordinator.RunClient {
                 reader.next();
                 queue.keepResult(next, reader.buffer(), from, reader.position());
                 next.leaveGet(); // all keys were read at one moment, so the get needs no check
-                commandsMax++;
+                answered++;
             }
         }
-        steps.go();
+        return answered;
     }
 
     @Override
