@@ -127,7 +127,7 @@ final class Admission {
         if (owner.connections().isEmpty()) {
             claim.onAlone(owner.nowNanos());
         }
-        // Before version 8, a node accepts every higher incarnation, even if it is connected to another process.
+        // Without INCUMBENTS, a node accepts every higher incarnation, even if it is connected to another process.
         boolean refuses = Feature.INCUMBENTS.isIn(done.version()) || other.incarnation() > toldIncarnation;
         long own = book.incarnation(self.nodeId());
         boolean isRival =
@@ -225,8 +225,8 @@ final class Admission {
             PeerConnection incumbent, PeerConnection connection, Handshake handshake, Done done) {
         String reason = replacing(done.peer(), incumbent.place()) + "; the refused process is at "
                 + PeerConnection.place(done.address(), connection.remoteAddress());
-        // A dialler of version 8 takes WELCOME for an objection if it names another incarnation than its own, and a
-        // dialler of version 7 if it names a higher one. All other diallers need a REFUSAL.
+        // A dialler that knows INCUMBENTS takes WELCOME for an objection if it names another incarnation than its own,
+        // and an older dialler if it names a higher one. All other diallers need a REFUSAL.
         boolean understands = Feature.INCUMBENTS.isIn(done.version())
                 ? done.incarnation() != incumbent.incarnation() || done.incarnation() == 0
                 : done.incarnation() < incumbent.incarnation();

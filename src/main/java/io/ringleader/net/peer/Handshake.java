@@ -127,8 +127,8 @@ final class Handshake {
      *
      * @param incarnation the incarnation of that process; 0 if node A knows no process of node B
      * @param isConnected whether that process is connected to node A
-     * @param place where that process is, for messages; empty if it is not connected, and before version 8
-     * @param marks the marks of the logs of node B that node A remembers; none before version 9
+     * @param place where that process is, for messages; empty if it is not connected, and without {@link Feature#INCUMBENTS}
+     * @param marks the marks of the logs of node B that node A remembers; none without {@link Feature#LOG_MARKS}
      * @param ids the ids of that process, if it is connected
      */
     record Newest(long incarnation, boolean isConnected, String place, List<LogMark> marks, ProcessIds ids) {
@@ -419,7 +419,7 @@ final class Handshake {
                 .array();
     }
 
-    /** From version 9 on, a proof has a second MAC: for the previous secret, or zeros. The first MAC covers it. */
+    /** With {@link Feature#TWO_MACS}, the second MAC is for the previous secret, or zeros. The first MAC covers it. */
     private int secondMacBytes() {
         return Feature.TWO_MACS.isIn(version) ? MAC_BYTES : 0;
     }
@@ -484,7 +484,7 @@ final class Handshake {
         long incarnation = statement.getLong();
         long known = statement.getLong();
         boolean isConnected = statement.get() == 1;
-        ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros in version 7
+        ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros without INCUMBENTS
         long clusterId = padded.getLong();
         String place = readable(shortText(padded));
         List<LogMark> marks = readMarks(padded);

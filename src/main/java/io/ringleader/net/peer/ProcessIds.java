@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Says who a process is. Both ids are random, and are only compared for equality. An id is 0 if it is unknown, because
- * the handshake is older than version 11.
+ * the handshake lacks {@link Feature#PROCESS_IDS}.
  *
  * @param process drawn at each start
  * @param directory the id of the data directory. A copy of a directory has the id of the original

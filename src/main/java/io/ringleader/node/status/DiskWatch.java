@@ -25,7 +25,7 @@ public final class DiskWatch {
      * process stands still for ten seconds during a sync: that is not the fault of the disk.
      */
     private static final long CLOSE_LOOK_MILLIS = 250;
-    /** If a call is open for this long, the disk is said to hang. */
+    /** If its disk hangs for this long, a node warns the operator. {@code RaftTimes} says when the node acts. */
     private static final long HANGS_MILLIS = 1_000;
 
     private final Loop loop;
