@@ -414,6 +414,7 @@ class ArchitectureTest {
         check(noClasses()
                 .that(notAllowed(
                         "io.ringleader.net.",
+                        "io.ringleader.http.Lobby",
                         "io.ringleader.lab.sim.Terminal",
                         "io.ringleader.bench.",
                         "io.ringleader.driver.",

@@ -8,7 +8,6 @@ import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Reason;
-import io.ringleader.net.Lobby;
 import io.ringleader.net.tcp.NetStats;
 import io.ringleader.node.status.NodeFacts;
 import java.io.IOException;

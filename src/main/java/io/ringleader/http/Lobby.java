@@ -1,7 +1,8 @@
-package io.ringleader.net;
+package io.ringleader.http;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Reason;
+import io.ringleader.net.ListenAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,9 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One thread calls {@link #run}. Any thread may call {@link #close}.
  */
-public final class Lobby implements Runnable, Closeable {
+final class Lobby implements Runnable, Closeable {
     /** A connection that talks needs one descriptor for the client, and one for each end of the way to the server. */
-    public static final int DESCRIPTORS_PER_CONNECTION = 3;
+    static final int DESCRIPTORS_PER_CONNECTION = 3;
 
     private static final Logger log = LoggerFactory.getLogger(Lobby.class);
     private static final int BUFFER_BYTES = 8 << 10;
@@ -36,7 +37,7 @@ public final class Lobby implements Runnable, Closeable {
      * @param silentNanos a connection is closed if it sends nothing for this long after it was opened
      * @param stuckNanos a connection is closed if it reads nothing of a reply for this long
      */
-    public record Limits(int connections, long silentNanos, long stuckNanos) {}
+    record Limits(int connections, long silentNanos, long stuckNanos) {}
 
     private final InetSocketAddress server;
     private final Limits limits;
@@ -49,7 +50,7 @@ public final class Lobby implements Runnable, Closeable {
     private final Set<Guest> talking = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
-    public Lobby(InetSocketAddress address, InetSocketAddress server, Limits limits, Clock clock) throws IOException {
+    Lobby(InetSocketAddress address, InetSocketAddress server, Limits limits, Clock clock) throws IOException {
         this.server = server;
         this.limits = limits;
         this.clock = clock;
