@@ -59,7 +59,15 @@ public final class PeerDirectory {
         restore(kept);
         long incarnation = identity.chooseIncarnation(book.incarnation(self), kept.log());
         book.learn(self, new AddressBook.Entry(incarnation, identity.address()));
-        peers = new Peers(env.peerNetwork(), env.raftLoop(), clock, env.random(), identity.forHandshakes(), config.node(self).orElseThrow().listening().peer().toSocketAddress(), book, RaftTimes.peerLimits(config));
+        peers = new Peers(
+                env.peerNetwork(),
+                env.raftLoop(),
+                clock,
+                env.random(),
+                identity.forHandshakes(),
+                config.node(self).orElseThrow().listening().peer().toSocketAddress(),
+                book,
+                RaftTimes.peerLimits(config));
     }
 
     /** Fills the address book with what the node knew before it stopped. */
@@ -73,7 +81,8 @@ public final class PeerDirectory {
                     config.ringConfig().moveAdvice(entry.ring()));
         }
         for (NodesFile.Address each : kept.addresses()) {
-            Optional<HostPort> address = isCopy ? config.node(each.node()).map(NodeConfig::peer) : Optional.of(HostPort.of(each.hostPort()));
+            Optional<HostPort> address =
+                    isCopy ? config.node(each.node()).map(NodeConfig::peer) : Optional.of(HostPort.of(each.hostPort()));
             address.ifPresent(at -> book.learn(each.node(), new AddressBook.Entry(each.incarnation(), at.toDial())));
         }
         // The marks of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
@@ -84,7 +93,9 @@ public final class PeerDirectory {
     }
 
     List<NodesFile.Address> addressesToKeep() {
-        return book.entries().keySet().stream().map(node -> new NodesFile.Address(node, incarnation(node), address(node))).toList();
+        return book.entries().keySet().stream()
+                .map(node -> new NodesFile.Address(node, incarnation(node), address(node)))
+                .toList();
     }
 
     /** The incarnation of this process. */
@@ -92,7 +103,7 @@ public final class PeerDirectory {
         return book.incarnation(self);
     }
 
-    /** Returns the address of the node's newest process, for messages. */
+    /** Returns the address of the node's newest process, as a configuration file writes it. */
     String address(int node) {
         AddressBook.Entry newest = book.entries().get(node);
         return newest == null ? "an unknown address" : text(newest.address());
@@ -172,7 +183,7 @@ public final class PeerDirectory {
     }
 
     /**
-     * Takes a higher incarnation, because the data directory has gone back in time. So an earlier process may have had
+     * Takes a higher incarnation, because the data directory was reverted. So an earlier process may have had
      * the incarnation of this process, and partitions would take new batches for repetitions of old batches.
      */
     void renumber() {
