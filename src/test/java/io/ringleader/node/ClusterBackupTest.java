@@ -48,14 +48,43 @@ class ClusterBackupTest {
         cluster.client(1).ask("touch key 100");
         long expectedMillis = cluster.clock(1).wallMillis() + 100_000;
         Path path = directory.resolve("backup");
+        backUp(cluster, path);
+        List<ItemRecord> items = new ArrayList<>();
+        BackupReader.read(new ByteArrayInputStream(Files.readAllBytes(path)), items::add);
+        assertThat(items.get(0).expiresAtMillis()).isBetween(expectedMillis - 1_000, expectedMillis + 1_000);
+    }
+
+    private static void backUp(OneThreadCluster cluster, Path path) throws Exception {
         try (SeekableByteChannel file =
                 Files.newByteChannel(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             new RunningCluster(cluster.config(), new Terminal(cluster, 60_000))
                     .backUp(file, new PrintWriter(Writer.nullWriter()));
         }
-        List<ItemRecord> items = new ArrayList<>();
-        BackupReader.read(new ByteArrayInputStream(Files.readAllBytes(path)), items::add);
-        assertThat(items.get(0).expiresAtMillis()).isBetween(expectedMillis - 1_000, expectedMillis + 1_000);
+    }
+
+    /** The first attempt sends a hold of 2 s through node 2, and the second attempt follows after 1 s. */
+    @Test
+    void aBackupEndsTheHoldOfANodeThatHasDied(@TempDir Path directory) throws Exception {
+        OneThreadCluster cluster = OneThreadCluster.onePartition(1).withLatency();
+        cluster.set(1, "key", "v");
+        cluster.runMillis(500);
+        List<String> answers = new ArrayList<>();
+        afterCommit(cluster, cluster.raft(1).lastIndex() + 1, () -> {
+            cluster.kill(2);
+            cluster.client(1).send(TextClient.transaction("delete key\r\n"), answers::add);
+        });
+
+        backUp(cluster, directory.resolve("backup"));
+
+        assertThat(answers).containsExactly("STORED");
+    }
+
+    private static void afterCommit(OneThreadCluster cluster, long index, Runnable task) {
+        if (cluster.raft(cluster.leaderOf(0)).commitIndex() >= index) {
+            task.run();
+        } else {
+            cluster.world().after(1, () -> afterCommit(cluster, index, task));
+        }
     }
 
     @Test

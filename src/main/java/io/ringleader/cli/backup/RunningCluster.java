@@ -22,6 +22,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -194,7 +195,7 @@ public final class RunningCluster {
         int heldMillis = HELD_MILLIS;
         for (int attempt = 1; true; attempt++) {
             List<NodeReport> reports = NodeTarget.ask(nodes, login, TIMEOUT_MILLIS);
-            List<NodeTarget> serving = NodeTarget.serving(nodes, reports);
+            List<NodeTarget> serving = new ArrayList<>(NodeTarget.serving(nodes, reports));
             try {
                 if (serving.isEmpty()) {
                     throw new IOException("no node serves"
@@ -203,7 +204,8 @@ public final class RunningCluster {
                                     : ""));
                 }
                 // use another node in each attempt, because the previous one may not have reached all partitions
-                fixMoments(replicas(cluster, reports), serving.get(attempt % serving.size()), heldMillis);
+                Collections.rotate(serving, -attempt);
+                fixMoments(replicas(cluster, reports), serving, heldMillis);
                 return;
             } catch (IOException e) {
                 closeAll();
@@ -243,20 +245,37 @@ public final class RunningCluster {
      * Stops new transactions, lets the replicas capture their items as they are now, and allows transactions again.
      * {@code TransactionHolds} explains why the backup then has either all writes of a transaction or none.
      *
-     * @param node passes the hold on to all partitions
+     * @param nodes the first node passes the hold on to all partitions
      */
-    private void fixMoments(List<Replica> replicas, NodeTarget node, int heldMillis)
+    private void fixMoments(List<Replica> replicas, List<NodeTarget> nodes, int heldMillis)
             throws IOException, InterruptedException {
         holder = outside.random().nextInt(1, MAX_HOLDER);
-        try (NodeConnection first = connect(node)) {
-            String reply = first.ask("backup hold " + holder + " " + heldMillis);
+        String reply;
+        String ended;
+        try (NodeConnection first = connect(nodes.get(0))) {
+            reply = first.ask("backup hold " + holder + " " + heldMillis);
             if (reply.equals("OK")) {
                 reply = openAll(replicas);
             }
             // end the hold even if a partition could not be captured, because new transactions wait until the hold ends
-            String ended = first.ask("backup hold " + holder + " 0");
-            if (!reply.equals("OK") || !ended.equals("OK")) {
-                throw new IOException(reply.equals("OK") ? ended : reply);
+            ended = first.ask("backup hold " + holder + " 0");
+        } catch (IOException e) {
+            endHold(nodes.subList(1, nodes.size()));
+            throw e;
+        }
+        if (!reply.equals("OK") || !ended.equals("OK")) {
+            throw new IOException(reply.equals("OK") ? ended : reply);
+        }
+    }
+
+    /** Ends the hold of a lost node through another node. Otherwise transactions would fail until its time is over. */
+    private void endHold(List<NodeTarget> others) {
+        for (NodeTarget node : others) {
+            try (NodeConnection connection = new NodeConnection(node, login, TIMEOUT_MILLIS)) {
+                connection.ask("backup hold " + holder + " 0");
+                return;
+            } catch (IOException e) {
+                // try the next node
             }
         }
     }
