@@ -543,7 +543,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      */
     private void passKeysOn(KeyQueues.Place place, TransactionAttempt attempt) {
         long nowNanos = clock.monotonicNanos();
-        if (attempt != null && attempt.outcome() == Outcome.COMMITTED && place.endsStreak(nowNanos)) {
+        boolean hasStreakEnded =
+                attempt != null && attempt.outcome() == Outcome.COMMITTED && place.onCommitted(nowNanos);
+        if (hasStreakEnded) {
             Marks.reached("a node leaves a contended key to other nodes");
             loop.schedule(nowNanos - attempt.beganNanos + RETRY_NANOS, place::leave);
         } else {

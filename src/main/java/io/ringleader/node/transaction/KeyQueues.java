@@ -54,13 +54,22 @@ final class KeyQueues {
             joined.forEach(Queue::endStreak);
         }
 
-        /** Called when the transaction has its outcome. Returns whether other nodes must get a turn at its keys now. */
-        boolean endsStreak(long nowNanos) {
-            boolean ends = false;
+        /**
+         * Called when the transaction has committed. Begins or continues a streak at each key for which another
+         * transaction waits. Returns whether a streak has ended, so that other nodes must get a turn now.
+         */
+        boolean onCommitted(long nowNanos) {
+            boolean hasEnded = false;
             for (Queue queue : joined) {
-                ends |= isExclusive && queue.places.size() > 1 && queue.endsStreak(nowNanos);
+                if (isExclusive && queue.places.size() > 1) {
+                    queue.continueStreak(nowNanos);
+                    if (nowNanos - queue.streakBeganNanos >= STREAK_NANOS) {
+                        queue.endStreak();
+                        hasEnded = true;
+                    }
+                }
             }
-            return ends;
+            return hasEnded;
         }
 
         /** Leaves all queues, and begins the transactions that no longer need to wait, including this transaction. */
@@ -79,7 +88,7 @@ final class KeyQueues {
         private final long keyHash;
         private final ArrayDeque<Place> places = new ArrayDeque<>(2);
         private int exclusives;
-        private long streakNanos = NO_STREAK;
+        private long streakBeganNanos = NO_STREAK;
 
         Queue(long keyHash) {
             this.keyHash = keyHash;
@@ -112,15 +121,12 @@ final class KeyQueues {
             return places.stream().takeWhile(each -> each != place).noneMatch(each -> each.isExclusive);
         }
 
-        boolean endsStreak(long nowNanos) {
-            streakNanos = Math.min(streakNanos, nowNanos);
-            boolean ends = nowNanos - streakNanos >= STREAK_NANOS;
-            streakNanos = ends ? NO_STREAK : streakNanos;
-            return ends;
+        void continueStreak(long nowNanos) {
+            streakBeganNanos = Math.min(streakBeganNanos, nowNanos);
         }
 
         void endStreak() {
-            streakNanos = NO_STREAK;
+            streakBeganNanos = NO_STREAK;
         }
     }
 

@@ -71,9 +71,9 @@ class KeyQueuesTest {
         Place first = join("first", delete("hot"), delete("a"));
         Place second = join("second", delete("hot"), delete("b"));
         join("third", delete("hot"), delete("c"));
-        assertThat(first.endsStreak(0)).isFalse();
+        assertThat(first.onCommitted(0)).isFalse();
         first.leave();
-        assertThat(second.endsStreak(KeyQueues.STREAK_NANOS)).isTrue();
+        assertThat(second.onCommitted(KeyQueues.STREAK_NANOS)).isTrue();
     }
 
     @Test
