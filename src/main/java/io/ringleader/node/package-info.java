@@ -13,6 +13,7 @@
  * <p>Each object is owned by one loop. If another loop needs the object, it submits a task to the owner, usually
  * through {@link io.ringleader.loop.LoopRef}. Another loop may call a method of the object directly only if the comment
  * of the method allows this for any thread. {@link io.ringleader.node.Node} connects all objects.
+ * Simulations look into a node through its {@link io.ringleader.node.NodeProbe}.
  *
  * <p>Other loops may also read a capture, which is the state of a partition at one moment. While a capture is in use,
  * the store loop does not overwrite the captured items, but writes to copies. A loop that no longer needs its capture

@@ -50,7 +50,7 @@ class CatchingUpTest {
             cluster.runMillis(50);
         }
         cluster.runUntil(() -> cluster.raft(preferred).isCaughtUp(), 3_000, "the node is caught up");
-        assertThat(cluster.node(preferred).appliedIndex(0)).isGreaterThan(ITEMS);
+        assertThat(cluster.probe(preferred).appliedIndex(0)).isGreaterThan(ITEMS);
         cluster.runUntil(() -> cluster.leaderOf(0) == preferred, 20_000, "the preferred node leads again");
         cluster.awaitEqualReplicas();
     }

@@ -90,7 +90,7 @@ class ClusterCacheTest {
     }
 
     private long budgetBytes(int node) {
-        return cluster.node(node).ledger().budgets().stream()
+        return cluster.probe(node).ledger().budgets().stream()
                 .mapToLong(Budget::usedBytes)
                 .sum();
     }

@@ -29,7 +29,7 @@ class ClusterComparisonTest {
             }
             capture.release();
         };
-        cluster.node(node).storeHost.captureAfter(partition - 1, damage, () -> {});
+        cluster.probe(node).store().captureAfter(partition - 1, damage, () -> {});
         cluster.runMillis(1);
         assertThat(changed[0]).isPositive();
     }

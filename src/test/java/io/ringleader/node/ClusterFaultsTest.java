@@ -143,14 +143,14 @@ class ClusterFaultsTest {
             cluster.disk(node).faults().setDescriptorsGone(true);
         }
         cluster.runMillis(3_000);
-        assertThat(cluster.node(behind).appliedIndex(0))
-                .isLessThan(cluster.node(leader).appliedIndex(0));
+        assertThat(cluster.probe(behind).appliedIndex(0))
+                .isLessThan(cluster.probe(leader).appliedIndex(0));
         for (int node : cluster.nodes()) {
             cluster.disk(node).faults().setDescriptorsGone(false);
         }
         cluster.runMillis(3_000);
-        assertThat(cluster.node(behind).appliedIndex(0))
-                .isEqualTo(cluster.node(leader).appliedIndex(0));
+        assertThat(cluster.probe(behind).appliedIndex(0))
+                .isEqualTo(cluster.probe(leader).appliedIndex(0));
     }
 
     @Test

@@ -334,7 +334,7 @@ class ClusterRingTest {
         assertThat(lastIndex(cluster, 5)).isPositive();
         assertThat(votes(cluster, 5, 0)).isFalse();
 
-        cluster.node(5).takeSnapshot(0); // as when the log is too long
+        cluster.probe(5).takeSnapshot(0); // as when the log is too long
         cluster.runMillis(2_000);
         assertThat(lastIndex(cluster, 5)).isZero();
         cluster.start(other);

@@ -52,7 +52,7 @@ class ClusterSettingsChangeTest {
     private boolean getsReadLease(int node) {
         cluster.client(node).value("key");
         cluster.runMillis(200);
-        return cluster.node(node).holdsReadLease(0);
+        return cluster.probe(node).holdsReadLease(0);
     }
 
     private List<String> stat(String name) {
@@ -145,7 +145,7 @@ class ClusterSettingsChangeTest {
         cluster.set(1, "session", "ann");
         assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
         apply(cluster.config().with(Schema.CACHE_PREFIXES, List.of("")));
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(200);
 
         assertThat(cluster.disk(1).paths())

@@ -171,7 +171,7 @@ class ClusterTimeTest {
         cluster.runMillis(20_000);
         cluster.heal();
         cluster.runMillis(3_000);
-        cluster.node(leader).transferLeadership(0, late);
+        cluster.probe(leader).transferLeadership(0, late);
         cluster.runMillis(8_000);
         millisHeld(lock);
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(31_300);

@@ -289,7 +289,7 @@ class ConnectedMajorityTest {
         int lagging = others.get(0);
         cluster.kill(lagging);
         OneThreadCluster.setKeys(cluster.client(leader), 200, i -> "v".repeat(1_000));
-        cluster.node(leader).takeSnapshot(0);
+        cluster.probe(leader).takeSnapshot(0);
         cluster.runMillis(1_000);
         others.subList(1, 3).forEach(cluster::kill);
         cluster.diskDelay(lagging, 200_000_000);
@@ -517,7 +517,7 @@ class ConnectedMajorityTest {
             options.partitions = 1;
             options.reluctant = List.of(1);
         });
-        cluster.node(cluster.leaderOf(0)).transferLeadership(0, 1);
+        cluster.probe(cluster.leaderOf(0)).transferLeadership(0, 1);
         cluster.runUntil(() -> cluster.leaderOf(0) == 1, ELECTION_MILLIS, "node 1 leads");
         cluster.nodes().forEach(node -> cluster.syncDelay(node, 700));
         long term = cluster.rafts(1).get(0).term();

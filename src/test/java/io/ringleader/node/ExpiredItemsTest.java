@@ -19,9 +19,9 @@ class ExpiredItemsTest {
         }
         client.sendOnly(sets.toString());
         assertThat(client.value("key" + (ITEMS - 1))).isEqualTo("1");
-        assertThat(cluster.node(1).storedBytes()).isGreaterThan(ITEMS * 90);
+        assertThat(cluster.probe(1).storedBytes()).isGreaterThan(ITEMS * 90);
         cluster.runMillis(8_000);
         assertThat(cluster.nodes())
-                .allSatisfy(id -> assertThat(cluster.node(id).storedBytes()).isZero());
+                .allSatisfy(id -> assertThat(cluster.probe(id).storedBytes()).isZero());
     }
 }

@@ -77,7 +77,7 @@ class FullCacheTest {
         client.send(set, answer -> {
             answers.add(answer);
             writtenBytes += set.length();
-            leastBytes = Math.min(leastBytes, cluster.node(1).storedBytes());
+            leastBytes = Math.min(leastBytes, cluster.probe(1).storedBytes());
             storePages(client);
         });
     }
@@ -100,9 +100,7 @@ class FullCacheTest {
     void aSlowSnapshotCostsLittleOfTheCache(int partitions) {
         fill(1, partitions);
         cluster.runUntil(
-                () -> cluster.node(1).storeHost.facts().memory().keptBytes() > 100_000,
-                60_000,
-                "a snapshot is written");
+                () -> cluster.probe(1).store().facts().memory().keptBytes() > 100_000, 60_000, "a snapshot is written");
         cluster.stallLoop(1, "snapshot", 60_000);
         rewrite(1.2);
 

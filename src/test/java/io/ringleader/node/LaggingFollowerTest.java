@@ -36,7 +36,7 @@ class LaggingFollowerTest {
         cluster.kill(follower);
         long had = cluster.raft(leader).commitIndex();
         write(100);
-        cluster.node(leader).takeSnapshot(0);
+        cluster.probe(leader).takeSnapshot(0);
         cluster.runUntil(
                 () -> cluster.raft(leader).snapshot().index() > had, 10_000, "the leader has taken a snapshot");
         cluster.start(follower);

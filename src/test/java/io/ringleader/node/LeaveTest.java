@@ -68,7 +68,7 @@ class LeaveTest {
             IntStream.range(0, MANY_PARTITIONS)
                     .filter(partition -> cluster.leaderOf(partition) != node && cluster.leaderOf(partition) != 0)
                     .forEach(partition ->
-                            cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, node));
+                            cluster.probe(cluster.leaderOf(partition)).transferLeadership(partition, node));
             cluster.runMillis(100);
         }
         assertThat(cluster.ledBy(node)).hasSize(MANY_PARTITIONS);

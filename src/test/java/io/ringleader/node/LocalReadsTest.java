@@ -50,7 +50,7 @@ class LocalReadsTest {
     }
 
     private boolean holds(int node) {
-        return cluster.node(node).holdsReadLease(0);
+        return cluster.probe(node).holdsReadLease(0);
     }
 
     /** Sends the command again and again, with a short pause. */
@@ -72,7 +72,7 @@ class LocalReadsTest {
         start(options -> {});
         int other = cluster.otherThan(leader, holder);
         cluster.kill(holder);
-        cluster.node(leader).transferLeadership(0, other);
+        cluster.probe(leader).transferLeadership(0, other);
         cluster.runMillis(30_000);
         assertThat(cluster.leaderOf(0)).isEqualTo(other);
 
@@ -143,7 +143,7 @@ class LocalReadsTest {
     void aNewLeaderWaitsForTheHoldersOfTheOldLeader() {
         startWithLease(options -> {});
         cluster.isolate(holder);
-        cluster.node(leader).transferLeadership(0, cluster.otherThan(leader, holder));
+        cluster.probe(leader).transferLeadership(0, cluster.otherThan(leader, holder));
         cluster.runMillis(1);
         assertThat(writeMillis()).isBetween(100L, DELAY_MAX_MILLIS);
     }
@@ -153,7 +153,7 @@ class LocalReadsTest {
         startWithLease(options -> {});
         keepAsking(cluster.client(leader), "get other");
         int successor = cluster.otherThan(leader, holder);
-        cluster.node(leader).transferLeadership(0, successor);
+        cluster.probe(leader).transferLeadership(0, successor);
         cluster.runUntil(
                 () -> cluster.raft(successor).term() > cluster.raft(leader).term(), 100, "an election");
         cluster.isolate(leader);
@@ -202,7 +202,7 @@ class LocalReadsTest {
     @Test
     void aTransferAndAStopDoNotWaitForLeases() {
         startWithLease(options -> options.stopMillis = 3_000);
-        cluster.node(leader).transferLeadership(0, holder);
+        cluster.probe(leader).transferLeadership(0, holder);
         cluster.runMillis(1);
         assertThat(writeMillis()).isLessThan(100);
         cluster.stop(holder);
@@ -245,7 +245,7 @@ class LocalReadsTest {
         startWithLease(options -> {});
         String append = "append key 0 0 1\r\n+";
         cluster.askRaw(leader, (append + "\r\nget other\r\n").repeat(4) + "mn\r\n", "MN\r\n");
-        assertThat(cluster.node(leader).counters().get(Counter.RUNS)).isPositive();
+        assertThat(cluster.probe(leader).counters().get(Counter.RUNS)).isPositive();
         assertThat(reader.value("key")).isEqualTo("value++++");
     }
 
@@ -255,7 +255,7 @@ class LocalReadsTest {
         cluster.millisOfSet(writer, "key", "new");
         cluster.syncDelay(leader, 20);
         cluster.syncDelay(cluster.otherThan(leader, holder), 20);
-        cluster.node(leader).transferLeadership(0, holder);
+        cluster.probe(leader).transferLeadership(0, holder);
         cluster.runUntil(() -> cluster.raft(holder).isLeader(), 1_000, "the holder leads");
         assertThat(holds(holder)).isTrue();
         assertThat(reader.value("key")).isEqualTo("new");
@@ -292,7 +292,7 @@ class LocalReadsTest {
         assertThat(localReadsOf(holder, () -> reader.ask("get " + other))).isEqualTo(1);
         assertThat(reader.value(keys.get(0))).isEqualTo("2");
         cluster.runMillis(200);
-        assertThat(cluster.node(leader).counters().get(Counter.RUNS)).isPositive();
+        assertThat(cluster.probe(leader).counters().get(Counter.RUNS)).isPositive();
     }
 
     @Test
@@ -306,9 +306,9 @@ class LocalReadsTest {
     }
 
     private long localReadsOf(int node, Runnable work) {
-        long before = cluster.node(node).storeHost.reads.local();
+        long before = cluster.probe(node).store().reads.local();
         work.run();
-        return cluster.node(node).storeHost.reads.local() - before;
+        return cluster.probe(node).store().reads.local() - before;
     }
 
     // ---- in every mode

@@ -27,8 +27,8 @@ class LongGetTest {
     @AfterEach
     void allMemoryIsFreeAgain() {
         cluster.runMillis(100);
-        assertThat(cluster.node(1).ledger().exceeded()).isEmpty();
-        assertThat(cluster.node(1).ledger().held()).isEmpty();
+        assertThat(cluster.probe(1).ledger().exceeded()).isEmpty();
+        assertThat(cluster.probe(1).ledger().held()).isEmpty();
     }
 
     @Test

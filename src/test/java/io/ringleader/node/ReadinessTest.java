@@ -78,7 +78,7 @@ class ReadinessTest {
 
         cluster.runUntil(() -> cluster.facts(1).trouble().isEmpty(), 5_000, "node 1 invites clients");
 
-        assertThat(cluster.node(1).storeHost.items()).isEqualTo(200);
+        assertThat(cluster.probe(1).store().items()).isEqualTo(200);
     }
 
     /** Nodes 4 and 5 are dead. Some partitions have lost their majority, and others have not. */

@@ -257,7 +257,7 @@ class RevertedMachineTest {
         cluster.use(3, cluster.file(three));
         cluster.world().cutBetween("node2", "node3");
         cluster.start(3);
-        cluster.runUntil(() -> cluster.node(3).reaches(1), 3_000, "node 3 has met node 1");
+        cluster.runUntil(() -> cluster.probe(3).reaches(1), 3_000, "node 3 has met node 1");
         assertThat(isReverted(1)).isFalse();
 
         cluster.world().mendLink("node2", "node3");

@@ -37,7 +37,7 @@ class SnapshotSizeTest {
     void theNextSnapshotIsTakenAfterHalfOfTheLast() {
         cluster.start().awaitLeaders();
         set(ITEMS);
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(SETTLE_MILLIS);
         long first = snapshotIndex();
         set(ITEMS / 2 - 1);

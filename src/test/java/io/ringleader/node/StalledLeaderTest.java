@@ -50,7 +50,7 @@ class StalledLeaderTest {
         OneThreadCluster cluster = cluster(20);
         int stalled = preferred(cluster);
         int other = cluster.followerOf(0);
-        cluster.node(stalled).transferLeadership(0, other);
+        cluster.probe(stalled).transferLeadership(0, other);
         cluster.runUntil(() -> cluster.leaderOf(0) == other, 2_000, "another node leads");
         cluster.runMillis(500);
         cluster.stallDisk(stalled, STALL_MILLIS);

@@ -26,7 +26,7 @@ class TrashTest {
         TextClient client = cluster.client(1);
         setKeys(client, 30, i -> "v".repeat(10_000));
         assertThat(client.ask("flush_all")).isEqualTo("OK");
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(200);
     }
 
@@ -35,7 +35,7 @@ class TrashTest {
             cluster.set(1, "page" + i, "v".repeat(10_000));
         }
         assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(200);
     }
 
@@ -104,12 +104,12 @@ class TrashTest {
             cluster.set(1, "key", "value");
             assertThat(cluster.client(1).ask("flush_all")).isEqualTo("OK");
             cluster.crashAtChange(1, change);
-            cluster.node(1).takeSnapshot(0);
+            cluster.probe(1).takeSnapshot(0);
             cluster.runMillis(200);
             cluster.crash(1);
             cluster.start(1);
             cluster.set(1, "key", "value");
-            cluster.node(1).takeSnapshot(0);
+            cluster.probe(1).takeSnapshot(0);
             cluster.runMillis(200);
 
             assertThat(stat("trash_flushed")).as("change %d", change).isEqualTo(before + 1);

@@ -51,7 +51,7 @@ final class LeaseHolders {
         if (!hasEntry
                 && replica.process().isAlive()
                 && machine.node != null
-                && machine.node.holdsReadLease(partition)) {
+                && machine.node.probe().holdsReadLease(partition)) {
             throw new SimulationFailure("Read leases are broken in partition " + partition + ": entry "
                     + committed.index() + " is committed, but the holder on node " + machine.id + " does not have it");
         }

@@ -26,7 +26,7 @@ record Placement(SimCluster cluster) {
                         + cluster.node(node).ring().map(RingRecord::version) + " and not by " + inForce.version();
             }
             Map<Integer, Raft> rafts = new TreeMap<>(cluster.rafts(node));
-            rafts.keySet().removeIf(partition -> !cluster.node(node).hasReplica(partition)); // deleted without a step
+            rafts.keySet().removeIf(partition -> !cluster.probe(node).hasReplica(partition)); // deleted without a step
             if (!rafts.keySet().equals(Set.copyOf(ring.partitionsOf(node)))) {
                 return "node " + node + " has the partitions " + rafts.keySet() + " and should have "
                         + ring.partitionsOf(node);

@@ -24,7 +24,7 @@ record Rest(SimCluster cluster) {
         // The sweep of a flushed cache may take one entry for each item. Replicas differ until the sweep ends.
         long items = cluster.nodes().stream()
                 .filter(cluster::isUp)
-                .mapToLong(node -> cluster.node(node).storeHost.items())
+                .mapToLong(node -> cluster.probe(node).store().items())
                 .max()
                 .orElse(0);
         long workNanos = unapplied * cluster.options().diskDelayNanos + items * cluster.options().storeDelayNanos;
@@ -52,7 +52,7 @@ record Rest(SimCluster cluster) {
     private String unfinished() {
         long heapBytes = cluster.options().smallHeapBytes;
         for (int id : cluster.nodes()) {
-            String left = cluster.isUp(id) ? cluster.node(id).unfinished() : "";
+            String left = cluster.isUp(id) ? cluster.probe(id).unfinished() : "";
             if (!left.isEmpty()) {
                 return "Node " + id + " still holds " + left;
             }

@@ -9,6 +9,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
+import io.ringleader.node.NodeProbe;
 import io.ringleader.node.cluster.Healing;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.raft.Raft;
@@ -474,6 +475,10 @@ public class SimCluster implements Target {
 
     public Node node(int id) {
         return machines.get(id).node;
+    }
+
+    public NodeProbe probe(int id) {
+        return node(id).probe();
     }
 
     /** Measures the heap of the node, which must be up. */

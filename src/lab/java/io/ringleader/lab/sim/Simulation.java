@@ -361,7 +361,7 @@ public final class Simulation {
             if (tries == TRANSFERS_MAX) {
                 throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition);
             }
-            cluster.node(cluster.leaderOf(partition)).transferLeadership(partition, heir);
+            cluster.probe(cluster.leaderOf(partition)).transferLeadership(partition, heir);
             cluster.world().runUntil(() -> cluster.leaderOf(partition) == heir, TRANSFER_MILLIS);
         }
     }

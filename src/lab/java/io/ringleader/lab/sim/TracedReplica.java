@@ -121,7 +121,7 @@ final class TracedReplica implements StepObserver {
      * at the next step of the replica.
      */
     private void tellApplied() {
-        long index = machine.node == null ? 0 : machine.node.appliedIndex(partition);
+        long index = machine.node == null ? 0 : machine.node.probe().appliedIndex(partition);
         if (index > applied) {
             applied = index;
             tracing.record(new TraceEvent.Applied(tracing.nowNanos(), machine.id, partition, index));

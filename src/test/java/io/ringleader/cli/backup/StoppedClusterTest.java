@@ -59,7 +59,7 @@ class StoppedClusterTest {
     void aBackupTakesEachPartitionFromACopyThatIsNotDamaged() throws IOException {
         SimCluster cluster = filled(1);
         for (int node = 1; node <= 2; node++) {
-            cluster.node(node).takeSnapshot(node - 1);
+            cluster.probe(node).takeSnapshot(node - 1);
         }
         cluster.runMillis(1_000);
         for (int node = 1; node <= 2; node++) {
@@ -78,7 +78,7 @@ class StoppedClusterTest {
     @Test
     void aBackupHasAllPartitionsOfWhichAnUndamagedCopyIsLeft() throws IOException {
         SimCluster cluster = filled(1);
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(1_000);
         cluster.kill(1);
         flipABitInTheSnapshot(cluster.disk(1), 0);
@@ -212,7 +212,7 @@ class StoppedClusterTest {
     void aFlushThatASnapshotHasReplacedIsTakenFromAnotherNode() throws IOException {
         SimCluster cluster = filled(1);
         send(cluster, "flush_all");
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(1_000);
         emptyTrash(cluster.disk(1));
 
@@ -229,7 +229,7 @@ class StoppedClusterTest {
         cluster.kill(3);
         send(cluster, TextClient.set("between", 0, "1"), "flush_all");
         for (int partition = 0; partition < 2; partition++) {
-            cluster.node(1).takeSnapshot(partition);
+            cluster.probe(1).takeSnapshot(partition);
             cluster.runMillis(1_000);
         }
         emptyTrash(cluster.disk(1));
@@ -244,7 +244,7 @@ class StoppedClusterTest {
     private static void takeSnapshots(SimCluster cluster) {
         for (int partition = 0; partition < 2; partition++) {
             for (int node : cluster.nodes()) {
-                cluster.node(node).takeSnapshot(partition);
+                cluster.probe(node).takeSnapshot(partition);
             }
             cluster.runMillis(1_000);
         }
@@ -276,7 +276,7 @@ class StoppedClusterTest {
         cluster.nodes().forEach(cluster::kill);
         cluster.start().awaitLeaders();
         send(cluster, "flush_all");
-        cluster.node(1).takeSnapshot(0);
+        cluster.probe(1).takeSnapshot(0);
         cluster.runMillis(1_000);
 
         assertThatThrownBy(() -> beforeFlush(cluster, 3, 1, 2)).hasMessageContaining("no log with that flush_all");
@@ -331,8 +331,8 @@ class StoppedClusterTest {
         setKeys(cluster.client(1), KEYS, i -> "between");
         send(cluster, "flush_all");
         for (int partition = 0; partition < 2; partition++) {
-            cluster.node(1).takeSnapshot(partition);
-            cluster.node(2).takeSnapshot(partition);
+            cluster.probe(1).takeSnapshot(partition);
+            cluster.probe(2).takeSnapshot(partition);
             cluster.runMillis(1_000);
         }
         cluster.start(3);

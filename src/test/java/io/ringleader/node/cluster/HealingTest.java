@@ -26,8 +26,8 @@ class HealingTest {
         setKeys(client, KEYS, i -> i + VALUE);
         client.close();
         for (int node : cluster.nodes()) {
-            cluster.node(node).takeSnapshot(0);
-            cluster.node(node).takeSnapshot(1);
+            cluster.probe(node).takeSnapshot(0);
+            cluster.probe(node).takeSnapshot(1);
         }
         cluster.runMillis(1_000);
         return cluster;

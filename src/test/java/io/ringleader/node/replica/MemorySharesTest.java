@@ -97,7 +97,7 @@ class MemorySharesTest {
         for (int i = 0; i < 300; i++) {
             client.ask(TextClient.set("key" + i, 0, "v".repeat(10_000)));
         }
-        assertThat(cut.node(3).storedBytes()).isBetween(LITTLE * 9 / 10, LITTLE * 11 / 10);
+        assertThat(cut.probe(3).storedBytes()).isBetween(LITTLE * 9 / 10, LITTLE * 11 / 10);
     }
 
     @Test
@@ -152,7 +152,9 @@ class MemorySharesTest {
             isMoving = growing.rafts(1).size() == 8;
             client.ask(TextClient.set("key" + i, 0, "v".repeat(20_000)));
             for (int node = 1; node <= 5; node++) {
-                assertThat(growing.node(node).storedBytes()).as("node %d", node).isLessThan(MUCH * 11 / 10);
+                assertThat(growing.probe(node).storedBytes())
+                        .as("node %d", node)
+                        .isLessThan(MUCH * 11 / 10);
             }
         }
         growing.awaitPlacement();

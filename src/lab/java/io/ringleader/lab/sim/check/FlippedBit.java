@@ -35,14 +35,14 @@ public final class FlippedBit {
         }
         cluster.note("a bit of " + key + " flips at node " + node);
         long server = cluster.rafts(node).get(partition).id();
-        cluster.node(node).storeHost.captureAfter(partition - 1, flip(key), () -> {});
+        cluster.probe(node).store().captureAfter(partition - 1, flip(key), () -> {});
         long endMillis = cluster.nowMillis() + BOUND_MILLIS + cluster.options().slowWorkMillis();
         while (cluster.rafts(node).get(partition) == null
                 || cluster.rafts(node).get(partition).id() == server) {
             if (cluster.nowMillis() > endMillis) {
                 throw cluster.failure("A replica with a flipped bit stays: partition " + partition);
             }
-            cluster.node(cluster.awaitLeaders().leaderOf(partition)).compareReplicas();
+            cluster.probe(cluster.awaitLeaders().leaderOf(partition)).compareReplicas();
             cluster.runMillis(LOOK_MILLIS);
         }
         cluster.awaitLeaders().awaitPlacement();

@@ -74,14 +74,14 @@ public final class HeapWatch {
     /** Checks the limits in docs/configuration.md. Entries under way may exceed the limits that are no budgets. */
     private String exceeded(int node) {
         Limits limits = cluster.config().limits();
-        StoreHost.Memory memory = cluster.node(node).storeHost.facts().memory();
-        long storedBytes = cluster.node(node).storedBytes();
+        StoreHost.Memory memory = cluster.probe(node).store().facts().memory();
+        long storedBytes = cluster.probe(node).storedBytes();
         mostStoredBytes = Math.max(mostStoredBytes, storedBytes);
         long eachBytes = Marks.size("bytes of prepared transactions", 2 << 10, 256 << 10) + limits.batchMaxBytes();
         long preparedMaxBytes = mostStoredBytes / 16 + cluster.config().partitions() * eachBytes;
         long keptMaxBytes = limits.itemHeapBytes() * 9 / 8 - storedBytes + 4 * limits.uncommittedMaxBytes();
         boolean keepsTooMuch = limits.itemHeapBytes() > 0 && memory.keptBytes() > keptMaxBytes;
-        String budgets = cluster.node(node).ledger().exceeded();
+        String budgets = cluster.probe(node).ledger().exceeded();
         return keepsTooMuch || memory.preparedBytes() > preparedMaxBytes ? memory.toString() : budgets;
     }
 
@@ -186,7 +186,7 @@ public final class HeapWatch {
     }
 
     private long dataBytes(int id) {
-        long bytes = cluster.node(id).storedBytes();
+        long bytes = cluster.probe(id).storedBytes();
         // A log may grow for many minutes before a snapshot is due, at most to the size of the last snapshot.
         long logMaxBytes = cluster.disk(id).paths().stream()
                 .filter(path -> path.endsWith(".snap"))
@@ -211,7 +211,7 @@ public final class HeapWatch {
     }
 
     private long budgetBytes(int id) {
-        return cluster.node(id).ledger().budgets().stream()
+        return cluster.probe(id).ledger().budgets().stream()
                 .mapToLong(Budget::usedBytes)
                 .sum();
     }

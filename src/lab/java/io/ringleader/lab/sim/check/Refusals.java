@@ -58,8 +58,12 @@ final class Refusals {
         for (int id : cluster.nodes()) {
             if (cluster.isUp(id)) {
                 Node node = cluster.node(id);
-                Arrays.setAll(mostDurableBytes, each -> Math.max(mostDurableBytes[each], node.durableBytes(each)));
-                Arrays.setAll(sizes, each -> Math.max(sizes[each], node.storeHost.usedBytes(each)));
+                Arrays.setAll(
+                        mostDurableBytes,
+                        each -> Math.max(mostDurableBytes[each], node.probe().durableBytes(each)));
+                Arrays.setAll(
+                        sizes,
+                        each -> Math.max(sizes[each], node.probe().store().usedBytes(each)));
             }
         }
         fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;

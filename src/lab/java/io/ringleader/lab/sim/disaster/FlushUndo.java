@@ -84,7 +84,7 @@ public final class FlushUndo implements NodeObserver {
         if (stores.isEmpty()) {
             return false;
         }
-        cluster.nodes().forEach(node -> cluster.rafts(node).keySet().forEach(cluster.node(node)::takeSnapshot));
+        cluster.nodes().forEach(node -> cluster.rafts(node).keySet().forEach(cluster.probe(node)::takeSnapshot));
         cluster.runMillis(SNAPSHOTS_MILLIS);
         Map<String, String> expected = Contents.decided(stores);
         StringWriter warnings = new StringWriter();

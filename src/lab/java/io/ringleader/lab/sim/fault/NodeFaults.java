@@ -50,7 +50,7 @@ public final class NodeFaults {
                     .onlyIf(hit -> !hit.others().isEmpty() && hit.cluster().leaderOf(hit.partition()) != 0),
             Fault.ofProcess("snapshot now", NodeFaults::takeSnapshots, HARMLESS),
             Fault.ofProcess(
-                    "replicas compared", hit -> hit.cluster().node(hit.node()).compareReplicas(), HARMLESS),
+                    "replicas compared", hit -> hit.cluster().probe(hit.node()).compareReplicas(), HARMLESS),
             Fault.ofProcess("second process with the same id", NodeFaults::startTwin, HARMLESS, ALONE, GLOBAL)
                     .onlyIf(NodeFaults::isWellConnected),
             Fault.of("second process amid other faults", NodeFaults::startTwin, SLOW_FAILOVER, GLOBAL)
@@ -86,7 +86,7 @@ public final class NodeFaults {
     }
 
     private static void takeSnapshots(Hit hit) {
-        hit.cluster().rafts(hit.node()).keySet().forEach(hit.cluster().node(hit.node())::takeSnapshot);
+        hit.cluster().rafts(hit.node()).keySet().forEach(hit.cluster().probe(hit.node())::takeSnapshot);
     }
 
     private static void stall(Hit hit, String loop) {
@@ -126,7 +126,7 @@ public final class NodeFaults {
         int leader = hit.cluster().leaderOf(hit.partition());
         int target = leader == hit.node() ? hit.others().get(0) : hit.node();
         hit.cluster().note("partition " + hit.partition() + " is to go from " + leader + " to " + target);
-        hit.cluster().node(leader).transferLeadership(hit.partition(), target);
+        hit.cluster().probe(leader).transferLeadership(hit.partition(), target);
     }
 
     /** The other nodes must keep the process to which they are connected. Amid faults, they may accept the second process. */

@@ -401,7 +401,7 @@ public final class Crowd extends PausingClients<SimCluster> {
 
     private long storedBytes() {
         return cluster.nodes().stream()
-                .mapToLong(node -> cluster.node(node).storedBytes())
+                .mapToLong(node -> cluster.probe(node).storedBytes())
                 .sum();
     }
 }

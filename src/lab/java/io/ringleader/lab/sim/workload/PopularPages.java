@@ -51,7 +51,7 @@ public record PopularPages(SimCluster cluster, Random random) {
         writer.close();
         reader.close();
         long mostBytes = cluster.nodes().stream()
-                .mapToLong(node -> cluster.node(node).storedBytes())
+                .mapToLong(node -> cluster.probe(node).storedBytes())
                 .max()
                 .orElseThrow();
         if (missed.size() > MISSES_MAX) {

@@ -54,8 +54,8 @@ final class Restore {
         cluster.start().awaitLeaders().awaitVoters();
         cluster.runMillis(DOWN_MILLIS);
         int victim = cluster.anyNode(random);
-        long emptyBytes = cluster.node(victim).storedBytes();
-        killOnce(victim, () -> cluster.node(victim).storedBytes() > emptyBytes);
+        long emptyBytes = cluster.probe(victim).storedBytes();
+        killOnce(victim, () -> cluster.probe(victim).storedBytes() > emptyBytes);
         List<ItemRecord> items = new ArrayList<>();
         try {
             Summary summary = BackupReader.read(new ByteArrayInputStream(backup), items::add);
