@@ -3,6 +3,7 @@ package io.ringleader.node.persist;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.loop.Ticker;
 import io.ringleader.node.Durations;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
@@ -68,6 +69,8 @@ public final class LogWriter implements Closeable {
     /** The free space is reported at once if it has changed by 1 / REPORT_SHARE. */
     private static final long REPORT_SHARE = 16;
 
+    private static final long DELETION_PAUSE_NANOS = 10_000_000L;
+
     private static final long MIB = 1 << 20;
 
     /**
@@ -131,6 +134,7 @@ public final class LogWriter implements Closeable {
     private final long bufferMaxBytes;
     private final LoopRef<? extends Listener> listener;
     private final LoopRef<SnapshotKeeper> snapshots;
+    private final Ticker deleting;
     private final Durations syncs = new Durations();
     private volatile long syncCount;
     private long bufferedToken;
@@ -170,6 +174,7 @@ public final class LogWriter implements Closeable {
         this.listener = listener;
         this.snapshots = snapshots;
         deletedNanos = clock.monotonicNanos() - RETRY_NANOS;
+        deleting = new Ticker(loop, DELETION_PAUSE_NANOS, this::deleteSegment);
         loop.atEndOfBurst(this::sync);
     }
 
@@ -338,7 +343,9 @@ public final class LogWriter implements Closeable {
             Map<Integer, SnapshotPoint> durable = marks;
             marks = new TreeMap<>();
             snapshots.run(files -> durable.forEach(files::deleteOlder));
-            wal.deleteObsoleteSegments();
+            if (deleteSegment()) {
+                deleting.start();
+            }
         }
         // On a small disk, the log leaves as much room as it takes, because only new snapshots can shorten it.
         long usableBytes = wal.usableBytes();
@@ -351,6 +358,19 @@ public final class LogWriter implements Closeable {
         }
         if (Math.abs(usableBytes - space.usableBytes()) > usableBytes / REPORT_SHARE) {
             reportSpace();
+        }
+    }
+
+    /**
+     * Deletes one obsolete segment, and returns whether there was one. Suppose a snapshot makes 50 segments obsolete: if
+     * the log deleted them at once, writes would wait for 50 syncs of the directory. Only {@link #discardOldest} does so,
+     * because room is short then.
+     */
+    private boolean deleteSegment() {
+        try {
+            return wal.deleteObsoleteSegments(1) > 0;
+        } catch (IOException e) {
+            throw unknown(e);
         }
     }
 

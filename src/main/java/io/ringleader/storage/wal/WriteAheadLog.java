@@ -418,12 +418,17 @@ public final class WriteAheadLog implements Closeable {
      * @return the number of deleted segments
      */
     public int deleteObsoleteSegments() throws IOException {
+        return deleteObsoleteSegments(Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #deleteObsoleteSegments()}, but deletes at most this many segments. */
+    public int deleteObsoleteSegments(int most) throws IOException {
         requireUsable();
         // the segment that is recorded as the newest must stay, because the next start requires it
         long oldestNeeded = Math.min(oldestNeededSegment(), recordedSequence);
         int count = 0;
         try {
-            while (segments.size() > 1 && segments.get(0).sequence() < oldestNeeded) {
+            while (count < most && segments.size() > 1 && segments.get(0).sequence() < oldestNeeded) {
                 factory.retire(segments.get(0));
                 segments.remove(0);
                 count++;

@@ -149,6 +149,20 @@ class LogWriterTest {
         assertThat(events).contains("room").doesNotContain("full");
     }
 
+    @Test
+    void aWriteDoesNotWaitUntilAllObsoleteSegmentsAreDeleted() {
+        for (int i = 0; i < 7; i++) {
+            write(entry(20_000));
+        }
+        write(new SnapshotPoint(7, 1));
+        write(entry(10));
+        assertThat(events).endsWith("durable 10");
+        assertThat(segments()).isEqualTo(2);
+
+        world.runMillis(100);
+        assertThat(segments()).isEqualTo(1);
+    }
+
     private long segments() {
         return disk.paths().stream().filter(path -> path.endsWith(".log")).count();
     }
