@@ -51,6 +51,16 @@ class EndOfUpgradeTest {
     }
 
     @Test
+    void anUpgradeEndsWhenTheRingHasChangedMeanwhile() throws IOException {
+        cluster.start(1);
+        cluster.start(2);
+        assertThat(versionsOnDisk()).containsOnly(0);
+        cluster.apply(1, 1, 2);
+        cluster.runMillis(10_000);
+        assertThat(versionsOnDisk()).startsWith(ClusterVersion.NEWEST, ClusterVersion.NEWEST);
+    }
+
+    @Test
     void theClusterGetsSettingsWhenTheUpgradeIsComplete() {
         cluster.start(1);
         cluster.start(2);
