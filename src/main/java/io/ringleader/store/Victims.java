@@ -6,9 +6,9 @@ import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Op;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
@@ -33,11 +33,15 @@ public final class Victims {
     /** Limits a choice to 16,384 items, which take a few milliseconds. */
     private static final int STEPS_MAX = STEPS_PER_ITEM << 14;
 
-    /** A replica that has loaded a snapshot knows no accesses. Then the items that were written first go first. */
-    private static final Comparator<Candidate> COLDEST_FIRST =
-            Comparator.comparingDouble((Candidate each) -> -each.coldness).thenComparingLong(each -> each.item.cas());
-
-    private record Candidate(int partition, Item item, double coldness) {}
+    /** @param cas a copy of the item's cas id, because reading scattered items would make comparisons slow */
+    private record Candidate(int partition, Item item, double coldness, long cas) implements Comparable<Candidate> {
+        /** The coldest item goes first. A replica that has loaded a snapshot knows no accesses: then the oldest does. */
+        @Override
+        public int compareTo(Candidate other) {
+            int order = Double.compare(other.coldness, coldness);
+            return order != 0 ? order : Long.compare(cas, other.cas);
+        }
+    }
 
     /** The victims in one partition. */
     public static final class Eviction {
@@ -115,18 +119,19 @@ public final class Victims {
         boolean hasLocks = store.lockedKeys() > 0;
         return item -> {
             if ((!hasLocks || !store.isInTheWay(item.hash())) && !store.cached().isFlushed(item)) {
-                sample.add(
-                        new Candidate(store.partition(), item, item.coldness(nowMillis) * Math.sqrt(item.sizeBytes())));
+                double coldness = item.coldness(nowMillis) * Math.sqrt(item.sizeBytes());
+                sample.add(new Candidate(store.partition(), item, coldness, item.cas()));
                 sampleBytes += item.sizeBytes();
             }
         };
     }
 
     private Map<Integer, Eviction> coldest(long bytes, int entryMaxBytes) {
-        sample.sort(COLDEST_FIRST);
+        PriorityQueue<Candidate> coldestFirst = new PriorityQueue<>(sample); // most of the sample needs no sorting
         Map<Integer, Eviction> evictions = new TreeMap<>();
         long leftBytes = bytes;
-        for (Candidate victim : sample) {
+        while (!coldestFirst.isEmpty()) {
+            Candidate victim = coldestFirst.poll();
             Eviction eviction = evictions.computeIfAbsent(victim.partition, partition -> new Eviction());
             eviction.add(victim.item);
             leftBytes -= victim.item.sizeBytes();
