@@ -45,7 +45,7 @@ final class Items {
     private static final int MOVED_PER_FREED = 8;
 
     /** An entry looks at about this many items for a {@link CacheFlush}, which takes well below a millisecond. */
-    private static final int SWEPT_PER_ENTRY = 512;
+    static final int SWEPT_PER_ENTRY = 512;
 
     /** Protects the hash table, and the pages that may have durable items. */
     private final CapturePins pins = new CapturePins();

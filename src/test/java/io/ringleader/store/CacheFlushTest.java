@@ -56,6 +56,25 @@ class CacheFlushTest {
     }
 
     @Test
+    void aLeaderSweepsAbout2000SmallItemsAtOnce() {
+        here.plain(sets("page:", MANY));
+        here.flushCache(0, PAGES);
+
+        assertThat(here.store.entriesToPurgeAtOnce()).isEqualTo(4).isLessThan(here.store.entriesToPurge());
+    }
+
+    @Test
+    void aLeaderRemovesLargeItemsWithOneEntryAtATime() {
+        here.itemMaxBytes(20_000);
+        for (int i = 0; i < 300; i++) {
+            here.plain(Command.set("page:" + i, 0, 1, "v".repeat(19_000)));
+        }
+        here.advanceMillis(2_000).plain();
+
+        assertThat(here.store.entriesToPurgeAtOnce()).isOne().isLessThan(here.store.entriesToPurge());
+    }
+
+    @Test
     void aWriteGetsTheRoomOfFlushedItems() {
         here.plain(sets("page:", MANY));
         here.partitionMaxBytes(here.store.usedBytes()).flushCache(0, PAGES);

@@ -53,12 +53,11 @@ public final class StoreHost {
     private static final int SNAPSHOT_ITEM_BYTES = 26;
 
     /**
-     * A leader appends at most {@link #PURGE_ENTRIES} entries in this time to remove expired items. So it removes up to
-     * 400,000 items per second, and clients wait for about a millisecond.
+     * A leader appends {@link PartitionStore#entriesToPurgeAtOnce} in this time to remove expired items. So it removes
+     * up to 400,000 items per second, and clients wait for some milliseconds.
      */
     private static final long PURGE_NANOS = 5_000_000L;
 
-    private static final long PURGE_ENTRIES = 32;
     /**
      * Transactions that have not ended are reported at this interval, see {@link #whenUnsettled}. Most transactions end
      * within one interval.
@@ -583,8 +582,7 @@ public final class StoreHost {
     /** Reports the partitions with expired items. Returns whether there are any. */
     private boolean reportExpired() {
         Map<Integer, Long> entries = new TreeMap<>();
-        slots.forEach(
-                (partition, slot) -> entries.put(partition, Math.min(PURGE_ENTRIES, slot.store.entriesToPurge())));
+        slots.forEach((partition, slot) -> entries.put(partition, slot.store.entriesToPurgeAtOnce()));
         entries.values().removeIf(count -> count == 0);
         raft.run(ticks -> ticks.onExpired(entries));
         return !entries.isEmpty();
