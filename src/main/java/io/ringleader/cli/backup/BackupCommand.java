@@ -3,6 +3,7 @@ package io.ringleader.cli.backup;
 import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Spool;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import io.ringleader.loop.Reason;

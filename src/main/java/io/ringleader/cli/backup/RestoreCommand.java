@@ -4,6 +4,7 @@ import io.ringleader.backup.BackupReader.Summary;
 import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Input;
+import io.ringleader.cli.common.Spool;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import io.ringleader.loop.Reason;

@@ -2,8 +2,8 @@ package io.ringleader.cli.importer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.ringleader.cli.backup.Spool;
 import io.ringleader.cli.client.NodeConnection;
+import io.ringleader.cli.common.Spool;
 import io.ringleader.store.ItemRecord;
 import java.io.BufferedReader;
 import java.io.IOException;

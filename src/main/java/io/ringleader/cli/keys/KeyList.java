@@ -2,9 +2,9 @@ package io.ringleader.cli.keys;
 
 import io.ringleader.backup.PartitionWriter;
 import io.ringleader.cli.backup.RunningCluster;
-import io.ringleader.cli.backup.Spool;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Spool;
 import io.ringleader.loop.Reason;
 import io.ringleader.store.KeyRecord;
 import java.io.Closeable;

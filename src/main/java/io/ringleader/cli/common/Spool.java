@@ -1,4 +1,4 @@
-package io.ringleader.cli.backup;
+package io.ringleader.cli.common;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class Spool {
     }
 
     /** Returns a sentence for the message about a failure. */
-    static String advice() {
+    public static String advice() {
         return "A backup in a pipe needs a temporary copy in " + directory() + "; TMPDIR chooses another directory.";
     }
 
