@@ -3,6 +3,7 @@ package io.ringleader.lab.common;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.jar.JarFile;
 
 /** Writes measured figures into the manual. Stateless. */
 public final class ManualPage {
@@ -21,6 +22,13 @@ public final class ManualPage {
         Files.writeString(page, text.substring(0, from + begin.length()) + lines + text.substring(to));
     }
 
+    /** Returns the version of the jar that the benchmarks measure. */
+    public static String release() throws IOException {
+        try (JarFile jar = new JarFile("target/ringleader.jar")) {
+            return jar.getManifest().getMainAttributes().getValue("Implementation-Version");
+        }
+    }
+
     /** Describes this machine, for example as "2 processors (AMD EPYC), Java 17". */
     public static String machine() throws IOException {
         Path info = Path.of("/proc/cpuinfo");
@@ -28,8 +36,8 @@ public final class ManualPage {
                 ? ""
                 : Files.readAllLines(info).stream()
                         .filter(line -> line.startsWith("model name"))
-                        .map(line ->
-                                " (" + line.substring(line.indexOf(':') + 1).strip() + ")")
+                        .map(line -> " ("
+                                + line.replaceAll(".*:|\\(R\\)| Processor", "").strip() + ")")
                         .findFirst()
                         .orElse("");
         return Runtime.getRuntime().availableProcessors() + " processors" + model + ", Java "

@@ -2,7 +2,6 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchException;
 import io.ringleader.bench.LoadGenerator;
-import io.ringleader.cli.common.Version;
 import io.ringleader.lab.common.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +74,7 @@ final class MemoryComparison implements Callable<Integer> {
                     KEY_BYTES,
                     VALUE_BYTES,
                     ManualPage.machine(),
-                    Version.number());
+                    ManualPage.release());
             ManualPage.write(Path.of("docs/performance.md"), "memory", method + table);
         }
         return 0;

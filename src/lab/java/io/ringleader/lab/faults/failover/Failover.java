@@ -1,6 +1,5 @@
 package io.ringleader.lab.faults.failover;
 
-import io.ringleader.cli.common.Version;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.nio.file.Path;
@@ -43,7 +42,7 @@ final class Failover implements Callable<Integer> {
                 failures.addAll(tables.run(Scenario.faults()));
                 failures.addAll(tables.run(Scenario.rings()));
                 if (writes && !tables.measured().isEmpty()) {
-                    String machine = "\nRingleader " + Version.number() + ". Nodes and clients shared one machine: "
+                    String machine = "\nRingleader " + ManualPage.release() + ". Nodes and clients shared one machine: "
                             + ManualPage.machine() + ".\n";
                     ManualPage.write(
                             Path.of("docs/failover.md"), "failover", Noticed.summary(tables.measured()) + machine);
