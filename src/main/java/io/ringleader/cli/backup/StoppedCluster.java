@@ -67,7 +67,7 @@ public final class StoppedCluster {
      * last, because the other partitions show whether these transactions were committed. Returns the number of items.
      */
     public long backUp(OutputStream out, PrintWriter terminal) throws IOException {
-        List<List<TrashedReplica>> trashes = trashes();
+        List<List<TrashedReplica>> trashes = trashes(terminal);
         if (!trashes.isEmpty()) {
             TrashFile.Owner owner = ownerOf(trashes);
             Chooser chooser = partition -> chooseInTrash(trashes, partition, terminal);
@@ -171,11 +171,14 @@ public final class StoppedCluster {
     // ---- trashes
 
     /** Returns the replicas in each directory if the directories are trashes; otherwise an empty list. */
-    private List<List<TrashedReplica>> trashes() throws IOException {
+    private List<List<TrashedReplica>> trashes(PrintWriter terminal) throws IOException {
         List<List<TrashedReplica>> trashes = new ArrayList<>();
         for (Path directory : directories) {
             List<TrashedReplica> replicas = TrashedReplica.allIn(new FileDisk(directory), "");
-            if (!replicas.isEmpty() || directory.endsWith(Trash.DIRECTORY)) {
+            if (!replicas.isEmpty()) {
+                trashes.add(replicas);
+            } else if (directory.endsWith(Trash.DIRECTORY)) {
+                terminal.println("WARNING: " + directory + " is empty or does not exist.");
                 trashes.add(replicas);
             }
         }
@@ -233,7 +236,7 @@ public final class StoppedCluster {
         }
     }
 
-    /** Warns if the node has gone back in time, or has entries that the most up-to-date logs have replaced. */
+    /** Warns if the node was reverted, or has entries that the most up-to-date logs have replaced. */
     private void warnOfOtherHistory(StoppedNode node, List<StoppedNode> nodes, PrintWriter terminal) {
         Path directory = directories.get(nodes.indexOf(node));
         if (IntStream.range(0, node.partitions()).anyMatch(partition -> node.isReverted(partition, nodes))) {
