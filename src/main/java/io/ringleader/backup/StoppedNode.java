@@ -174,7 +174,7 @@ public final class StoppedNode implements Closeable {
     }
 
     /**
-     * Returns whether the replica may have continued alone after it was put back. It is reverted and the only voter of
+     * Returns whether the replica may have continued alone after it was reverted. It is reverted and the only voter of
      * its configuration, so the terms of its entries say nothing about how new they are.
      */
     public boolean mayHaveForked(int partition, List<StoppedNode> nodes) {
@@ -203,7 +203,7 @@ public final class StoppedNode implements Closeable {
         return !voters.voters().isEmpty() && voters.isMajority(servers::contains);
     }
 
-    /** Returns whether this node or one of the other nodes knows that the replica was put back to an earlier state. */
+    /** Returns whether this node or one of the other nodes knows that the replica was reverted to an earlier state. */
     public boolean isReverted(int partition, List<StoppedNode> nodes) {
         return hasReplica(partition)
                 && (seen.cluster().reverted().getOrDefault(partition, 0L) == serverOf(partition)

@@ -50,7 +50,7 @@ import java.util.regex.Pattern;
  *     not modify the array
  * @param version the version of the protocol that all nodes speak; 0 as long as a node may still go back to a release
  *     that knows only format 1. Such a release refuses to start when it finds format 2
- * @param reverted by partition: the id of a replica that was put back to an earlier state, and must not vote
+ * @param reverted by partition: the id of a replica that was reverted to an earlier state, and must not vote
  * @param recovery the last runs of {@code ringleader recover} that this node knows
  */
 public record ClusterFile(

@@ -138,7 +138,7 @@ public final class Recovery {
      * @throws CommandFailedException if a node fails or refuses a step
      */
     public void carryOut(RecoveryPlan plan) {
-        // The Unix time orders two recoveries even if all running nodes were put back to before the first of them.
+        // The Unix time orders two recoveries even if all running nodes were reverted to before the first of them.
         long term = Math.max(outside.wallMillis() / 1_000, plan.highestTerm() + TERMS_AHEAD);
         long casAbove = CasGap.above(plan.highestCas(), outside.random());
         long newClusterId = plan.separates() ? outside.random().nextLong(1, ID_BOUND) : 0;

@@ -32,9 +32,9 @@ record Survivor(
         /** The replica leads or follows a leader. */
         LED,
         LEADERLESS,
-        /** The replica must not vote, because it was put back to an earlier state or has missed a recovery. */
+        /** The replica must not vote, because it was reverted to an earlier state or has missed a recovery. */
         REVERTED,
-        /** The replica is reverted, and may have continued as the only voter since it was put back. */
+        /** The replica is reverted, and may have continued as the only voter since it was reverted. */
         FORKED
     }
 

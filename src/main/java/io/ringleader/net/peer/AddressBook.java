@@ -23,7 +23,7 @@ public final class AddressBook {
     static final int NODES_MAX = 2_000;
 
     /**
-     * The book keeps the marks of this many logs of each node. One is not enough: a node that has gone back in time
+     * The book keeps the marks of this many logs of each node. One is not enough: a node that was reverted
      * takes a new id for its log, and an operator may then try another snapshot, which has the old id.
      */
     static final int LOGS_MAX = 16;

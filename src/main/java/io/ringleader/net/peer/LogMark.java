@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * How far the write-ahead log of a node has durably reached. Nodes remember the marks of each other, and return them in
- * the handshake. So a node finds out if its data directory was put back to an earlier state.
+ * the handshake. So a node finds out if its data directory was reverted to an earlier state.
  *
  * @param log the id of the log. Its lowest 16 bits are the id of the node
  * @param segment the number of the newest segment

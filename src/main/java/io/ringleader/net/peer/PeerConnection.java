@@ -151,7 +151,7 @@ final class PeerConnection implements ConnectionHandler {
         connection = opened;
         lastHeardNanos = owner.nowNanos();
         if (finished) {
-            opened.close("it is not needed any more");
+            opened.close("this node has cancelled the connection");
         } else if (dialled) {
             write(handshake.opening());
         }

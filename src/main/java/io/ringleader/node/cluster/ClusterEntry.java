@@ -85,7 +85,7 @@ public final class ClusterEntry {
     /** See {@link ClusterFile#recovery}. */
     private volatile ClusterFile.Recovery recovery;
 
-    /** Whether the ring comes from a directory that has gone back in time. Then it is sent to no other node. */
+    /** Whether the ring comes from a directory that was reverted. Then it is sent to no other node. */
     private boolean isRingDoubted;
     /** Whether another node has sent its ring since the start, and since the ring was last doubted. */
     private boolean isRingHeard;
@@ -412,11 +412,11 @@ public final class ClusterEntry {
     }
 
     /**
-     * Records that these replicas were put back to an earlier state, and gives the log a new id. Otherwise a node that
+     * Records that these replicas were reverted to an earlier state, and gives the log a new id. Otherwise a node that
      * is down now would later report the same loss again, and the next replicas would be distrusted, too.
      *
      * <p>The next ring that another node sends replaces this node's ring, whatever its version is. Suppose a single
-     * node has applied a ring after it was put back: this ring must not replace the ring of the real cluster.
+     * node has applied a ring after it was reverted: this ring must not replace the ring of the real cluster.
      */
     public void onReverted(Map<Integer, Long> replicas) {
         reverted = Map.copyOf(replicas);

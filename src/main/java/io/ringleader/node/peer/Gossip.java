@@ -139,7 +139,7 @@ public final class Gossip {
     /**
      * Remembers a mark of another node's log. A mark from a third node may be old, so this node keeps it only if it has
      * none, for example with a new disk. But it passes the mark on to the owner of the log. Suppose this node is new, and
-     * the owner was put back to a snapshot and reaches no other node: otherwise this node would use its old data.
+     * the owner was reverted to a snapshot and reaches no other node: otherwise this node would use its old data.
      */
     void onLogMark(int from, LogMark mark) {
         if (mark.node() == self) {

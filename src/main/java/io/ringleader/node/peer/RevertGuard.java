@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Protects the cluster if this node's data directory was reverted to an earlier state, or is an old copy. Raft assumes
  * that a server never forgets its votes and entries (Figure 2). Suppose nodes 1 and 3 have stored a write, and node 3
- * is then put back to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
+ * is then reverted to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
  *
  * <p>So this node sends a {@link LogMark} to the other nodes, which return it on each new connection. If the log lacks the
  * mark, the node believes nothing in its directory. It takes the ring of another node, and all its replicas are
@@ -176,7 +176,7 @@ public final class RevertGuard {
     /**
      * Lets each reverted replica continue that is the only replica of its partition, because no other node could fill
      * it. The replica's own configuration is no proof. Suppose a single node has grown to three, and
-     * is put back to a snapshot from before that: it would overrule the two intact replicas.
+     * is reverted to a snapshot from before that: it would overrule the two intact replicas.
      */
     private void continueOnlyReplicas(RaftHost replicas) {
         List<PartitionGroup> alone = replicas.groups().stream()

@@ -55,7 +55,7 @@ final class RecoveryStatistics {
     }
 
     /**
-     * Returns whether a reverted replica may have elected itself since it was put back. If its log ends with its
+     * Returns whether a reverted replica may have elected itself since it was reverted. If its log ends with its
      * configuration, it has not: an interrupted recovery leaves such a log.
      */
     private static boolean mayHaveForked(Raft raft) {

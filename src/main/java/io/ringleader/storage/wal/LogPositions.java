@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * Knows which positions the write-ahead log has reached. If a log lacks a position that was once durable, it has been
- * put back to an earlier state. The log loop adds positions, and any thread may ask.
+ * reverted to an earlier state. The log loop adds positions, and any thread may ask.
  */
 public final class LogPositions {
     private static final int SEGMENTS_MAX = 1_000;
@@ -25,7 +25,7 @@ public final class LogPositions {
     private volatile Position newest = new Position(0, 0, 0);
 
     /**
-     * Adds the ends of segments that were deleted before this start. Suppose a node is put back, and restarts a few times
+     * Adds the ends of segments that were deleted before this start. Suppose a node is reverted, and restarts a few times
      * before it meets another node. Each start begins a segment, so the log may already have deleted its own segment
      * with the number that the other node remembers.
      */
