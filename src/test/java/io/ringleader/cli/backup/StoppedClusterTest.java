@@ -368,6 +368,19 @@ class StoppedClusterTest {
     }
 
     @Test
+    void aMistypedTrashIsReported() throws IOException {
+        OneThreadCluster cluster = OneThreadCluster.withSpares(1, 1, 2);
+        setKeys(cluster.client(1), KEYS, i -> "v");
+        cluster.apply(3, 1, 2, 4);
+        cluster.awaitPlacement();
+        cluster.runMillis(2_000);
+        Path node = copy(cluster, 3);
+
+        assertThat(warnings(node.resolve("trash"), node.resolve("mistyped/trash")))
+                .contains("mistyped/trash is empty or does not exist");
+    }
+
+    @Test
     void theTrashOfARunningNodeHasItsRemovedReplicas() throws IOException {
         OneThreadCluster cluster = OneThreadCluster.withSpares(1, 1, 2);
         setKeys(cluster.client(1), KEYS, i -> "v".repeat(1_000));
