@@ -113,6 +113,7 @@ test: ## Build, run the main tests, and check the format: four minutes
 # and with the Java options that need the least processor time.
 test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
 	@$(MVN) -DskipTests pre-integration-test
+	@bin/ringleader prepare || true
 	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test & \
 		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real'
 

@@ -59,6 +59,11 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
                 jar.toAbsolutePath().toString()));
+        Path archive = JAR.resolveSibling("ringleader.jsa").toAbsolutePath();
+        if (jar.equals(JAR) && archive.toFile().lastModified() > JAR.toFile().lastModified()) {
+            // With the classes of "ringleader prepare", a start needs a third less processor time.
+            command.addAll(1, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off"));
+        }
         command.addAll(List.of(arguments));
         return command;
     }
