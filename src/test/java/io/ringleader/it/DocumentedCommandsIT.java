@@ -130,7 +130,7 @@ class DocumentedCommandsIT {
                 + section("docs/disasters.md", "## Restoring into a new cluster");
         List<String> commands = lines(backups, "bin/ringleader");
         List<String> trash = lines(section("docs/disasters.md", "## The trash"), "bin/ringleader");
-        assertThat(commands).hasSize(6);
+        assertThat(commands).hasSize(7);
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         ProcessCluster shop = ProcessCluster.started(processes, Map.of("cluster.name", "\"shop\""));
         Files.copy(shop.directory.resolve("cluster.toml"), directory.resolve("shop.toml"));
@@ -156,11 +156,13 @@ class DocumentedCommandsIT {
 
         shop.killAll();
         assertThat(type(commands.get(4))).contains("rest.backup has 1 items");
+        Files.createSymbolicLink(directory.resolve("rest"), shop.node(2).data);
+        assertThat(type(commands.get(5))).contains("damaged.backup has 1 items");
 
         ProcessCluster next = ProcessCluster.alone(processes, Map.of("cluster.name", "\"new\""))
                 .start();
         Files.copy(next.directory.resolve("cluster.toml"), directory.resolve("new.toml"));
-        assertThat(type(commands.get(5))).contains("1 items are restored");
+        assertThat(type(commands.get(6))).contains("1 items are restored");
         try (SocketClient client = next.node(1).connect()) {
             assertThat(client.get("hello")).contains("world");
         }
