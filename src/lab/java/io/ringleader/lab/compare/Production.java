@@ -10,13 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Sends the load of each {@link ProductionCache} once to one system after the other, and draws a chart. */
+/** Sends the load of each {@link ProductionCache} once to each system, and draws a chart. */
 final class Production {
     static final List<Row> ROWS =
             ProductionCache.ALL.stream().map(ProductionCache::row).toList();
@@ -34,7 +35,11 @@ final class Production {
     private static final int WARM_UP_SECONDS = 4;
 
     /** @param build empty for the present build */
-    private record Setup(String arrangement, String build, Candidate system) {
+    private record Setup(String arrangement, String build, Candidate system, List<BenchResult> results) {
+        Setup(String arrangement, String build, Candidate system) {
+            this(arrangement, build, system, new ArrayList<>());
+        }
+
         String name() {
             return arrangement + build;
         }
@@ -61,7 +66,7 @@ final class Production {
     private void add(String arrangement, Ringleader cluster, List<String> oldPrograms) {
         setups.add(new Setup(arrangement, "", cluster));
         for (int i = 0; i < oldPrograms.size(); i++) {
-            setups.add(new Setup(arrangement, ", old " + (i + 1), cluster.of("old", oldPrograms.get(i), 0)));
+            setups.add(new Setup(arrangement, ", old " + (i + 1), cluster.of("old", oldPrograms.get(i), i + 1)));
         }
     }
 
@@ -69,8 +74,16 @@ final class Production {
         List<Tails> all = new ArrayList<>();
         StringBuilder table = new StringBuilder(
                 "| | loads served | median p99 of reads, ms | of writes |\n| --- | ---: | ---: | ---: |\n");
+        for (String arrangement :
+                setups.stream().map(Setup::arrangement).distinct().toList()) {
+            measure(
+                    setups.stream()
+                            .filter(setup -> setup.arrangement.equals(arrangement))
+                            .toList(),
+                    work);
+        }
         for (Setup setup : setups) {
-            List<BenchResult> results = measure(setup, work);
+            List<BenchResult> results = setup.results;
             List<Double> reads = p99Millis(results, BenchResult::gets);
             List<Double> writes = p99Millis(results, BenchResult::sets);
             all.add(new Tails(setup.arrangement, !setup.build.isEmpty(), reads, writes));
@@ -84,26 +97,37 @@ final class Production {
         Rounds.say("\n" + table + "Written: " + chart);
     }
 
-    private List<BenchResult> measure(Setup setup, Path work) throws IOException, InterruptedException {
-        Candidate system = setup.system;
-        List<BenchResult> results = new ArrayList<>();
+    /** The builds of one arrangement get each load in turn, because the speed of a machine changes within minutes. */
+    private void measure(List<Setup> builds, Path work) throws IOException, InterruptedException {
+        List<Setup> turn = new ArrayList<>(builds);
         try {
-            system.start(Candidate.emptied(work.resolve("production")).toAbsolutePath());
-            int nodes = system instanceof Ringleader ? system.servers.size() : 0;
-            for (int i = 0; i < WARM_UPS_OF_GENERATOR + WARM_UPS_PER_NODE * nodes; i++) {
-                WARM_UP.run(system.servers, WARM_UP_SECONDS, i > 1); // a preload can overload cold nodes
+            for (int i = 0; i < builds.size(); i++) {
+                start(builds.get(i).system, work.resolve("production" + i));
             }
             for (ProductionCache cache : caches) {
-                BenchResult result = cache.run(system.servers, seconds, true);
-                results.add(result);
-                Rounds.say(setup.name() + ", cache " + cache.number() + ": " + describe(result));
+                for (Setup setup : turn) {
+                    BenchResult result = cache.run(setup.system.servers, seconds, true);
+                    setup.results.add(result);
+                    Rounds.say(setup.name() + ", cache " + cache.number() + ": " + describe(result));
+                }
+                Collections.reverse(turn);
             }
         } catch (BenchException e) {
-            throw new IOException(setup.name() + " could not be measured: " + e.getMessage(), e);
+            throw new IOException(builds.get(0).arrangement + " could not be measured: " + e.getMessage(), e);
         } finally {
-            system.stop();
+            for (Setup setup : builds) {
+                setup.system.stop();
+            }
         }
-        return results;
+    }
+
+    private static void start(Candidate system, Path directory)
+            throws IOException, InterruptedException, BenchException {
+        system.start(Candidate.emptied(directory).toAbsolutePath());
+        int nodes = system instanceof Ringleader ? system.servers.size() : 0;
+        for (int i = 0; i < WARM_UPS_OF_GENERATOR + WARM_UPS_PER_NODE * nodes; i++) {
+            WARM_UP.run(system.servers, WARM_UP_SECONDS, i > 1); // a preload can overload cold nodes
+        }
     }
 
     private static String describe(BenchResult result) {
