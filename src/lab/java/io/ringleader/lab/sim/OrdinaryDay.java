@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Coverage coverage) {
     private static final long WAIT_MAX_MILLIS = 1_000;
-    /** Each backup pauses transactions for up to 400 ms, and a contended transaction may miss its turn between two backups. */
+    /** A backup may pause transactions for about 400 ms, and a contended transaction may miss its turn between two backups. */
     private static final long BACKUPS_MILLIS = 800;
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
@@ -61,8 +61,10 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
 
     /** Called before the clients start. */
     void begin() {
-        boolean hasBackups = plan.workloads.contains(Workload.BACKUPS);
-        answers.promise(cluster().nodes(), WAIT_MAX_MILLIS + (hasBackups ? BACKUPS_MILLIS : 0));
+        answers.promise(cluster().nodes(), WAIT_MAX_MILLIS);
+        if (plan.workloads.contains(Workload.BACKUPS)) {
+            answers.allowPausedTransactions(BACKUPS_MILLIS);
+        }
         if (plan.cache.overfills()) {
             new PopularPages(cluster(), random).run();
             coverage.saw(Sight.POPULAR_PAGES_STAYED);

@@ -66,6 +66,7 @@ public final class Answers {
     private Map<Integer, Integer> promised = Map.of();
 
     private long waitMaxMillis;
+    private long pausedMaxMillis;
 
     /** @param onCommand learns the node to which a client has just sent a command */
     public Answers(Scene scene, Load load, IntConsumer onCommand) {
@@ -85,6 +86,12 @@ public final class Answers {
     public void promise(List<Integer> nodes, long millis) {
         promised = nodes.stream().collect(Collectors.toMap(node -> node, cluster::starts));
         waitMaxMillis = millis;
+        pausedMaxMillis = 0;
+    }
+
+    /** Until the next promise, transactions may take this much longer. */
+    public void allowPausedTransactions(long millis) {
+        pausedMaxMillis = millis;
     }
 
     public void endPromise() {
@@ -187,13 +194,22 @@ public final class Answers {
                             isPromised ? "A command fails on an ordinary day" : "An error has no reason", asked, error);
                 }
             }
-            boolean isLate = isPromised
-                    ? waitedMillis > waitMaxMillis + asked.silent * (COMMIT_MILLIS + 2 * load.syncMillis)
-                    : missesTimeout(asked, answer, waitedMillis);
+            boolean isLate =
+                    isPromised ? waitedMillis > promisedMillis(asked) : missesTimeout(asked, answer, waitedMillis);
             if (isLate && isTimed && !UNTIMED.matcher(asked.command).lookingAt()) {
                 throw failure(
                         "An answer is late", asked, answer.substring(lastLine) + " after " + waitedMillis + " ms");
             }
+        }
+
+        /** The silent commands before a command may be transactions, or may run as one. */
+        private long promisedMillis(Asked asked) {
+            boolean mayBePaused = asked.silent > 0
+                    || asked.command.startsWith("commit")
+                    || asked.command.contains("ringleader:transaction");
+            return waitMaxMillis
+                    + (mayBePaused ? pausedMaxMillis : 0)
+                    + asked.silent * (COMMIT_MILLIS + 2 * load.syncMillis);
         }
 
         /** Returns whether the error names a limit that the clients of this run can exceed. */
