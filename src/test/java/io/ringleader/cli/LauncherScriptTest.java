@@ -81,23 +81,28 @@ class LauncherScriptTest {
     }
 
     /** Java refuses a heap whose initial size is larger than its maximum. */
+    @ParameterizedTest
+    @CsvSource({
+        "-Xmx256g, 256m",
+        "-Xmx1024m -Dx=y, 256m",
+        "-Xmx300m, 256m",
+        "-XX:MaxRAM=1g, 256m",
+        "-Xmx64m, 8m",
+        "-Dx=y -Xmx200M, 8m",
+        "-Xmx65536k, 8m",
+        "-XX:MaxHeapSize=200m, 8m",
+        "-XX:MaxRAM=300m, 8m"
+    })
+    void theSmallestHeapOfANodeFitsIntoTheLargest(String options, String smallest) throws Exception {
+        for (String variable : List.of("RINGLEADER_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
+            assertThat(run(script, Map.of("JAVA_HOME", home, variable, options), "serve").output)
+                    .as(variable)
+                    .contains("<-Xms" + smallest + ">", "<-XX:MaxRAMPercentage=60>");
+        }
+    }
+
     @Test
-    void theSmallestHeapOfANodeFitsIntoTheLargest() throws Exception {
-        for (String plenty : List.of("-Xmx256g", "-Xmx1024m -Dx=y", "-Xmx300m", "-XX:MaxRAM=1g")) {
-            for (String variable : List.of("RINGLEADER_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
-                assertThat(run(script, Map.of("JAVA_HOME", home, variable, plenty), "serve").output)
-                        .as("%s=%s", variable, plenty)
-                        .contains("<-Xms256m>", "<-XX:MaxRAMPercentage=60>");
-            }
-        }
-        for (String little :
-                List.of("-Xmx64m", "-Dx=y -Xmx200M", "-Xmx65536k", "-XX:MaxHeapSize=200m", "-XX:MaxRAM=300m")) {
-            for (String variable : List.of("RINGLEADER_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
-                assertThat(run(script, Map.of("JAVA_HOME", home, variable, little), "serve").output)
-                        .as("%s=%s", variable, little)
-                        .contains("<-Xms8m>");
-            }
-        }
+    void onlyANodeGetsASmallestHeap() throws Exception {
         assertThat(run(script, Map.of("JAVA_HOME", home), "status").output).doesNotContain("-Xms");
     }
 
