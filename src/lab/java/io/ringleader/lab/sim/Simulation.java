@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>Work: clients work. In a storm, faults begin and end meanwhile.
  *   <li>The verdict of the {@link Mode}: one fault hits an {@link OrdinaryDay}, an overload ends, or only a majority is
- *       healed after a storm, see {@link Progress}. Short runs omit this phase.
+ *       healed after a storm, see {@link Progress}. Short runs omit this phase, or only look for leaks.
  *   <li>Rest: all nodes are healed, and the clients stop. All replicas must become equal, a leader must be able to
  *       transfer its leadership, every node must have given back all that it took, and a damaged replica must be
  *       replaced.
@@ -239,7 +239,21 @@ public final class Simulation {
         work();
         if (!plan.isShort) {
             requireProgress();
+        } else if (plan.theme == Theme.LEAKS) {
+            requireNoLeak();
         }
+    }
+
+    /** Heals all nodes, and lets them serve the steady crowd for minutes. Most clusters get one more fault first. */
+    private void requireNoLeak() {
+        unload();
+        scene.heal(trouble -> true);
+        cluster.nodes().forEach(this::start);
+        if (plan.lasting == Plan.Lasting.BEFORE_HEALING && cluster.nodes().size() > 1) {
+            Fault fault = Draws.some(random, plan.theme.faults, 1).get(0);
+            plan.faults.strikeForEver(fault, Draws.some(random, cluster.nodes(), pick(random, 1, 1, 2)));
+        }
+        heaps.requireNoGrowth(cluster::runMillis);
     }
 
     /** Stops all clients except the steady crowd. */

@@ -55,11 +55,12 @@ enum Theme {
             "leadership transfer"),
     /** Clients fill a small real heap. */
     MEMORY(List.of(), "store loop stands still", "hanging disk", "restart with a long log to read", "node cut off"),
-    /** Faults last for minutes. */
+    /** Faults last for minutes. In short runs, a single node or a tiny cluster works for minutes. */
     LEAKS(
             List.of(),
             "hanging disk",
             "hanging disk",
+            "store loop stands still",
             "store loop stands still",
             "cut in one direction",
             "process killed"),
@@ -79,6 +80,9 @@ enum Theme {
     static Theme draw(Random random, boolean isShort) {
         if (random.nextInt(isShort ? 25 : 10) == 0) {
             return GROWTH;
+        }
+        if (isShort && random.nextInt(10) == 0) {
+            return LEAKS;
         }
         return isShort
                 ? pick(random, ANYTHING, ANYTHING, ANYTHING, ANYTHING, TRANSACTIONS, CLOCKS, CRASHES, SECOND_PROCESSES)

@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.TextClient;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -71,6 +72,8 @@ enum Act {
     SEVERAL(Crowd::several),
     /** The client sends this text on a connection of its own, see {@link Blunders}. */
     BLUNDER(crowd -> Blunders.draw(crowd.random, crowd::plainCommand));
+
+    static final List<Act> WRITES = List.of(SET, SET_TO_EXPIRE, RESIZE, PIPELINE, CHURN, TRANSACTION);
 
     final Function<Crowd, String> command;
 

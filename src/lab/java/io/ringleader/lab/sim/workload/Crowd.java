@@ -57,9 +57,16 @@ public final class Crowd extends PausingClients<SimCluster> {
             boolean isRude,
             long trafficBytes,
             List<Act> acts) {
-        /** Draws a few clients that can go on for minutes without needing more memory. Some crowds only read. */
+        /**
+         * Draws a few clients that can go on for minutes without needing more memory. Some crowds only read or only write,
+         * because a read may free what writes leave behind, and the reverse.
+         */
         public static Habits steady(Random random, int itemMaxBytes) {
-            List<Act> acts = random.nextInt(4) == 0 ? List.of(Act.GET, Act.GET_SEVERAL) : acts(random);
+            List<Act> acts = switch (random.nextInt(4)) {
+                case 0 -> List.of(Act.GET, Act.GET_SEVERAL);
+                case 1 -> Draws.some(random, Act.WRITES, pick(random, 1, 2, 3));
+                default -> acts(random);
+            };
             // Large values come in narrow commands, because minutes of wide commands would take too long to simulate.
             boolean isLarge = random.nextInt(3) == 0;
             return new Habits(
