@@ -134,7 +134,7 @@ public final class NodeProcess implements AutoCloseable {
                 clientLimits(config, descriptors.connectionsBeyondClients() + descriptors.forBackup(config));
         clientNetwork = new TcpNetwork(clientLoop, forClients, FULL, socketLoops(config));
         ExecutorService snapshotReaders =
-                Executors.newFixedThreadPool(snapshotReaders(), task -> daemon("snapshot-reader", task));
+                Executors.newFixedThreadPool(snapshotReaders(config), task -> daemon("snapshot-reader", task));
         Environment environment = new Environment(
                 SystemClock.INSTANCE,
                 new SecureRandom(),
@@ -200,12 +200,12 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Returns how many threads read snapshots when the node starts: half as many as there are processors. With more
-     * threads, several nodes on one machine start more slowly. For example, three nodes on two processors took longer
-     * with two threads each than with one.
+     * Returns how many threads read snapshots when the node starts. A single node uses all processors. A node of a
+     * cluster uses half of them, because otherwise several nodes on one machine would start more slowly.
      */
-    private static int snapshotReaders() {
-        return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    private static int snapshotReaders(ClusterConfig config) {
+        int processors = Runtime.getRuntime().availableProcessors();
+        return config.nodes().size() == 1 ? processors : Math.max(1, processors / 2);
     }
 
     /**
