@@ -161,7 +161,7 @@ final class Plan {
                 && !mayFill
                 && !mix.plansFlushes()
                 && mode == Mode.STORM
-                && random.nextInt(isShort ? 12 : 3) == 0;
+                && random.nextInt(isShort ? 8 : 3) == 0;
         faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random);
     }
 

@@ -77,7 +77,7 @@ public final class Mistakes {
         MemoryDisk copy = cluster.disk(original).copy(random.nextLong());
         items.putAll(clients.overwrite(Set.of()));
         List<Runnable> mistakes = new ArrayList<>(Collections.<Runnable>nCopies(pick(random, 0, 1, 2, 3), this::apply));
-        if (nodes.size() > 1 && (mistakes.isEmpty() || random.nextInt(3) == 0)) {
+        if (nodes.size() > 1 && (mistakes.isEmpty() || random.nextBoolean())) {
             mistakes.add(random.nextInt(mistakes.size() + 1), () -> startCopy(copy));
         }
         for (Runnable mistake : mistakes) {
