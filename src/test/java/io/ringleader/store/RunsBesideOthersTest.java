@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class RunsBesideOthersTest {
@@ -17,7 +16,7 @@ class RunsBesideOthersTest {
     private static final Command ADD_A = Command.add("a", "2");
     private static final Command DELETE_A = Command.delete("a");
 
-    static Stream<List<List<Command>>> pipelines() {
+    private static Stream<List<List<Command>>> pipelines() {
         return Stream.of(
                 List.of(List.of(INCR_A, INCR_B), List.of(INCR_B, INCR_A), List.of(GET_B, GET_A)),
                 List.of(List.of(INCR_A, INCR_B), List.of(GET_B, INCR_A), List.of(GET_B, GET_A)),
@@ -27,9 +26,12 @@ class RunsBesideOthersTest {
                 List.of(List.of(INCR_A, GET_B, INCR_A), List.of(INCR_B, DELETE_A), List.of(GET_A, GET_B)));
     }
 
-    @ParameterizedTest
-    @MethodSource("pipelines")
-    void someOrderExplainsAllResults(List<List<Command>> clients) {
-        assertThat(new RunsBesideOthers(clients).visitAll()).isGreaterThan(20);
+    @Test
+    void someOrderExplainsAllResults() {
+        pipelines()
+                .parallel()
+                .forEach(clients -> assertThat(new RunsBesideOthers(clients).visitAll())
+                        .as("the ends of %s", clients)
+                        .isGreaterThan(20));
     }
 }
