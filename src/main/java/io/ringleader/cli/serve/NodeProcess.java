@@ -48,6 +48,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeProcess implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
+    /** The value that a second reader of snapshots copies may take 1 / READER_SHARE of the heap. */
+    private static final int READER_SHARE = 512;
     /**
      * The reply to a client if the client port accepts no more connections. This is rare, because the port accepts a
      * few more connections than the node may have clients. On such an additional connection, a client can ask for
@@ -200,12 +202,14 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Returns how many threads read snapshots when the node starts. A single node uses all processors. A node of a
-     * cluster uses half of them, because otherwise several nodes on one machine would start more slowly.
+     * Returns how many threads read snapshots when the node starts. They use half of the processors, because
+     * otherwise several nodes on one machine would start more slowly. A single node has at least two readers if its heap
+     * has ample room for the value that each reader copies.
      */
     private static int snapshotReaders(ClusterConfig config) {
-        int processors = Runtime.getRuntime().availableProcessors();
-        return config.nodes().size() == 1 ? processors : Math.max(1, processors / 2);
+        Runtime machine = Runtime.getRuntime();
+        boolean hasRoom = config.limits().itemMaxBytes() <= machine.maxMemory() / READER_SHARE;
+        return Math.max(config.nodes().size() == 1 && hasRoom ? 2 : 1, machine.availableProcessors() / 2);
     }
 
     /**
