@@ -356,10 +356,9 @@
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
-                    <forkCount>1C</forkCount>
+          <forkCount>1C</forkCount>
           <!-- the slowest tests are in the package lab, so they do not come last and leave a processor idle -->
           <runOrder>alphabetical</runOrder>
-
           <!-- no test needs TeaVM, and each jar takes a file descriptor -->
           <classpathDependencyExcludes>org.teavm:*</classpathDependencyExcludes>
           <systemPropertyVariables>
@@ -619,7 +618,7 @@
     <profile>
       <id>long</id>
       <properties>
-                <test.groups>long</test.groups>
+        <test.groups>long</test.groups>
         <test.excluded.groups/>
         <integration.tests>%regex[.*/(?!Crash)\w+IT.class]</integration.tests>
       </properties>

@@ -187,10 +187,8 @@ final class Plan {
         } else if (theme == Theme.LEAKS && isShort) {
             cluster.nodes = pick(random, 1, 3);
             cluster.replicas = cluster.nodes;
-
             cluster.partitions = pick(random, 1, 1, 2);
         } else if (theme == Theme.TRANSACTIONS) {
-
             cluster.partitions = Math.max(2, cluster.partitions);
         } else if (victims != NOBODY) { // only with more nodes than replicas can other partitions keep their quorum
             cluster.nodes = victims == QUORUM ? pick(random, 4, 5) : pick(random, 3, 3, 4, 5);

@@ -34,7 +34,7 @@ record Survivor(
         LEADERLESS,
         /** The replica must not vote, because it was reverted to an earlier state or has missed a recovery. */
         REVERTED,
-        /** The replica is reverted, and may have continued as the only voter since it was reverted. */
+        /** The replica is reverted, and may have continued as the only voter afterwards. */
         FORKED
     }
 
