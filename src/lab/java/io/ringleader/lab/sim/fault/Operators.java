@@ -32,6 +32,8 @@ public final class Operators {
     private final List<RingRecord> rings = new ArrayList<>();
     /** The rings that an operator is trying to put into force. */
     private final Set<RingRecord> ordered = new HashSet<>();
+    /** Ordered rings that may still come into force. Suppose the disks are full: nodes then adopt a committed ring late. */
+    private final Set<RingRecord> possible = new HashSet<>();
 
     Operators(Scene scene) {
         this.scene = scene;
@@ -58,6 +60,7 @@ public final class Operators {
         cluster.note("ring " + next.version() + " is ordered: " + next.replicas() + " replicas, "
                 + next.layout().word() + ", nodes " + next.nodeIds());
         ordered.add(next);
+        possible.add(next);
         use(next);
         ask(next, TIMES_ASKED);
     }
@@ -196,10 +199,10 @@ public final class Operators {
         if (ordered.isEmpty()) {
             useMembers();
         }
-        List<Integer> members = rings().get(rings.size() - 1).nodeIds();
+        RingRecord newest = rings().get(rings.size() - 1);
+        possible.removeIf(ring -> ring.version() <= newest.version() && !ordered.contains(ring));
         for (int node : cluster.nodes()) {
-            boolean isWanted = members.contains(node)
-                    || ordered.stream().anyMatch(ring -> ring.nodeIds().contains(node));
+            boolean isWanted = newest.has(node) || possible.stream().anyMatch(ring -> ring.has(node));
             if (!isWanted
                     && cluster.isUp(node)
                     && cluster.rafts(node).isEmpty()
