@@ -71,22 +71,13 @@ public final class FlushUndo implements NodeObserver {
 
     /** Lets all replicas take one more snapshot, and checks the backup. Returns false if no flush has taken effect. */
     public boolean check(SimCluster cluster) {
-        List<PartitionStore> stores = new ArrayList<>();
-        logs.forEach((partition, log) -> {
-            int flush = (int) apply(partition, log.committed).flushIndex();
-            if (flush > 0) {
-                PartitionStore store = apply(partition, log.committed.subList(0, flush - 1));
-                byte[] last = log.committed.get(flush - 1);
-                store.applyUntilFlush(last, 0, last.length);
-                stores.add(store);
-            }
-        });
-        if (stores.isEmpty()) {
+        if (storesBeforeFlush().isEmpty()) {
             return false;
         }
         cluster.nodes().forEach(node -> cluster.rafts(node).keySet().forEach(cluster.probe(node)::takeSnapshot));
         cluster.runMillis(SNAPSHOTS_MILLIS);
-        Map<String, String> expected = Contents.decided(stores);
+        cluster.awaitEqualReplicas(); // a delayed flush may have become due meanwhile
+        Map<String, String> expected = Contents.decided(storesBeforeFlush());
         StringWriter warnings = new StringWriter();
         Map<String, String> found = backUp(cluster, warnings);
         List<String> wrong = Stream.concat(expected.keySet().stream(), found.keySet().stream())
@@ -99,6 +90,20 @@ public final class FlushUndo implements NodeObserver {
                     + warnings);
         }
         return true;
+    }
+
+    private List<PartitionStore> storesBeforeFlush() {
+        List<PartitionStore> stores = new ArrayList<>();
+        logs.forEach((partition, log) -> {
+            int flush = (int) apply(partition, log.committed).flushIndex();
+            if (flush > 0) {
+                PartitionStore store = apply(partition, log.committed.subList(0, flush - 1));
+                byte[] last = log.committed.get(flush - 1);
+                store.applyUntilFlush(last, 0, last.length);
+                stores.add(store);
+            }
+        });
+        return stores;
     }
 
     private PartitionStore apply(int partition, List<byte[]> entries) {
