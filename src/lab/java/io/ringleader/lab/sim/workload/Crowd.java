@@ -35,6 +35,8 @@ public final class Crowd extends PausingClients<SimCluster> {
     private static final long EXPIRED_MILLIS = 15_000;
     /** With the connections of more backups, nodes could have too many clients. */
     private static final int BACKUPS_MAX = 4;
+    /** A simulated link carries this much in about half a second. */
+    private static final long POLITE_READING_BYTES = 24 << 20;
 
     /**
      * How the clients behave.
@@ -45,6 +47,7 @@ public final class Crowd extends PausingClients<SimCluster> {
      * @param fillPercent how full the memory is at the beginning; with 100, nodes refuse writes
      * @param isRude whether some clients do not read their answers, or leave a transaction open
      * @param trafficBytes the clients stop after this many bytes, so that the run stays cheap
+     * @param readingMaxBytes the clients pause while the answers that they await may have more bytes than this
      * @param acts few kinds of commands in most runs, because one command may free what another has left behind
      */
     public record Habits(
@@ -56,6 +59,7 @@ public final class Crowd extends PausingClients<SimCluster> {
             int fillPercent,
             boolean isRude,
             long trafficBytes,
+            long readingMaxBytes,
             List<Act> acts) {
         /**
          * Draws a few clients that can go on for minutes without needing more memory. Some crowds only read or only write,
@@ -78,6 +82,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     0,
                     false,
                     Long.MAX_VALUE,
+                    Long.MAX_VALUE,
                     acts);
         }
 
@@ -97,6 +102,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     fillPercent,
                     random.nextInt(fillPercent > 0 ? 2 : 3) == 0,
                     trafficBytes,
+                    Long.MAX_VALUE,
                     acts);
         }
 
@@ -111,6 +117,7 @@ public final class Crowd extends PausingClients<SimCluster> {
                     0,
                     false,
                     Math.max(1 << 19, 12L * valueMaxBytes),
+                    POLITE_READING_BYTES,
                     acts(random));
         }
 
@@ -132,6 +139,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private final boolean expires;
 
     private long trafficBytes;
+    private long readingBytes;
     private int churned;
     private int backups;
 
@@ -175,6 +183,10 @@ public final class Crowd extends PausingClients<SimCluster> {
             retire();
             return;
         }
+        if (readingBytes > habits.readingMaxBytes) {
+            rest(client);
+            return;
+        }
         if (clients[client] == null || clients[client].isClosed()) {
             clients[client] = cluster.client(
                     cluster.nodes().contains(home) && cluster.isUp(home) ? home : cluster.anyNode(random));
@@ -198,7 +210,10 @@ public final class Crowd extends PausingClients<SimCluster> {
         int[] left = {commands.size()};
         for (String command : commands) {
             trafficBytes -= command.length() + ITEM_BYTES;
+            long answerBytes = command.startsWith("g") ? (command.split(" ").length - 1L) * habits.valueBytes : 0;
+            readingBytes += answerBytes;
             asking.send(command, answer -> {
+                readingBytes -= answerBytes;
                 trafficBytes -= answer.length();
                 if (--left[0] == 0) {
                     rest(client);
