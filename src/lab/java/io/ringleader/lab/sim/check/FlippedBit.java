@@ -17,8 +17,12 @@ public final class FlippedBit {
 
     private FlippedBit() {}
 
-    /** Returns false if the partition has too few replicas for a majority against one of them. */
-    public static boolean requireRepair(SimCluster cluster, Random random) {
+    /**
+     * Returns false if the partition has too few replicas for a majority against one of them.
+     *
+     * @param mayFlush whether a delayed {@code flush_all} may remove the damaged item before the replicas are compared
+     */
+    public static boolean requireRepair(SimCluster cluster, Random random, boolean mayFlush) {
         int partition = random.nextInt(cluster.config().partitions());
         List<Integer> replicas = cluster.ring().ring().replicas(partition);
         int node = replicas.get(random.nextInt(replicas.size()));
@@ -40,6 +44,9 @@ public final class FlippedBit {
         while (cluster.rafts(node).get(partition) == null
                 || cluster.rafts(node).get(partition).id() == server) {
             if (cluster.nowMillis() > endMillis) {
+                if (mayFlush && ask(cluster, node, "get " + key).equals("END")) {
+                    return false;
+                }
                 throw cluster.failure("A replica with a flipped bit stays: partition " + partition);
             }
             cluster.probe(cluster.awaitLeaders().leaderOf(partition)).compareReplicas();
