@@ -188,9 +188,13 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         return settings.get(Schema.UNCOMMITTED);
     }
 
-    /** Like {@link #uncommittedMaxBytes}, for one partition. */
+    /**
+     * Like {@link #uncommittedMaxBytes}, for one partition. A full batch fits beside some small entries. Suppose small writes
+     * keep overlapping: a batch that needed the whole limit would never be accepted.
+     */
     public long partitionUncommittedMaxBytes() {
-        return Math.max(uncommittedMaxBytes() / 2, batchMaxBytes());
+        long smallBytes = Math.max(0, uncommittedMaxBytes() - batchMaxBytes()) / 4;
+        return Math.max(uncommittedMaxBytes() / 2, batchMaxBytes() + smallBytes);
     }
 
     /** One message between nodes. */
