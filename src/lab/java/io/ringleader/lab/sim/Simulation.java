@@ -357,7 +357,7 @@ public final class Simulation {
         if (random.nextInt(8) == 0) {
             scene.disturb("flipped bit");
             zones.stop();
-            if (FlippedBit.requireRepair(cluster, random, plan.mix.plansFlushes())) {
+            if (FlippedBit.requireRepair(cluster, random)) {
                 coverage.saw(Sight.FLIPPED_BIT_REPAIRED);
             }
         }

@@ -18,15 +18,17 @@ public final class FlippedBit {
     private FlippedBit() {}
 
     /**
-     * Returns false if the partition has too few replicas for a majority against one of them.
-     *
-     * @param mayFlush whether a delayed {@code flush_all} may remove the damaged item before the replicas are compared
+     * Returns false if the partition has too few replicas for a majority against one of them, or if a delayed
+     * {@code flush_all} removes the damaged item first.
      */
-    public static boolean requireRepair(SimCluster cluster, Random random, boolean mayFlush) {
+    public static boolean requireRepair(SimCluster cluster, Random random) {
         int partition = random.nextInt(cluster.config().partitions());
         List<Integer> replicas = cluster.ring().ring().replicas(partition);
         int node = replicas.get(random.nextInt(replicas.size()));
         String key = cluster.keyOf(partition, 1);
+        long beforeIndex = cluster.rafts(cluster.awaitLeaders().leaderOf(partition))
+                .get(partition)
+                .commitIndex();
         // A replica that is not connected yet could get the flipped bit with a snapshot (docs/disasters.md).
         cluster.runMillis(cluster.options().lookUpsMillis());
         if (replicas.size() < 3
@@ -44,7 +46,9 @@ public final class FlippedBit {
         while (cluster.rafts(node).get(partition) == null
                 || cluster.rafts(node).get(partition).id() == server) {
             if (cluster.nowMillis() > endMillis) {
-                if (mayFlush && ask(cluster, node, "get " + key).equals("END")) {
+                StoreHost.State state =
+                        cluster.probe(node).store().facts().states().get(partition);
+                if (state != null && state.flushIndex() > beforeIndex) {
                     return false;
                 }
                 throw cluster.failure("A replica with a flipped bit stays: partition " + partition);
