@@ -208,7 +208,7 @@ public final class NodeProcess implements AutoCloseable {
      */
     private static int snapshotReaders(ClusterConfig config) {
         Runtime machine = Runtime.getRuntime();
-        boolean hasRoom = config.limits().itemMaxBytes() <= machine.maxMemory() / READER_SHARE;
+        boolean hasRoom = Math.max(config.limits().itemMaxBytes(), 1 << 20) <= machine.maxMemory() / READER_SHARE;
         return Math.max(config.nodes().size() == 1 && hasRoom ? 2 : 1, machine.availableProcessors() / 2);
     }
 
