@@ -9,6 +9,10 @@
  * {@link io.ringleader.bench.Dialect} writes requests and reads answers. An operation allocates nothing, so that the
  * generator needs little processor time if it shares a machine with the servers.
  *
+ * <p>Read {@code BenchOptions} and {@code LoadGenerator} first, then {@code Worker}, {@code Connection} and
+ * {@code Pace}, which send the requests. Then read {@code Dialect}, with {@code MemcachedDialect} as an example.
+ * {@code Tally} has the results of one thread, and {@code BenchResult} those of the whole measurement.
+ *
  * <p>The load generator is a client like any other, with one exception: for transactions in one partition, it must know
  * how Ringleader places keys.
  */

@@ -18,5 +18,9 @@
  * <p>Other loops may also read a capture, which is the state of a partition at one moment. While a capture is in use,
  * the store loop does not overwrite the captured items, but writes to copies. A loop that no longer needs its capture
  * sets a flag in the capture. If the store loop sees this flag late, it only copies a little more than necessary.
+ *
+ * <p>Read {@code Environment} first, which has all that a node uses from outside, then {@code Node}.
+ * {@code BatchRequest} and {@code BatchResult} are the messages between a router and a replica. Then read the classes
+ * of the table from top to bottom; they are in the packages below.
  */
 package io.ringleader.node;

@@ -1,2 +1,8 @@
-/** The commands {@code keys} and {@code delete}, which show and delete the keys of a running cluster by prefix. */
+/**
+ * The commands {@code keys} and {@code delete}, which show and delete the keys of a running cluster by prefix.
+ *
+ * <p>Read {@code KeyList} first, from which both commands get the keys. Then read {@code KeysCommand} with
+ * {@code Prefixes} and {@code Totals}, which add up the memory, and {@code DeleteCommand} with {@code Deletion}.
+ * {@code KeyText} turns keys into text and back.
+ */
 package io.ringleader.cli.keys;

@@ -1,2 +1,9 @@
-/** The command local, which runs a cluster on one machine and supervises its processes. */
+/**
+ * The command local, which runs a cluster on one machine and supervises its processes.
+ *
+ * <p>Read {@code LocalCommand} first, then {@code LocalCluster} and {@code LocalFile}, which keep the configuration.
+ * {@code NodeCommand} builds the command line of a node, and {@code Supervisor} runs each {@code SupervisedNode} and
+ * writes its output to the {@code MergedLog}. {@code LocalChange} changes the ring of the running cluster. Read
+ * {@code PrepareCommand} last: it is a separate command that lets nodes start faster.
+ */
 package io.ringleader.cli.local;

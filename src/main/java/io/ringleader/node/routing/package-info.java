@@ -2,6 +2,11 @@
  * Sends commands to the leaders of their partitions and returns the results. {@link io.ringleader.node.routing.Router}
  * gathers commands into batches, and repeats a batch until its outcome is known or the time is up.
  *
+ * <p>Read {@code ResultHandler} and {@code Router} first. Then follow a command: a {@code PartitionQueue} gathers it
+ * into a {@code Batch}, {@code Routes} knows how to reach the node, {@code Requests} remembers the request, and
+ * {@code ResultDispatcher} gives the result to the handler. Read {@code Readiness} and {@code RecordProposal} last:
+ * they use the router to send commands of their own.
+ *
  * <p>Only the client loop uses the classes of this package.
  */
 package io.ringleader.node.routing;

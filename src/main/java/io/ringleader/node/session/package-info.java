@@ -11,6 +11,8 @@
  *   CommandQueue, Command          hold the commands and their results
  * </pre>
  *
+ * <p>Read the classes of this table from the bottom up: begin with {@code Command}, and end with {@code ClientSession}.
+ *
  * <p>Only the client loop uses the classes of this package, unless a comment names another loop.
  */
 package io.ringleader.node.session;
