@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The disk of node 3 is put back to a snapshot that was taken while the node ran. */
+/** The disk of node 3 is reverted to a snapshot that was taken while the node ran. */
 class RevertedMachineTest {
     private OneThreadCluster cluster;
     private MemoryDisk snapshot;
@@ -199,7 +199,7 @@ class RevertedMachineTest {
         });
     }
 
-    /** Node 1 is put back to the time when it was the only node, and elects itself before the other nodes start. */
+    /** Node 1 is reverted to the time when it was the only node, and elects itself before the other nodes start. */
     private void revertToSingleNode(long seed) {
         startSingleNode(seed, 2);
         cluster.set(1, "old", "old");

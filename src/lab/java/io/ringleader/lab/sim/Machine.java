@@ -89,10 +89,10 @@ final class Machine {
     private record Server(int partition, long id) {}
 
     private final Set<Server> everStarted = new HashSet<>();
-    /** The replicas that have gone back in time, see {@link #unlessReverted}. */
+    /** The reverted replicas, see {@link #unlessReverted}. */
     private final Set<Server> reverted = new HashSet<>();
 
-    /** The id of the log with which the node was put back as the only voter of a partition; otherwise 0. */
+    /** The id of the log with which the node was reverted as the only voter of a partition; otherwise 0. */
     private long soleVoterLog;
 
     private final ClusterOptions options;
@@ -181,7 +181,7 @@ final class Machine {
         };
     }
 
-    /** Called when the disk was put back to the snapshot. */
+    /** Called when the disk was reverted to the snapshot. */
     void revert(MachineSnapshot snapshot) {
         reverted.addAll(everStarted);
         soleVoterLog = snapshot.hasSoleVoter() ? snapshot.log() : 0;
@@ -195,7 +195,7 @@ final class Machine {
     }
 
     /**
-     * Returns whether the node was put back to a time when it was the only voter of a partition, and no other node has
+     * Returns whether the node was reverted to a time when it was the only voter of a partition, and no other node has
      * told it yet. Such a node serves old data and cannot know it, so no checked client gets a connection.
      */
     boolean isUnaware() {
@@ -229,7 +229,7 @@ final class Machine {
     }
 
     /**
-     * Returns an observer that passes on the steps of a replica, unless the replica has gone back in time. For all
+     * Returns an observer that passes on the steps of a replica, unless the replica was reverted. For all
      * checks, such a replica is lost with its disk. So they fail if another replica receives a new message from it.
      */
     StepObserver unlessReverted(int partition, List<StepObserver> observers) {

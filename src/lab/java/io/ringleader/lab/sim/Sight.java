@@ -18,7 +18,7 @@ public enum Sight {
     READ_AT_FOLLOWER("a read served by a follower"),
     BATCH_REPEATED("a batch committed twice and answered from its session"),
     DAMAGE_SET_ASIDE("a node finds its files damaged and is filled by the others"),
-    SOLE_VOTER_REVERTED("a node notices that it was put back to a time when it was the only voter"),
+    SOLE_VOTER_REVERTED("a node notices that it was reverted to a time when it was the only voter"),
     LEARNER_VOTES("a learner becomes a voter"),
     UNSYNCED_SURVIVED("a record recovered that was written and not yet known to be durable"),
     UNSYNCED_LOST("a record lost that was written and not yet known to be durable"),

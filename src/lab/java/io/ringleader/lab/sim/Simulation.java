@@ -67,7 +67,7 @@ public final class Simulation {
     private static final Pattern DIFFERENCE = Pattern.compile("differences [1-9]");
     private static final long CONNECTED_MILLIS = 1_000;
     /** A node reaches this mark in the handshake. */
-    private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it has gone back in time";
+    private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it was reverted";
 
     private static final String EVICTS = Coverage.MARK + "a leader evicts items";
 

@@ -64,7 +64,7 @@ enum Theme {
             "store loop stands still",
             "cut in one direction",
             "process killed"),
-    /** The cluster begins with one node or one replica, grows, and its machines are put back to the time before. */
+    /** The cluster begins with one node or one replica, grows, and its machines are reverted to the time before. */
     GROWTH(List.of());
 
     /** A run has at least one of these workloads, unless the list is empty. */

@@ -440,7 +440,7 @@ public final class ClusterReport {
             return "up, but another process is node " + node.id() + " now: stop this process";
         }
         if (node.raft().keySet().stream().anyMatch(name -> name.endsWith(":reverted"))) {
-            return "up, but its data has gone back in time: it does not vote until it is filled again";
+            return "up, but reverted: it does not vote until it is filled again";
         }
         if (node.sendsClientsAway()) {
             return "up, but serves no clients: it reaches no partition, or it is stopping";

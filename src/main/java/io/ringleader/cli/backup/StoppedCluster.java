@@ -240,7 +240,7 @@ public final class StoppedCluster {
     private void warnOfOtherHistory(StoppedNode node, List<StoppedNode> nodes, PrintWriter terminal) {
         Path directory = directories.get(nodes.indexOf(node));
         if (IntStream.range(0, node.partitions()).anyMatch(partition -> node.isReverted(partition, nodes))) {
-            terminal.println("WARNING: " + directory + " has gone back in time, so it does not count for a majority.");
+            terminal.println("WARNING: " + directory + " was reverted, so it does not count for a majority.");
         }
         List<Integer> replaced = IntStream.range(0, node.partitions())
                 .filter(partition -> node.end(partition).index() > 0)

@@ -86,7 +86,7 @@ public final class RevertGuard {
         if (!lacks(mark)) {
             return false;
         }
-        Marks.reached("a node notices that it has gone back in time");
+        Marks.reached("a node notices that it was reverted");
         revertAll(replicas);
         log.error(
                 "THE DATA OF THIS NODE HAS GONE BACK IN TIME. Node {} has seen its log at segment {},"

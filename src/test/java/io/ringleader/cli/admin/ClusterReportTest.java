@@ -123,7 +123,7 @@ class ClusterReportTest {
         assertThat(print(withRing, empty, reverted))
                 .contains("1 of 1 partitions have NO MAJORITY WITH DATA: 0. Nodes [2, 3] came back empty")
                 .contains("run: ringleader recover --config shop.toml")
-                .containsPattern("node-3 +up, but its data has gone back in time");
+                .containsPattern("node-3 +up, but reverted");
     }
 
     @Test

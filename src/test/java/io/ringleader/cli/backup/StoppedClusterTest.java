@@ -132,7 +132,7 @@ class StoppedClusterTest {
         cluster.runMillis(12_000);
 
         assertThat(warnings(copy(cluster, 1), copy(cluster, snapshot, 3, "old")))
-                .contains("old has gone back in time", "the last writes may be missing in partitions [0, 1]");
+                .contains("old was reverted", "the last writes may be missing in partitions [0, 1]");
     }
 
     /** Node 2 is down from before the snapshot, so it cannot notice that node 3 has forgotten the write. */

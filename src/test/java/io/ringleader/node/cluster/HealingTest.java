@@ -166,7 +166,7 @@ class HealingTest {
         cluster.kill(node);
         flipABit(cluster.disk(node), path);
         MemoryDisk damaged = cluster.disk(node);
-        cluster.isolate(node); // otherwise the other nodes would notice that each copy of the disk goes back in time
+        cluster.isolate(node); // otherwise the other nodes would notice that each copy of the disk reverts the node
         boolean crashed = true;
         int change = 1;
         for (; crashed; change++) {

@@ -26,11 +26,11 @@ public final class FlippedBit {
         List<Integer> replicas = cluster.ring().ring().replicas(partition);
         int node = replicas.get(random.nextInt(replicas.size()));
         String key = cluster.keyOf(partition, 1);
+        // A replica that is not connected yet could get the flipped bit with a snapshot (docs/disasters.md).
+        cluster.runMillis(cluster.options().lookUpsMillis());
         long beforeIndex = cluster.rafts(cluster.awaitLeaders().leaderOf(partition))
                 .get(partition)
                 .commitIndex();
-        // A replica that is not connected yet could get the flipped bit with a snapshot (docs/disasters.md).
-        cluster.runMillis(cluster.options().lookUpsMillis());
         if (replicas.size() < 3
                 || !ask(cluster, node, TextClient.set(key, 0, "x")).equals("STORED")) {
             return false;

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  */
 public final class Disaster {
     private static final int MOMENTS_MAX = 3;
-    /** The moment of a disk that has not gone back in time. */
+    /** The moment of a disk that was not reverted. */
     private static final int NOW = MOMENTS_MAX;
 
     private static final long MARKS_MILLIS = 30_000;

@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class MachineCopies {
     static final Fault REVERTED =
-            Fault.of("machine put back to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES);
+            Fault.of("machine reverted to a snapshot", MachineCopies::planRevert, Fault.Trait.COSTS_FILES);
 
     static final List<Fault> ALL = List.of(
             Fault.of("copy of a machine", MachineCopies::startCopy, GLOBAL)
@@ -92,7 +92,7 @@ final class MachineCopies {
         int node = hit.node();
         boolean hasOldFile = hit.random().nextBoolean();
         cluster.note(
-                "machine " + node + " is put back to a snapshot" + (snapshot.hasSoleVoter() ? " of a sole voter" : "")
+                "machine " + node + " is reverted to a snapshot" + (snapshot.hasSoleVoter() ? " of a sole voter" : "")
                         + (hasOldFile
                                 ? ", with the file of ring "
                                         + snapshot.file().ringConfig().version()
