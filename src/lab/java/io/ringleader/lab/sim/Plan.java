@@ -31,8 +31,8 @@ final class Plan {
     private static final long FAST_MILLIS = 15_000;
     /** Without leases, one clock may run twice as fast as it should, and another clock half as fast. */
     private static final int ANY_DRIFT_PERCENT = 300;
-    /** The time for the look-ups of all nodes with a DNS server that does not answer at once. */
-    private static final int ALL_LOOK_UPS_MILLIS = 18_000;
+    /** A look-up takes this long if the first DNS server does not answer, which is longer than any timeout of a link. */
+    private static final int SLOW_LOOK_UP_MILLIS = 6_000;
     /** A command, and in particular a transaction, may have to wait for this many syncs, one after the other. */
     private static final int SYNCS_OF_COMMAND = 20;
     /** More than enough space for everything in a command or transaction except its large value. */
@@ -299,8 +299,7 @@ final class Plan {
         if (!isFast) {
             cluster.storeDelayNanos = pick(random, 50_000, 5_000_000, 60_000_000);
             cluster.loadMaxMillis = pick(random, 0, 0, 300, isShort ? 0 : 5_000);
-            cluster.lookUpMillis =
-                    pick(random, 0, 0, 0, 0, 500, isShort ? 0 : ALL_LOOK_UPS_MILLIS) / (cluster.nodes + cluster.spares);
+            cluster.lookUpMillis = pick(random, 0, 0, 0, 0, 150, isShort ? 0 : SLOW_LOOK_UP_MILLIS);
             int slowestMillis = pick(random, 1_100, (5 + random.nextInt(5)) * (int) cluster.electionTimeoutMillis);
             syncMillis = heapBytes > 0 || isShort ? 0 : pick(random, 0, 0, 0, 50, 120, 700, slowestMillis);
             if (syncMillis > 0) { // with one small entry for each sync, even a healthy cluster would fall behind

@@ -100,7 +100,7 @@ public final class Answers {
 
     /** Called when a leader evicts items. */
     public void onEviction() {
-        refusals.onEviction();
+        refusals.onEviction(scene);
     }
 
     public void count(Coverage coverage) {

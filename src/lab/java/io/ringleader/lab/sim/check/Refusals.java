@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.check;
 import io.ringleader.config.Limits;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.node.Node;
 import io.ringleader.ring.Ring;
 import java.util.Arrays;
@@ -82,12 +83,17 @@ final class Refusals {
         return (long) (limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_PER_BYTE : 1));
     }
 
-    /** Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. */
-    void onEviction() {
+    /**
+     * Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. During
+     * faults, any earlier time counts. Suppose two leaders are cut apart: neither learns that the other has made room.
+     */
+    void onEviction(Scene scene) {
         look();
         long wantedBytes = WAITING_BATCHES * cluster.config().limits().batchMaxBytes();
         long leastBytes = roomBytes() / 100 * FULL_PERCENT - Math.min(wantedBytes, roomBytes() / 2);
-        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS && fullestBytes() < leastBytes) {
+        long recentMillis = cluster.nowMillis() - REPORTS_MILLIS;
+        long sinceMillis = scene.harmSince(recentMillis).isEmpty() ? recentMillis : 0;
+        if (fullMillis < sinceMillis && fullestBytes() < leastBytes) {
             throw cluster.failure("A leader evicts without need: no node has more than " + fullestBytes() + " of "
                     + roomBytes() + " bytes");
         }

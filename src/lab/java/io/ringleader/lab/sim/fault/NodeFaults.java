@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Faults of machines and processes, and commands of operators. */
 public final class NodeFaults {
@@ -134,11 +133,13 @@ public final class NodeFaults {
         SimCluster cluster = hit.cluster();
         SecondProcess twin = new SecondProcess(cluster, hit.node());
         hit.lasts(Scene.SECOND_PROCESS, twin::kill);
-        List<String> commands = IntStream.range(0, cluster.config().partitions())
-                .mapToObj(partition -> "delete " + cluster.keyOf(partition, 0)) // no client needs these keys
-                .flatMap(delete -> Stream.of(delete, TextClient.transaction(delete + "\r\n")))
-                .toList();
-        twin.keepBusy(Draws.some(hit.random(), commands, pick(hit.random(), 0, 1, 2, 6)));
+        // If its clients use only some partitions, the partitions disagree about which process is the node.
+        List<Integer> all =
+                IntStream.range(0, cluster.config().partitions()).boxed().toList();
+        twin.keepBusy(Draws.some(hit.random(), all, pick(hit.random(), 0, 1, 1, 1, 3)).stream()
+                .map(partition -> "delete " + cluster.keyOf(partition, 0)) // no client needs these keys
+                .map(delete -> hit.random().nextInt(3) == 0 ? delete : TextClient.transaction(delete + "\r\n"))
+                .toList());
     }
 
     /** The other nodes accept the second process, while the commands of the first process still wait for their results. */
