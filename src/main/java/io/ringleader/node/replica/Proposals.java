@@ -46,6 +46,8 @@ final class Proposals {
     private final TreeMap<Integer, BatchRequest> early = new TreeMap<>();
     /** The last term in which this leader knew the time of the partition; 0 if there was none. */
     private long timeKnownInTerm;
+    /** The last index of the log when this leader learned the time. Its proposals come after this index. */
+    private long timeKnownAtIndex;
     /** The last term in which this leader has asked its store for the time. */
     private long timeAskedInTerm;
 
@@ -120,6 +122,7 @@ final class Proposals {
 
     /** Called when the store has applied an entry that this node has appended as the leader of this term. */
     void timeKnown(long term) {
+        timeKnownAtIndex = term == timeKnownInTerm ? timeKnownAtIndex : raft.lastIndex();
         timeKnownInTerm = term;
     }
 
@@ -269,12 +272,16 @@ final class Proposals {
     }
 
     /**
-     * Returns about how much heap a leader needs for its uncommitted entries, in addition to their bytes. This matters
-     * only if there are many. Suppose most disks hang for an hour, and all nodes keep sending small batches.
+     * Returns about how much heap a leader needs for the entries that are not committed or not on its own disk, in addition to
+     * their bytes. This matters only if there are many. Suppose disks hang for an hour, and all nodes keep sending small batches.
      */
     private long waitingBytes() {
-        long entries = raft.isLeader() ? raft.lastIndex() - raft.commitIndex() : 0;
-        return Math.max(0, Math.min(entries, inFlight.size()) - Proposal.USUAL_MAX) * Proposal.BYTES;
+        if (!raft.isLeader() || !knowsTime()) {
+            return 0;
+        }
+        long doneIndex = Math.min(raft.commitIndex(), raft.matchIndex(raft.id()));
+        long entries = raft.lastIndex() - Math.max(doneIndex, timeKnownAtIndex);
+        return Math.max(0, entries - Proposal.USUAL_MAX) * Proposal.BYTES;
     }
 
     /**

@@ -600,6 +600,20 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(host.uncommitted().usedBytes()).isGreaterThan(group.raft.uncommittedBytes() + Proposal.BYTES);
     }
 
+    @Test
+    void committedWritesCountWithWhatTheLeaderKeepsUntilTheyAreOnItsDisk() {
+        becomeLeader();
+        logLoop.hold();
+        for (int i = 0; i < Proposal.USUAL_MAX + 2; i++) {
+            ask(write(1));
+        }
+        for (int follower = 2; follower <= 3; follower++) {
+            receive(follower + ">1 AppendReply t" + group.raft.term() + " match " + group.raft.lastIndex());
+        }
+        assertThat(group.raft.commitIndex()).isEqualTo(group.raft.lastIndex());
+        assertThat(host.uncommitted().usedBytes()).isGreaterThan(group.raft.uncommittedBytes() + Proposal.BYTES);
+    }
+
     /** The replica was a leader, and is deleted while its last write still waits for the disk. */
     @Test
     void aDeletedReplicaLeavesNothingThatCountsAsUncommitted() {
