@@ -612,6 +612,8 @@ class RaftHostTest extends RaftHostHarness {
         }
         assertThat(group.raft.commitIndex()).isEqualTo(group.raft.lastIndex());
         assertThat(host.uncommitted().usedBytes()).isGreaterThan(group.raft.uncommittedBytes() + Proposal.BYTES);
+        release(logLoop);
+        assertThat(host.uncommitted().usedBytes()).isZero();
     }
 
     /** The replica was a leader, and is deleted while its last write still waits for the disk. */
