@@ -165,6 +165,9 @@ public final class DamagedFiles {
                     addFiles(snapshotsOf(group), paths);
                 }
                 moveAll(paths, directory, UNFINISHED_REPLICAS);
+            } else {
+                disk.syncDirectory(
+                        directory); // an earlier process may have renamed the file "unfinished" without a sync
             }
         }
     }
@@ -183,8 +186,29 @@ public final class DamagedFiles {
         for (String path : paths) {
             move(path, directory);
         }
+        syncEarlierMoves(directory);
         disk.rename(directory + unfinished, directory + REASON);
         disk.syncDirectory(directory);
+    }
+
+    /**
+     * Syncs both ends of all moves. Suppose an earlier process has moved the last snapshot of a group, and has ended before
+     * its sync: a later power loss would bring this snapshot back, beside a log that does not know the group.
+     */
+    private void syncEarlierMoves(String directory) throws IOException {
+        List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY));
+        for (String group : disk.list(directory + "/" + NodeRecovery.SNAPSHOT_DIRECTORY)) {
+            parents.add(NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group);
+        }
+        for (String parent : parents) {
+            for (String end : List.of(directory + "/" + parent, parent)) {
+                if (disk.exists(end)) {
+                    disk.syncDirectory(end);
+                }
+            }
+        }
+        disk.syncDirectory(directory);
+        disk.syncDirectory("");
     }
 
     private static String snapshotsOf(int group) {
