@@ -217,8 +217,10 @@ public final class Answers {
             String command = asked.command;
             Limits limits = cluster.config().limits();
             if (error.startsWith("out of memory")) {
-                return load.mayFill
-                        && (refusals.isJustified(command) || !troublesOf(asked).isEmpty());
+                // Amid faults, the cached items that fill a node may all be in partitions that cannot evict.
+                boolean mayBeFull = load.mayFill || (refusals.hasCaches() && !isPromised());
+                return (load.mayFill && refusals.isJustified(command))
+                        || (mayBeFull && !troublesOf(asked).isEmpty());
             } else if (error.startsWith("ended early: this node has no memory")) {
                 return load.mayFill && limits.itemHeapBytes() > 0; // old versions get only what the items leave free
             } else if (error.contains("too large")) {

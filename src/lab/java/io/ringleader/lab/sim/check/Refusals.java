@@ -46,7 +46,7 @@ final class Refusals {
         sizes = new long[mostDurableBytes.length];
     }
 
-    private boolean hasCaches() {
+    boolean hasCaches() {
         return !cluster.options().cachePrefixes.isEmpty();
     }
 
