@@ -109,6 +109,9 @@ example: build ## Run a replicated counter on that jar as three processes, until
 test: ## Build, run the main tests, and check the format: four minutes
 	@src/lab/bin/tests.sh $(MVN) -Dmaven.javadoc.skip=true verify
 
+one: $(if $(findstring IT,$(value TEST)),build) ## Compile only what has changed, and run some tests (TEST=RouterTest, TEST='ClusterTest#aSet*'; ARGS: flags for Java)
+	@TEST_OPTS=$(call typed,ARGS) src/lab/bin/one.sh $(call typed,TEST)
+
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
 # and with the Java options that need the least processor time.
 test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
