@@ -6,7 +6,7 @@
 
   <groupId>io.ringleader</groupId>
   <artifactId>ringleader</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>jar</packaging>
 
   <name>Ringleader</name>
@@ -363,6 +363,7 @@
           <classpathDependencyExcludes>org.teavm:*</classpathDependencyExcludes>
           <systemPropertyVariables>
             <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
+            <ringleader.audit>true</ringleader.audit>
           </systemPropertyVariables>
         </configuration>
       </plugin>

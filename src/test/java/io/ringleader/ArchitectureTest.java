@@ -66,22 +66,33 @@ class ArchitectureTest {
     private static Map<String, List<String>> arrows() {
         Map<String, List<String>> arrows = new LinkedHashMap<>();
         arrows.put("loop", List.of());
-        arrows.put("budget", List.of("loop"));
+        arrows.put("mark", List.of());
+        arrows.put("invariant", List.of("mark"));
+        arrows.put("budget", List.of("invariant", "loop"));
         arrows.put("ring", List.of());
         arrows.put("raft", List.of());
         arrows.put("driver", List.of("raft"));
-        arrows.put("mark", List.of());
-        arrows.put("store.command", List.of("mark", "budget", "ring"));
-        arrows.put("store", List.of("mark", "budget", "ring"));
+        arrows.put("store.command", List.of("mark", "invariant", "budget", "ring"));
+        arrows.put("store", List.of("mark", "invariant", "budget", "ring"));
         arrows.put("memcached", List.of("store"));
-        arrows.put("storage.disk", List.of("mark", "loop"));
-        arrows.put("storage.snapshot", List.of("mark", "loop", "raft", "storage.disk"));
-        arrows.put("storage.wal", List.of("mark", "loop", "raft", "storage.disk", "storage.snapshot"));
-        arrows.put("storage", List.of("mark", "loop", "raft"));
+        arrows.put("storage.disk", List.of("mark", "invariant", "loop"));
+        arrows.put("storage.snapshot", List.of("mark", "invariant", "loop", "raft", "storage.disk"));
+        arrows.put("storage.wal", List.of("mark", "invariant", "loop", "raft", "storage.disk", "storage.snapshot"));
+        arrows.put("storage", List.of("mark", "invariant", "loop", "raft"));
         arrows.put("net", List.of("loop", "budget"));
         arrows.put("config", List.of("loop", "budget", "ring"));
-        List<String> belowNode =
-                List.of("mark", "loop", "budget", "ring", "raft", "store", "memcached", "storage", "net", "config");
+        List<String> belowNode = List.of(
+                "mark",
+                "invariant",
+                "loop",
+                "budget",
+                "ring",
+                "raft",
+                "store",
+                "memcached",
+                "storage",
+                "net",
+                "config");
         arrows.put("node.cluster", belowNode);
         arrows.put("node.routing", belowNode);
         arrows.put("node.apply", and(belowNode, "node.routing"));

@@ -11,7 +11,7 @@ public final class ClusterVersion {
     /** The oldest version that this release speaks. */
     public static final int OLDEST = 7;
     /** The version of this release. */
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     private volatile int version = OLDEST;
 
@@ -42,6 +42,7 @@ public final class ClusterVersion {
             case 9 -> "release 0.4.0";
             case 10 -> "release 0.5.0";
             case 11 -> "release 0.6.0";
+            case 12 -> "release 0.7.0";
             default -> "a release with version " + version + " of the peer protocol";
         };
     }
