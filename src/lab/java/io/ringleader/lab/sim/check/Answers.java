@@ -29,8 +29,6 @@ public final class Answers {
     private static final Pattern UNTIMED =
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
 
-    private static final Pattern SILENT = Pattern.compile(" (noreply|q)\r\n");
-
     /** A trouble is a reason for a lack of memory, or for a very late answer, until this long after its end. */
     private static final long UNREST_MILLIS = 10_000;
 
@@ -137,7 +135,7 @@ public final class Answers {
 
         @Override
         public void sent(String text, boolean isAnswered) {
-            silent += (int) SILENT.matcher(text).results().count();
+            silent += countSilent(text);
             mayBeClosed |= silent > 0;
             hasBegunTransaction |= text.startsWith("begin");
             if (isAnswered) {
@@ -265,6 +263,15 @@ public final class Answers {
             return cluster.failure(check + ": node " + node + " answers \"" + brief(answer) + "\" to \""
                     + brief(asked.command) + "\". Recent troubles: " + troublesOf(asked));
         }
+    }
+
+    /** Counts the commands without an answer. A regular expression would be too slow for large values. */
+    private static int countSilent(String text) {
+        int count = 0;
+        for (int end = text.indexOf("\r\n"); end >= 0; end = text.indexOf("\r\n", end + 1)) {
+            count += text.startsWith(" noreply", end - " noreply".length()) || text.startsWith(" q", end - 2) ? 1 : 0;
+        }
+        return count;
     }
 
     private static String brief(String text) {
