@@ -1,5 +1,8 @@
 package io.ringleader.budget;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import java.util.ArrayList;
@@ -186,6 +189,10 @@ public final class Budget {
         return shortages;
     }
 
+    private long usedReserveBytes() {
+        return reserveHolder == null ? 0 : reserveHolder.inReserveBytes;
+    }
+
     private boolean fits(long heldBytes, long bytes) {
         return heldBytes + bytes + Math.min(bytes, smallBytes) <= freeBytes();
     }
@@ -221,10 +228,24 @@ public final class Budget {
             }
         }
         granted.forEach(Claim::leaveQueue);
+        audit(
+                () -> granted.stream().allMatch(claim -> claim.bytes() >= claim.wantedBytes),
+                "a served waiter has its bytes");
+        audit(this::isOldestWaiterBlocked, "the oldest waiter gets a free reserve, unless its lane is stuck");
         granted.forEach(claim -> claim.waiter.onGranted());
     }
 
+    private boolean isOldestWaiterBlocked() {
+        return reserveHolder != null
+                || waiters.isEmpty()
+                || isStuck(waiters.iterator().next().wantedLane);
+    }
+
     private boolean look() {
+        audit(() -> Arrays.stream(laneWaiters).sum() == waiters.size(), "each waiter counts in one lane");
+        audit(
+                () -> Arrays.stream(laneBytes).sum() + optionalBytes == commonBytes,
+                "the lanes add up to the common part");
         for (Claim claim : List.copyOf(waiters)) {
             if (claim.isWaiting && (++claim.looked >= LOOKS || isStuck(claim.wantedLane))) {
                 claim.waiter.onOverdue();
@@ -309,6 +330,7 @@ public final class Budget {
             if (growNow(totalBytes, toLane)) {
                 return true;
             }
+            expect(waiter != null, "only a claim with a waiter waits");
             isWaiting = true;
             wantedBytes = totalBytes;
             wantedLane = toLane;
@@ -356,6 +378,9 @@ public final class Budget {
 
         private void used(long bytes) {
             usedBytes += bytes;
+            expect(
+                    commonBytes <= size.commonBytes() + mostCreditBytes,
+                    "the common part stays within its size and credit");
             if (usedBytes > peakLimitBytes() && peakBytes <= peakLimitBytes()) {
                 log.warn(
                         "The budget \"{}\" is above its limit of {} bytes, because one holder needs {}. Do all nodes have the"
@@ -390,6 +415,9 @@ public final class Budget {
                 inReserveBytes = 0;
                 reserveHolder = null;
             }
+            expect(laneBytes[lane + 1] >= inLaneBytes && ownOptionalBytes >= 0, "a claim releases only its own bytes");
+            expect((reserveHolder == this) == (inReserveBytes > 0), "only the holder of the reserve has bytes in it");
+            expect(usedBytes == commonBytes + usedReserveBytes(), "each byte is in the common part or in the reserve");
             serveSoon();
         }
 
@@ -401,6 +429,7 @@ public final class Budget {
         }
 
         private void leaveQueue() {
+            expect(isWaiting && laneWaiters[wantedLane + 1] > 0, "a claim leaves the queue once");
             isWaiting = false;
             waiters.remove(this);
             laneWaiters[wantedLane + 1]--;

@@ -1,5 +1,7 @@
 package io.ringleader.budget;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -76,7 +78,8 @@ public final class ItemHeap {
 
         /** Called when the items are dropped, or are about to be counted by {@link #onStored}. */
         public void end() {
-            loadingBytes.addAndGet(-countedBytes);
+            long restBytes = loadingBytes.addAndGet(-countedBytes);
+            expect(restBytes >= 0, "a snapshot gives back only the heap that it has counted");
             countedBytes = 0;
         }
     }
