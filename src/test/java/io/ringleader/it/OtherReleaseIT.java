@@ -58,15 +58,16 @@ class OtherReleaseIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"f324e32c", "dc3a17da"})
     @Timeout(120)
-    void theTrashAndTheAppliedSettingsOfAnEarlierReleaseStay() throws IOException {
+    void theTrashAndTheAppliedSettingsOfAnEarlierReleaseStay(String commit) throws IOException {
         ProcessCluster cluster = ProcessCluster.alone(
                 processes,
                 Map.of("cluster.name", "\"kept\"", "cluster.partitions", 2, "cache.prefixes", "[\"page:\"]"));
         ProcessNode node = cluster.node(1);
         Path kept = processes.directory();
-        KeptFiles.unpack(KeptFiles.trash("f324e32c"), kept);
+        KeptFiles.unpack(KeptFiles.trash(commit), kept);
         Files.move(kept.resolve("data"), node.data);
         cluster.start();
         node.awaitLog("All nodes run release");
@@ -80,7 +81,7 @@ class OtherReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2", "52385c93", "f324e32c"})
+    @ValueSource(strings = {"27d0ef0", "fabe4457", "6a22e7f2", "52385c93", "f324e32c", "dc3a17da"})
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
         ProcessCluster cluster =

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "f324e32c";
+    private static final String LAST_RELEASE = "dc3a17da";
+    private static final String RELEASE_0_5 = "f324e32c";
     private static final String RELEASE_0_4 = "52385c93";
     private static final String RELEASE_0_3 = "6a22e7f2";
     /** The oldest release that can be upgraded node by node. */
@@ -122,6 +123,7 @@ class UpgradeIT {
         Path before = EarlierRelease.jar(OLDEST_RELEASE);
         Path release03 = EarlierRelease.jar(RELEASE_0_3);
         Path release04 = EarlierRelease.jar(RELEASE_0_4);
+        Path release05 = EarlierRelease.jar(RELEASE_0_5);
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
@@ -144,6 +146,7 @@ class UpgradeIT {
         install(cluster.node(3), release04);
         upgrade(cluster.node(2));
         cluster.node(2).awaitLog("All nodes run release 0.4.0 or later");
+        install(cluster.node(3), release05);
         upgrade(cluster.node(3));
         requireRightAnswers();
         requireLocked("new", "old");

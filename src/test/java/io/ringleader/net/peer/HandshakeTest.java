@@ -275,11 +275,11 @@ class HandshakeTest {
         byte[] hello = dial(identity(1, "s"), 2).opening();
         hello[4] = ClusterVersion.NEWEST + 1;
         Refused refused = (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(hello));
-        assertThat(refused.reason()).contains("version 11").contains("version 12");
+        assertThat(refused.reason()).contains("version 12").contains("version 13");
         byte[] refusal = refused.bytes().clone();
         refusal[4] = ClusterVersion.NEWEST + 2;
         Refused heard = (Refused) dial(identity(1, "s"), 2).receive(ByteBuffer.wrap(refusal));
-        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 11");
+        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 12");
     }
 
     @ParameterizedTest
