@@ -123,6 +123,9 @@ test-long: ## Run the tests that "make test" leaves out: more real nodes, client
 format: ## Format the sources
 	$(MVN) spotless:apply
 
+lint-scripts: ## Run the linters on the scripts that were added after release 0.6.0
+	@src/lab/bin/lint-scripts.sh
+
 MINUTES ?= 10
 soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
 	@java @src/lab/simulator.options -jar $(JAR) simulate --minutes $(MINUTES)

@@ -32,4 +32,4 @@ if [[ ! -e $policy ]]; then
     chmod +x $policy
 fi
 apt-get update -qq || true # a broken source of other packages does not matter
-DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
+DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
