@@ -120,6 +120,29 @@ class LauncherScriptTest {
                 .contains("<-Xmx512m>");
     }
 
+    /** Java refuses the first two rows unless it gets all flags, and the last row makes Java print. */
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:MinHeapFreeRatio=2 -XX:MaxHeapFreeRatio=5, ''",
+        "-XX:-UseG1GC, -XX:+UseSerialGC",
+        "'', -XX:+PrintCommandLineFlags"
+    })
+    void otherFlagsOfJavaDoNotChangeTheHeap(String own, String forAllTools) throws Exception {
+        Map<String, String> variables =
+                Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", own, "JAVA_TOOL_OPTIONS", forAllTools);
+
+        assertThat(run(script, variables, "-m", "64", "--data", directory + "/new").output)
+                .containsPattern("<-Xmx2..m>");
+    }
+
+    @Test
+    void noNodeStartsIfItsHeapCannotBeChosen() throws Exception {
+        Result result = run(script, Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", "-Xmx1x"), "-m", "64");
+
+        assertThat(result.code).isEqualTo(1);
+        assertThat(result.output).contains("Invalid maximum heap size: -Xmx1x", "RINGLEADER_JAVA_OPTS");
+    }
+
     @Test
     void rootMustNameAUserThatExists() throws Exception {
         assumeThat(System.getProperty("user.name")).isEqualTo("root");

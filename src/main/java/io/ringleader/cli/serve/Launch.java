@@ -14,7 +14,7 @@ import picocli.CommandLine;
 
 /**
  * Decides what Java cannot change once it runs: the heap and the user of a node. {@code bin/ringleader} runs this class
- * first, with the same arguments. It prints a line with flags for Java, and a line with the user of {@code -u}, if any.
+ * first, with the same arguments. If this class fails, no node starts.
  *
  * @param javaFlags the flags of the user for Java
  * @param javaHeapBytes the heap that Java has chosen with these flags
@@ -31,16 +31,21 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
     /** A larger heap does not shrink below this size. Otherwise G1 would shrink it and let it grow all the time. */
     private static final long STEADY_HEAP_BYTES = 256 * MIB;
 
-    /** Prints the two lines. */
+    /** @param user the user of {@code -u}; empty if the user stays the same */
+    record Choice(String heapFlags, String user) {}
+
+    /** Prints the choice between tags, because Java and its agents may print, too. */
     public static void main(String[] args) {
         List<String> flags =
                 new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         flags.remove("-XX:MaxRAMPercentage=60"); // of bin/ringleader
         Launch launch = new Launch(Machine.real(), flags, Runtime.getRuntime().maxMemory());
-        launch.lines(MemcachedFlags.asServe(args)).forEach(System.out::println);
+        Choice choice = launch.choose(MemcachedFlags.asServe(args));
+        System.out.println("<heap>" + choice.heapFlags + "</heap><user>" + choice.user + "</user>");
+        System.exit(0); // even if an agent has started a thread
     }
 
-    List<String> lines(String... args) {
+    Choice choose(String... args) {
         boolean serves = args.length > 0 && args[0].equals("serve");
         Optional<SingleNode> single = serves ? single(args) : Optional.empty();
         List<String> flags = new ArrayList<>();
@@ -59,7 +64,7 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
             }
         }
         flags.add(heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m");
-        return List.of(
+        return new Choice(
                 String.join(" ", flags),
                 single.filter(node -> !node.printsConfig)
                         .flatMap(node -> node.daemon.user())
@@ -85,7 +90,7 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
     /** Returns the options of a single node; empty if there is a file, or a mistake that {@code serve} will report. */
     private static Optional<SingleNode> single(String[] args) {
         List<String> options = List.of(args).subList(1, args.length);
-        if (options.stream().anyMatch(word -> word.startsWith("--config"))) {
+        if (options.stream().anyMatch(word -> word.equals("--config") || word.startsWith("--config="))) {
             return Optional.empty(); // without the time for parsing
         }
         try {

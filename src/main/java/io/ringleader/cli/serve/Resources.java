@@ -1,6 +1,5 @@
 package io.ringleader.cli.serve;
 
-import io.ringleader.budget.Budget;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
@@ -22,12 +21,6 @@ import org.slf4j.LoggerFactory;
 final class Resources {
     private static final Logger log = LoggerFactory.getLogger(Resources.class);
 
-    /**
-     * The heap must have room for this many items of the largest allowed size. While a value is written, there are
-     * several copies of it: in messages, in the log and in the store. Also, clients may write several values at once.
-     */
-    private static final long ITEMS_PER_HEAP = 16;
-
     private Resources() {}
 
     /**
@@ -42,28 +35,22 @@ final class Resources {
         HeapLimits heap = HeapLimits.of(written.withLimits(limits), self.id());
         long heapBytes = Runtime.getRuntime().maxMemory();
         Sizing sizing = Sizing.ofThisProcess();
-        Limits inForce = toHeap(sizing == Sizing.FULL ? heap.withFullTransactions() : heap, heapBytes);
-        if (sizing == Sizing.LIMITED) {
-            warnOfTransactions(
-                    written.limits(), inForce, HeapNote.read(self.data()).orElse(0));
-        }
+        HeapFit fit = new HeapFit(
+                sizing == Sizing.FULL ? heap.withFullTransactions() : heap,
+                heapBytes,
+                written.limits(),
+                sizing,
+                HeapNote.read(self.data()).orElse(0));
+        Machine machine = Machine.real();
+        Limits inForce = fit.limits(machine);
+        log.info(
+                "Items may take {} MiB on this node, and {} clients may connect; the heap may grow to {} MiB.",
+                inForce.memoryBytes() >> 20,
+                inForce.maxConnections(),
+                heapBytes >> 20);
+        fit.warning(machine).ifPresent(log::warn);
         lowered(written.settings(), inForce, heapBytes).forEach(log::warn);
         return written.withLimits(inForce);
-    }
-
-    private static void warnOfTransactions(Limits written, Limits inForce, long storedBytes) {
-        Budget.Size open = inForce.budgets().openTransactions();
-        Budget.Size full = written.budgets().openTransactions();
-        if (!open.equals(full)) {
-            log.warn(
-                    "A transaction may take {} KiB on this node instead of {}, and all open transactions {} KiB instead of {}."
-                            + " {} if clients need more.",
-                    open.reserveBytes() >> 10,
-                    full.reserveBytes() >> 10,
-                    open.limitBytes() >> 10,
-                    full.limitBytes() >> 10,
-                    adviceFor(Launch.fullHeapMiB(written, storedBytes)));
-        }
     }
 
     private static String adviceFor(long heapMiB) {
@@ -115,55 +102,6 @@ final class Resources {
                     descriptors.needed(limits.maxConnections()));
         }
         return limits.with(Schema.MAX_CONNECTIONS, clientsMax);
-    }
-
-    /** Lowers the limits for memory to what the heap allows. */
-    private static Limits toHeap(HeapLimits heap, long heapBytes) throws IOException {
-        Limits limits = heap.written();
-        if (heapBytes < ITEMS_PER_HEAP * limits.itemMaxBytes()) {
-            throw new IOException("An item may have " + (limits.itemMaxBytes() >> 20)
-                    + " MiB (limits.item_max_bytes), and the heap may grow to " + (heapBytes >> 20)
-                    + " MiB, which a few such items would fill. " + adviceFor(heap.heapMiBFor(0))
-                    + ", or lower item_max_bytes.");
-        }
-        Limits inForce = heap.fit(heapBytes);
-        if (inForce.memoryBytes() == 0) {
-            throw new IOException("The heap may grow to " + (heapBytes >> 20) + " MiB, which leaves no room for items. "
-                    + adviceFor(heap.heapMiBFor(0)) + ".");
-        }
-        if (inForce.maxConnections() < limits.maxConnections()) {
-            log.warn(
-                    "This node serves at most {} clients instead of {} (limits.max_connections), because the heap"
-                            + " may grow only to {} MiB. {}, or lower max_connections.",
-                    inForce.maxConnections(),
-                    limits.maxConnections(),
-                    heapBytes >> 20,
-                    adviceFor(heap.heapMiBForConnections()));
-        }
-        if (inForce.itemMaxBytes() < limits.itemMaxBytes()) {
-            log.warn(
-                    "This node refuses values above {} bytes instead of {} (limits.item_max_bytes), because the heap may"
-                            + " grow only to {} MiB. {}, or lower item_max_bytes.",
-                    inForce.itemMaxBytes(),
-                    limits.itemMaxBytes(),
-                    heapBytes >> 20,
-                    adviceFor(heap.heapMiBFor(0)));
-        }
-        if (inForce.memoryBytes() < limits.memoryBytes()) {
-            log.warn(
-                    "Items may take {} MiB on this node instead of {} (limits.memory_bytes), because the heap may grow only to"
-                            + " {} MiB. {}, or lower memory_bytes.",
-                    inForce.memoryBytes() >> 20,
-                    limits.memoryBytes() >> 20,
-                    heapBytes >> 20,
-                    adviceFor(heap.heapMiBFor(heap.configuredHeapBytes())));
-        } else {
-            log.info(
-                    "Items may take {} MiB on this node; the heap may grow to {} MiB.",
-                    inForce.memoryBytes() >> 20,
-                    heapBytes >> 20);
-        }
-        return inForce;
     }
 
     /** Returns a warning for each other limit of the file that the node has lowered. Most heaps lower the defaults. */

@@ -24,7 +24,8 @@ class LaunchTest {
 
     private String flags(long machineMiB, List<String> javaFlags, String options) {
         Launch launch = new Launch(new Machine(machineMiB * MIB), javaFlags, machineMiB * MIB * 6 / 10);
-        return launch.lines(("serve --data " + data + " " + options).split(" ")).get(0);
+        return launch.choose(("serve --data " + data + " " + options).split(" "))
+                .heapFlags();
     }
 
     private long heapMiB(long machineMiB, String options) {
@@ -122,6 +123,22 @@ class LaunchTest {
         long containerMiB = Long.parseLong(advice.replaceFirst("\\D+(\\d+) MiB instead of 256", "$1"));
 
         assertThat(heapMiB(containerMiB, "-m 8192")).isEqualTo(heapMiB);
+    }
+
+    /** Otherwise the user would get a stack trace instead of the sentence of {@code serve}. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-m 64 -c 0",
+                "-m 64 -c -2000000000",
+                "-m 64 -c 2000000000",
+                "-m 9999999g",
+                "-m x",
+                "-I 1",
+                "--what"
+            })
+    void aNodeWithAWrongOptionGetsAHeap(String options) {
+        assertThat(heapMiB(1_000, options)).isBetween(24L, 850L);
     }
 
     @Test
