@@ -12,7 +12,7 @@ enum Act {
     SET(crowd -> crowd.set(crowd.key(), 0)),
     SET_TO_EXPIRE(crowd -> crowd.set(crowd.key(), crowd.seconds())),
     /** Values change their size, so they leave holes. */
-    RESIZE(crowd -> "delete " + crowd.key() + " noreply\r\n" + TextClient.set(crowd.key(), 0, crowd.anyValue())),
+    RESIZE(crowd -> "delete " + crowd.key() + " noreply\r\n" + crowd.setOfAnySize(crowd.key())),
     APPEND(crowd -> crowd.oneIn(4) ? "append " + crowd.key() + " 0 0 1\r\n7" : crowd.set(crowd.key(), 0)),
     DELETE(crowd -> "delete " + crowd.key()),
     INCREMENT(crowd -> "incr " + crowd.key() + pick(crowd.random, " 1", " 1", " 18446744073709551615")),

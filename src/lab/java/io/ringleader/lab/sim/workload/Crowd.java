@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Clients that put load on the cluster: few or hundreds, with small or large values, on a few hot keys or on enough
- * keys to fill the memory. They do not check what they read. The checks of errors, times and memory judge the effects.
+ * keys to fill the memory. They check only that each value is {@linkplain LargeValues intact}. The checks of errors,
+ * times and memory judge the other effects.
  */
 public final class Crowd extends PausingClients<SimCluster> {
     /** Separates commands that each have an answer. */
@@ -142,6 +143,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private long readingBytes;
     private int churned;
     private int backups;
+private int versions;
 
     public Crowd(SimCluster cluster, Random random, String name, Habits habits) {
         super(cluster, random, habits.clients);
@@ -213,7 +215,9 @@ public final class Crowd extends PausingClients<SimCluster> {
             long answerBytes = command.startsWith("g") ? (command.split(" ").length - 1L) * habits.valueBytes : 0;
             readingBytes += answerBytes;
             asking.send(command, answer -> {
-                readingBytes -= answerBytes;
+                if (!habits.acts.contains(Act.BLUNDER)) { // a blunder can store any bytes
+LargeValues.checkAnswer(cluster, command, answer);}
+readingBytes -= answerBytes;
                 trafficBytes -= answer.length();
                 if (--left[0] == 0) {
                     rest(client);
@@ -327,18 +331,20 @@ public final class Crowd extends PausingClients<SimCluster> {
         return 1 + random.nextInt(pick(random, 3, 100));
     }
 
-    String anyValue() {
-        return "7".repeat(Draws.nearBoundary(random, habits.valueBytes));
-    }
+    String setOfAnySize(String key) {
+return TextClient.set(key, 0, newValue(key, Draws.nearBoundary(random, habits.valueBytes)));
+}
+
+private String newValue(String key, int bytes) { return LargeValues.of(key, ++versions, bytes); }
 
     String set(String key, int seconds) {
         return TextClient.set(
-                key, seconds == 0 && expires ? 1 + random.nextInt(20) : seconds, "7".repeat(habits.valueBytes));
+                key, seconds == 0 && expires ? 1 + random.nextInt(20) : seconds, newValue(key, habits.valueBytes));
     }
 
     /** Returns a set with less than half of the usual value, or with a tiny value. */
     String shareOfSet(String key) {
-        return TextClient.set(key, 0, "7".repeat(habits.widthMax > 4 ? 3 : habits.valueBytes * 2 / 5));
+        return TextClient.set(key, 0, newValue(key, habits.widthMax > 4 ? 3 : habits.valueBytes * 2 / 5));
     }
 
     String silentChange(String key) {

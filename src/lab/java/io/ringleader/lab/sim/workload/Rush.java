@@ -21,22 +21,23 @@ public final class Rush {
     private final SimCluster cluster;
     private final Random random;
     private final int node;
-    private final String value;
+    private final int valueBytes;
 
     private int underWay;
     private int successes;
+private int versions;
 
     public Rush(SimCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
         node = cluster.anyNode(random);
-        value = "7".repeat((int) cluster.options().itemMaxBytes / pick(random, 1, 1, 2, 8));
+        valueBytes = (int) cluster.options().itemMaxBytes / pick(random, 1, 1, 2, 8);
     }
 
     /** No other client may be active. */
     public void run() {
-        int count = (int) Math.min(pick(random, 60, 250), TRAFFIC_BYTES / value.length());
-        requireFloor(count, key -> TextClient.set(key, 0, value));
+        int count = (int) Math.min(pick(random, 60, 250), TRAFFIC_BYTES / valueBytes);
+        requireFloor(count, key -> TextClient.set(key, 0, LargeValues.of(key, ++versions, valueBytes)));
         String read = pick(random, "get ", "gat 0 ");
         requireFloor(count, key -> read + key);
         send(KEYS, 0, key -> "delete " + key);
@@ -62,7 +63,9 @@ public final class Rush {
         successes = 0;
         for (int i = 0; i < count; i++) {
             TextClient client = cluster.client(node);
-            client.send(command.apply("rush" + (firstKey + i) % KEYS), answer -> {
+            String text = command.apply("rush" + (firstKey + i) % KEYS);
+client.send(text, answer -> {
+LargeValues.checkAnswer(cluster, text, answer);
                 underWay--;
                 // A replica finds out that there is no memory only when it executes a committed write.
                 successes +=
