@@ -122,6 +122,42 @@ class ClusterBackupTest {
                 .isEqualTo("STORED");
     }
 
+    @Test
+    void contendedTransactionsHaveTheirTurnBetweenTwoBackups() {
+        OneThreadCluster cluster = running(7).withLatency();
+        TextClient backup = cluster.client(1);
+        String transaction =
+                TextClient.transaction("delete " + cluster.keyOf(0, 0) + "\r\ndelete " + cluster.keyOf(1, 0) + "\r\n");
+        List<String> answers = new ArrayList<>();
+        backup.ask(HOLD + 2_000);
+        for (int i = 0; i < 12; i++) {
+            cluster.client(1 + i % 3).send(transaction, answers::add);
+        }
+        cluster.runMillis(300);
+        backup.ask(HOLD + 0);
+
+        assertThat(backup.ask("backup hold 78 2000")).isEqualTo("OK");
+
+        assertThat(answers).hasSize(12).containsOnly("STORED");
+    }
+
+    @Test
+    void aHoldThatIsReleasedWhileItWaitsNeverBegins() {
+        OneThreadCluster cluster = running(7).withLatency();
+        TextClient backup = cluster.client(1);
+        backup.ask(HOLD + 2_000);
+        cluster.runMillis(300);
+        backup.ask(HOLD + 0);
+        backup.send("backup hold 78 60000", answer -> {});
+        cluster.runMillis(100);
+
+        cluster.client(1).ask("backup hold 78 0");
+        cluster.runMillis(2_000);
+
+        assertThat(cluster.client(2).ask(TextClient.transaction("delete a\r\n")))
+                .isEqualTo("STORED");
+    }
+
     /** Begins 100 holds, which prevent new transactions. A node accepts no more at the same time. */
     private static TextClient beginHolds(OneThreadCluster cluster, int millis) {
         TextClient client = cluster.client(1);

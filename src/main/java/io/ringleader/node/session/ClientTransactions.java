@@ -39,9 +39,6 @@ public final class ClientTransactions {
         }
     }
 
-    private static final byte[] TOO_MANY_HOLDS =
-            "SERVER_ERROR too many backups hold transactions, try again later\r\n".getBytes(US_ASCII);
-
     static final int OPEN_MAX = 1_024;
 
     /**
@@ -158,14 +155,13 @@ public final class ClientTransactions {
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */
     void askAll(Administration.ForPartitions command, Consumer<byte[]> reply) {
-        if (command instanceof Administration.Hold hold && !holds.admits(hold.holder(), hold.millis())) {
-            reply.accept(TOO_MANY_HOLDS);
-            return;
+        Consumer<String> onDone = failure ->
+                reply.accept(failure.isEmpty() ? Replies.OK : ("SERVER_ERROR " + failure + "\r\n").getBytes(US_ASCII));
+        if (command instanceof Administration.Hold hold) {
+            holds.holdAll(hold.holder(), hold.millis(), onDone);
+        } else {
+            holds.askAll(command, onDone);
         }
-        holds.askAll(
-                command,
-                failure -> reply.accept(
-                        failure.isEmpty() ? Replies.OK : ("SERVER_ERROR " + failure + "\r\n").getBytes(US_ASCII)));
     }
 
     private static byte[] resultOf(byte verdict) {

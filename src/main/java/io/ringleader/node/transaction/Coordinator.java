@@ -392,6 +392,10 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         loop.schedule(LATER_NANOS, task);
     }
 
+    void after(long nanos, Runnable task) {
+        loop.schedule(nanos, task);
+    }
+
     public void soon(Runnable task) {
         loop.schedule(Clock.NANOS_PER_MILLI, task);
     }

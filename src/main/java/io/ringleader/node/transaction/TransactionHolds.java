@@ -10,6 +10,7 @@ import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.Vote;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +36,14 @@ public final class TransactionHolds {
     /** How many holds of this node's clients may be in force at the same time. A backup needs one. */
     private static final int CLIENT_HOLDS_MAX = 100;
 
+    /** After a hold, transactions may run for this many times its length before this node begins the next hold. */
+    private static final int TURN_HOLDS = 3;
+
+    private static final long TURN_MAX_NANOS = 1_000_000_000L;
+
+    /** When the hold of a client begins, and when its time is over. */
+    private record Span(long beginNanos, long endNanos) {}
+
     private static final byte[] OK = {Result.OK};
     private static final String NOT_HELD = "outcome unknown, part of a transaction may be left:"
             + " the flush took longer than transactions could be kept out";
@@ -50,8 +59,10 @@ public final class TransactionHolds {
     private final int pauseHolder;
     /** When a get may pause transactions again. */
     private long nextPauseNanos = Long.MIN_VALUE;
-    /** By holder: when the time of a client's hold is over. A hold stays here until it is released. */
-    private final Map<Integer, Long> ofClients = new HashMap<>();
+    /** When the next hold of a client may begin. */
+    private long nextHoldNanos = Long.MIN_VALUE;
+    /** By holder: the holds of clients. A hold stays here until it is released. */
+    private final Map<Integer, Span> ofClients = new HashMap<>();
 
     public TransactionHolds(Router router, Coordinator coordinator, Clock clock) {
         this.router = router;
@@ -68,7 +79,7 @@ public final class TransactionHolds {
     public void pause(Set<Integer> partitions, int millis) {
         long nowNanos = clock.monotonicNanos();
         if (nowNanos >= nextPauseNanos) {
-            nextPauseNanos = nowNanos + 4 * Clock.NANOS_PER_MILLI * millis;
+            nextPauseNanos = nowNanos + (1 + TURN_HOLDS) * Clock.NANOS_PER_MILLI * millis;
             partitions.forEach(partition -> hold(partition, pauseHolder, millis, ResultHandler.IGNORE));
         }
     }
@@ -79,30 +90,61 @@ public final class TransactionHolds {
     }
 
     /**
-     * Counts a hold that a client begins. {@code millis} = 0 means that the client releases the hold. Returns false if
-     * the client must not begin the hold, because {@link #CLIENT_HOLDS_MAX} other holds are in force.
+     * Begins the hold of a client in all partitions, or releases it if {@code millis} is 0. A new hold waits until the
+     * transactions have had their turn after the last hold. Suppose one backup directly follows another: otherwise a
+     * transaction that needs several attempts would wait for both backups.
+     *
+     * @param onDone see {@link #askAll}
+     */
+    public void holdAll(int holder, int millis, Consumer<String> onDone) {
+        Encodable command = out -> TransactionCommands.hold(out, holder, millis);
+        long nowNanos = clock.monotonicNanos();
+        Span earlier = ofClients.remove(holder);
+        if (millis == 0) {
+            if (earlier != null) {
+                giveTurnAfter(earlier, nowNanos);
+            }
+            askAll(command, onDone);
+        } else if (makeRoomForHold(nowNanos)) {
+            long beginNanos = earlier == null ? Math.max(nowNanos, nextHoldNanos) : nowNanos;
+            ofClients.put(holder, new Span(beginNanos, beginNanos + Clock.NANOS_PER_MILLI * millis));
+            coordinator.after(beginNanos - nowNanos, () -> {
+                if (ofClients.containsKey(holder)) {
+                    askAll(command, onDone);
+                } else {
+                    onDone.accept("the hold was released before it began");
+                }
+            });
+        } else {
+            onDone.accept("too many backups hold transactions, try again later");
+        }
+    }
+
+    private void giveTurnAfter(Span released, long nowNanos) {
+        long endNanos = Math.min(nowNanos, released.endNanos);
+        long turnNanos = Math.min(TURN_HOLDS * (endNanos - released.beginNanos), TURN_MAX_NANOS);
+        nextHoldNanos = Math.max(nextHoldNanos, endNanos + turnNanos);
+    }
+
+    /**
+     * Returns false if {@link #CLIENT_HOLDS_MAX} other holds are in force.
      *
      * <p>Suppose there are already {@link #CLIENT_HOLDS_MAX} holds, but the time of one of them is over. Then this node
      * releases the old hold and admits the new one. Otherwise the partitions would remember the old hold until the next
      * transaction begins. If a client sent "backup hold 1 1", "backup hold 2 1" and so on, and there were no
      * transactions, the holds would fill the memory of all replicas.
      */
-    public boolean admits(int holder, int millis) {
-        ofClients.remove(holder);
-        if (millis == 0) {
-            return true;
-        }
-        long nowNanos = clock.monotonicNanos();
+    private boolean makeRoomForHold(long nowNanos) {
         if (ofClients.size() == Marks.size("holds of clients", 4, CLIENT_HOLDS_MAX)) {
-            Map.Entry<Integer, Long> first = Collections.min(ofClients.entrySet(), Map.Entry.comparingByValue());
-            if (first.getValue() > nowNanos) {
+            Map.Entry<Integer, Span> first =
+                    Collections.min(ofClients.entrySet(), Comparator.comparingLong(each -> each.getValue().endNanos));
+            if (first.getValue().endNanos > nowNanos) {
                 return false;
             }
             int expired = first.getKey();
             ofClients.remove(expired);
             askAll(out -> TransactionCommands.hold(out, expired, 0), ignored -> {});
         }
-        ofClients.put(holder, nowNanos + Clock.NANOS_PER_MILLI * millis);
         return true;
     }
 
