@@ -214,6 +214,43 @@ class ClusterCacheTest {
         assertThat(cluster.client(2).ask(set)).isEqualTo("STORED");
     }
 
+    /** Both nodes are full, and node 2 must take all pages. Node 1 may be evicting its half, too. */
+    @Test
+    void aLeaderThatIsCutOffDuringAMoveKeepsItsShareOfThePages() {
+        cluster = running(options -> {
+            options.nodes = 2;
+            options.replicas = 1;
+            options.partitions = 4;
+            options.commandTimeoutMillis = 10_000;
+            options.memoryBytes = MEMORY_BYTES;
+            options.cachePrefixes = List.of("");
+        });
+        cluster.runMillis(2_000);
+        store(1, 300, "page:");
+        List<Integer> led = cluster.ledBy(2);
+        cluster.stallLoop(1, "store", HANG_MILLIS);
+        cluster.apply(1, 2);
+        cluster.world().cutBetween("node1", "node2");
+
+        List<String> answers = store(2, 3, i -> cluster.keyOf(led.get(0), i));
+
+        long shareBytes = (long) MEMORY_BYTES * led.size() / 4;
+        assertThat(cluster.probe(2).storedBytes()).isBetween(shareBytes * 9 / 10, shareBytes);
+        assertThat(answers).containsOnly(FULL);
+    }
+
+    @Test
+    void newPagesReplaceOldPagesWhileAnotherLeaderIsSilent() {
+        start(3, "");
+        cluster.runMillis(10_000); // now the preferred nodes lead
+        store(1, 150, "page:");
+        cluster.world().cutBetween("node1", "node2");
+        cluster.runMillis(5_000);
+
+        assertThat(store(1, 100, i -> cluster.keyOf(cluster.ledBy(1).get(0), i)))
+                .containsOnly("STORED");
+    }
+
     /** Fills a partition that shares only one of five nodes with partition 0. Returns its other two nodes. */
     private List<Integer> fillDistantPartition() {
         partitions = 32;

@@ -10,7 +10,6 @@ import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Caches;
 import io.ringleader.lab.sim.workload.PopularPages;
 import io.ringleader.lab.sim.workload.Regulars;
-import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,8 +26,6 @@ import java.util.stream.Stream;
  */
 record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Coverage coverage) {
     private static final long WAIT_MAX_MILLIS = 1_000;
-    /** A backup may pause transactions for about 400 ms, and a contended transaction may miss its turn between two backups. */
-    private static final long BACKUPS_MILLIS = 800;
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
 
@@ -62,9 +59,6 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     /** Called before the clients start. */
     void begin() {
         answers.promise(cluster().nodes(), WAIT_MAX_MILLIS);
-        if (plan.workloads.contains(Workload.BACKUPS)) {
-            answers.allowPausedTransactions(BACKUPS_MILLIS);
-        }
         if (plan.cache.overfills()) {
             new PopularPages(cluster(), random).run();
             coverage.saw(Sight.POPULAR_PAGES_STAYED);

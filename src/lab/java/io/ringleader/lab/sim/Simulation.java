@@ -70,6 +70,7 @@ public final class Simulation {
     private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it was reverted";
 
     private static final String EVICTS = Coverage.MARK + "a leader evicts items";
+    private static final String SILENT = Coverage.MARK + "a node counts on no evictions of a silent partition";
 
     private final Plan plan;
     private final Coverage coverage = new Coverage();
@@ -121,6 +122,8 @@ public final class Simulation {
             }
             if (what.equals(EVICTS)) {
                 answers.onEviction();
+            } else if (what.equals(SILENT)) {
+                answers.onSilentPartition();
             }
             plan.faults.markReached(node, times);
         }

@@ -221,38 +221,55 @@ public final class Evictions implements StoreCache.Listener {
         return 2 * nodes.stream().filter(health::isConnected).count() > nodes.size();
     }
 
+    /** Decides which writes may wait for room, which writes have room now, and what this node evicts. */
     private void look() {
         if (prefixes.isEmpty()) {
             return;
         }
-        ofLeaders.keySet().removeIf(this::leads);
-        inFlight.entrySet()
-                .removeIf(each ->
-                        !leads(each.getKey()) || groups.get(each.getKey()).raft.term() != each.getValue().term);
+        forgetFormerLeaders();
         findSilent();
+        Map<Integer, Shortage> shortages = shortagesByNode();
+        shares.onEvictable(mostFreeBytesByPartition(shortages));
+        groups.all().forEach(this::releaseWrites);
+        shortages.values().forEach(this::choose);
+    }
+
+    /** Forgets the reports about partitions that this node leads now, and the evictions of its earlier terms. */
+    private void forgetFormerLeaders() {
+        ofLeaders.keySet().removeIf(this::leads);
+        inFlight.entrySet().removeIf(each -> !leadsIn(each.getKey(), each.getValue().term));
+    }
+
+    private boolean leadsIn(int partition, long term) {
+        return leads(partition) && groups.get(partition).raft.term() == term;
+    }
+
+    private Map<Integer, Shortage> shortagesByNode() {
         Map<Integer, Shortage> shortages = new TreeMap<>();
         shares.rooms().forEach((node, room) -> {
             List<Shortage.Partition> partitions =
                     shares.partitionsOn(node).stream().map(this::describe).toList();
             shortages.put(node, new Shortage(room.bytes(), partitions));
         });
-        Map<Integer, Long> mostFree = new TreeMap<>();
-        shortages.forEach((node, shortage) -> mostFree.put(node, shortage.mostFreeBytes()));
+        return shortages;
+    }
+
+    /** Evictions can give a partition only as much room as they can make on each of its nodes. */
+    private Map<Integer, Long> mostFreeBytesByPartition(Map<Integer, Shortage> shortages) {
+        Map<Integer, Long> byNode = new TreeMap<>();
+        shortages.forEach((node, shortage) -> byNode.put(node, shortage.mostFreeBytes()));
         Map<Integer, Long> byPartition = new TreeMap<>();
         for (PartitionGroup group : groups.all()) {
-            long bytes = mostFree.get(self);
+            long bytes = byNode.get(self);
             for (int node : group.voters()) {
-                bytes = Math.min(bytes, mostFree.getOrDefault(node, Long.MAX_VALUE));
+                bytes = Math.min(bytes, byNode.getOrDefault(node, Long.MAX_VALUE));
             }
             // If a write is committed, its own partition can evict again, even if the partition was silent until now.
-            bytes += silent.contains(group.partition)
-                    ? asReported(group.partition).cachedBytes()
-                    : 0;
+            bytes +=
+                    silent.contains(group.partition) ? describe(group.partition).cachedBytes() : 0;
             byPartition.put(group.partition, bytes);
         }
-        shares.onEvictable(byPartition);
-        groups.all().forEach(this::releaseWrites);
-        shortages.values().forEach(this::choose);
+        return byPartition;
     }
 
     /** Suppose this node is cut off: its lost connections then say nothing about the quorum of other partitions. */
@@ -266,6 +283,9 @@ public final class Evictions implements StoreCache.Listener {
                 silent.add(partition);
             }
         }
+        if (!silent.isEmpty()) {
+            Marks.reached("a node counts on no evictions of a silent partition");
+        }
     }
 
     private boolean canEvictAny() {
@@ -273,19 +293,14 @@ public final class Evictions implements StoreCache.Listener {
     }
 
     private Shortage.Partition describe(int partition) {
-        long bytes = shares.assumedSize(partition);
-        return silent.contains(partition)
-                ? new Shortage.Partition(partition, false, bytes, bytes, 0)
-                : asReported(partition);
-    }
 
-    private Shortage.Partition asReported(int partition) {
         Usage usage = ofLeaders.getOrDefault(partition, own.get(partition));
         InFlight entry = inFlight.get(partition);
         return new Shortage.Partition(
                 partition,
                 leads(partition),
-                shares.assumedSize(partition) - (entry == null ? 0 : entry.itemBytes),
+                silent.contains(partition),
+                shares.assumedSize(partition) - (entry == null || silent.contains(partition) ? 0 : entry.itemBytes),
                 usage == null ? CachedItems.UNKNOWN : usage.durableBytes(),
                 usage == null ? 0 : usage.wantedBytes());
     }

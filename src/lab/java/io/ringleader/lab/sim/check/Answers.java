@@ -64,7 +64,6 @@ public final class Answers {
     private Map<Integer, Integer> promised = Map.of();
 
     private long waitMaxMillis;
-    private long pausedMaxMillis;
 
     /** @param onCommand learns the node to which a client has just sent a command */
     public Answers(Scene scene, Load load, IntConsumer onCommand) {
@@ -84,12 +83,6 @@ public final class Answers {
     public void promise(List<Integer> nodes, long millis) {
         promised = nodes.stream().collect(Collectors.toMap(node -> node, cluster::starts));
         waitMaxMillis = millis;
-        pausedMaxMillis = 0;
-    }
-
-    /** Until the next promise, transactions may take this much longer. */
-    public void allowPausedTransactions(long millis) {
-        pausedMaxMillis = millis;
     }
 
     public void endPromise() {
@@ -98,7 +91,12 @@ public final class Answers {
 
     /** Called when a leader evicts items. */
     public void onEviction() {
-        refusals.onEviction(scene);
+        refusals.onEviction();
+    }
+
+    /** Called at least once a second while a node counts on no evictions of some partition. */
+    public void onSilentPartition() {
+        refusals.onSilentPartition();
     }
 
     public void count(Coverage coverage) {
@@ -200,14 +198,8 @@ public final class Answers {
             }
         }
 
-        /** The silent commands before a command may be transactions, or may run as one. */
         private long promisedMillis(Asked asked) {
-            boolean mayBePaused = asked.silent > 0
-                    || asked.command.startsWith("commit")
-                    || asked.command.contains("ringleader:transaction");
-            return waitMaxMillis
-                    + (mayBePaused ? pausedMaxMillis : 0)
-                    + asked.silent * (COMMIT_MILLIS + 2 * load.syncMillis);
+            return waitMaxMillis + asked.silent * (COMMIT_MILLIS + 2 * load.syncMillis);
         }
 
         /** Returns whether the error names a limit that the clients of this run can exceed. */
@@ -215,8 +207,7 @@ public final class Answers {
             String command = asked.command;
             Limits limits = cluster.config().limits();
             if (error.startsWith("out of memory")) {
-                // Amid faults, the cached items that fill a node may all be in partitions that cannot evict.
-                boolean mayBeFull = load.mayFill || (refusals.hasCaches() && !isPromised());
+                boolean mayBeFull = load.mayFill || (refusals.wasAnySilentSince(asked.sentMillis) && !isPromised());
                 return (load.mayFill && refusals.isJustified(command))
                         || (mayBeFull && !troublesOf(asked).isEmpty());
             } else if (error.startsWith("ended early: this node has no memory")) {

@@ -3,7 +3,6 @@ package io.ringleader.lab.sim.check;
 import io.ringleader.config.Limits;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.node.Node;
 import io.ringleader.ring.Ring;
 import java.util.Arrays;
@@ -35,6 +34,8 @@ final class Refusals {
     private final long[] sizes;
     /** When a node was last nearly full. */
     private long fullMillis = -REPORTS_MILLIS;
+    /** When a node last found a partition silent. */
+    private long silentMillis = Long.MIN_VALUE;
 
     private RingRecord inForce;
     /** The placement of {@link #inForce}, which is expensive to compute. */
@@ -46,7 +47,15 @@ final class Refusals {
         sizes = new long[mostDurableBytes.length];
     }
 
-    boolean hasCaches() {
+    void onSilentPartition() {
+        silentMillis = cluster.nowMillis();
+    }
+
+    boolean wasAnySilentSince(long millis) {
+        return silentMillis >= millis - REPORTS_MILLIS;
+    }
+
+    private boolean hasCaches() {
         return !cluster.options().cachePrefixes.isEmpty();
     }
 
@@ -83,17 +92,12 @@ final class Refusals {
         return (long) (limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_PER_BYTE : 1));
     }
 
-    /**
-     * Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. During
-     * faults, any earlier time counts. Suppose two leaders are cut apart: neither learns that the other has made room.
-     */
-    void onEviction(Scene scene) {
+    /** Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. */
+    void onEviction() {
         look();
         long wantedBytes = WAITING_BATCHES * cluster.config().limits().batchMaxBytes();
         long leastBytes = roomBytes() / 100 * FULL_PERCENT - Math.min(wantedBytes, roomBytes() / 2);
-        long recentMillis = cluster.nowMillis() - REPORTS_MILLIS;
-        long sinceMillis = scene.harmSince(recentMillis).isEmpty() ? recentMillis : 0;
-        if (fullMillis < sinceMillis && fullestBytes() < leastBytes) {
+        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS && fullestBytes() < leastBytes) {
             throw cluster.failure("A leader evicts without need: no node has more than " + fullestBytes() + " of "
                     + roomBytes() + " bytes");
         }

@@ -142,7 +142,9 @@ public final class Caches extends PausingClients<SimCluster> {
         int version = ++count;
         String key = isNew ? PREFIX + version : writable.remove(random.nextInt(writable.size()));
         String head = version + " ";
-        String value = isNew && random.nextInt(10) == 0 ? DONE : head + LargeValues.of(key, version, Math.max(0, bytes - head.length()));
+        String value = isNew && random.nextInt(10) == 0
+                ? DONE
+                : head + LargeValues.of(key, version, Math.max(0, bytes - head.length()));
         trafficBytes -= value.length() + ITEM_BYTES;
         client.send(TextClient.store(verb, key, 0, value), answer -> {
             if (answer.equals("STORED")) {
@@ -177,8 +179,10 @@ public final class Caches extends PausingClients<SimCluster> {
         } else if (value == null && !(isPage && (openFlushes > 0 || version <= mayBeFlushedUpTo))) {
             throw cluster.failure("An item is missing that must not be evicted: " + key);
         } else if (value != null) {
-            if (!value.equals(DONE)) { LargeValues.checkValue(cluster, key, value); }
-// Only the first version of a key can have the value "done", and the key ends with this version.
+            if (!value.equals(DONE)) {
+                LargeValues.checkValue(cluster, key, value);
+            }
+            // Only the first version of a key can have the value "done", and the key ends with this version.
             int found = Integer.parseInt(
                     value.equals(DONE) ? key.replaceAll("\\D", "") : value.substring(0, value.indexOf(' ')));
             if (found < version || found <= flushed) {

@@ -143,7 +143,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private long readingBytes;
     private int churned;
     private int backups;
-private int versions;
+    private int versions;
 
     public Crowd(SimCluster cluster, Random random, String name, Habits habits) {
         super(cluster, random, habits.clients);
@@ -216,8 +216,9 @@ private int versions;
             readingBytes += answerBytes;
             asking.send(command, answer -> {
                 if (!habits.acts.contains(Act.BLUNDER)) { // a blunder can store any bytes
-LargeValues.checkAnswer(cluster, command, answer);}
-readingBytes -= answerBytes;
+                    LargeValues.checkAnswer(cluster, command, answer);
+                }
+                readingBytes -= answerBytes;
                 trafficBytes -= answer.length();
                 if (--left[0] == 0) {
                     rest(client);
@@ -332,10 +333,12 @@ readingBytes -= answerBytes;
     }
 
     String setOfAnySize(String key) {
-return TextClient.set(key, 0, newValue(key, Draws.nearBoundary(random, habits.valueBytes)));
-}
+        return TextClient.set(key, 0, newValue(key, Draws.nearBoundary(random, habits.valueBytes)));
+    }
 
-private String newValue(String key, int bytes) { return LargeValues.of(key, ++versions, bytes); }
+    private String newValue(String key, int bytes) {
+        return LargeValues.of(key, ++versions, bytes);
+    }
 
     String set(String key, int seconds) {
         return TextClient.set(

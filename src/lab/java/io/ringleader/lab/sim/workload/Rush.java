@@ -25,7 +25,7 @@ public final class Rush {
 
     private int underWay;
     private int successes;
-private int versions;
+    private int versions;
 
     public Rush(SimCluster cluster, Random random) {
         this.cluster = cluster;
@@ -64,8 +64,8 @@ private int versions;
         for (int i = 0; i < count; i++) {
             TextClient client = cluster.client(node);
             String text = command.apply("rush" + (firstKey + i) % KEYS);
-client.send(text, answer -> {
-LargeValues.checkAnswer(cluster, text, answer);
+            client.send(text, answer -> {
+                LargeValues.checkAnswer(cluster, text, answer);
                 underWay--;
                 // A replica finds out that there is no memory only when it executes a committed write.
                 successes +=

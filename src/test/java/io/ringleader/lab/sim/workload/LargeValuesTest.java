@@ -11,7 +11,8 @@ class LargeValuesTest {
 
     @Test
     void aValueStaysIntactIfClientsAppendAndPrepend() {
-        assertThat(List.of(VALUE, "+12" + VALUE + "7abc", "778", "")).allMatch(each -> LargeValues.isIntact("key", each));
+        assertThat(List.of(VALUE, "+12" + VALUE + "7abc", "778", ""))
+                .allMatch(each -> LargeValues.isIntact("key", each));
     }
 
     @Test
