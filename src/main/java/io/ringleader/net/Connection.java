@@ -41,6 +41,9 @@ public interface Connection {
      */
     void close(String reason);
 
+    /** Makes {@link #close} also drop the output that the kernel has taken. Otherwise the kernel keeps sending it. */
+    default void resetOnClose() {}
+
     /** Returns the address of the other end, for messages. */
     String remoteAddress();
 }

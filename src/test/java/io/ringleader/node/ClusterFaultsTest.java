@@ -5,8 +5,10 @@ import static io.ringleader.node.OneThreadCluster.setKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.workload.ImpatientClients;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +57,33 @@ class ClusterFaultsTest {
         assertThat(client.ask("incr n 1")).isEqualTo("51");
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aWriteWhoseClientHasGivenUpUndoesNoNewerWrite(int cutOff) {
+        OneThreadCluster cluster = OneThreadCluster.running(cutOff);
+        cluster.awaitVoters();
+        ImpatientClients clients = new ImpatientClients(cluster, new Random(cutOff));
+        assertThat(clients.run(cutOff, cutOff % 3 + 1))
+                .as("keys that keep their new value")
+                .isEqualTo(10);
+    }
+
+    /** The leader stands still, so it does not close its side of the connection. */
+    @Test
+    void aWriteThatIsQueuedForASilentLeaderIsDiscarded() {
+        OneThreadCluster cluster = OneThreadCluster.running(5, options -> options.replicas = 1);
+        int leader = cluster.leaderOf(cluster.partitionOf("k"));
+        int asking = leader % 3 + 1;
+        cluster.set(asking, "k", "first");
+        cluster.isolate(leader);
+        cluster.pause(leader, 2_000);
+        cluster.client(asking).sendWithin(500, TextClient.set("k", 0, "late"), answer -> {});
+        cluster.runMillis(2_000);
+        cluster.heal();
+        cluster.runMillis(2_000);
+        assertThat(cluster.client(leader).value("k")).isEqualTo("first");
     }
 
     @Test

@@ -42,6 +42,7 @@ public enum Sight {
     RESTORE("backup: one was restored in a new cluster"),
     KEYS_LISTED("lists of keys: one was complete"),
     OVERWRITTEN("own keys: a client gave up a paused node, and overwrote its keys elsewhere"),
+    GAVE_UP("own keys: a client gave up a node that was cut off, and overwrote its key elsewhere"),
     EVICTED("caches: a page was evicted"),
     CACHE_FLUSHED("caches: flush_all removed only the pages"),
     POPULAR_PAGES_STAYED("ordinary day: popular pages stayed in a full cache"),

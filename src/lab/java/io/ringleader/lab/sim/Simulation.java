@@ -21,6 +21,7 @@ import io.ringleader.lab.sim.fault.TimeFaults;
 import io.ringleader.lab.sim.workload.Clients;
 import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Ears;
+import io.ringleader.lab.sim.workload.ImpatientClients;
 import io.ringleader.lab.sim.workload.MixedWorkload;
 import io.ringleader.lab.sim.workload.Regulars;
 import io.ringleader.lab.sim.workload.Rush;
@@ -357,12 +358,24 @@ public final class Simulation {
             client.close();
         }
         requireTransfer();
+        requireNoLateWrites();
         if (random.nextInt(8) == 0) {
             scene.disturb("flipped bit");
             zones.stop();
             if (FlippedBit.requireRepair(cluster, random)) {
                 coverage.saw(Sight.FLIPPED_BIT_REPAIRED);
             }
+        }
+    }
+
+    private void requireNoLateWrites() {
+        if (plan.workloads.contains(Workload.OWN_KEYS) && cluster.nodes().size() > 1) {
+            List<Integer> nodes = Draws.some(random, cluster.nodes(), 2);
+            scene.disturb("a node is cut off from its peers");
+            if (new ImpatientClients(cluster, random).run(nodes.get(0), nodes.get(1)) > 0) {
+                coverage.saw(Sight.GAVE_UP);
+            }
+            cluster.awaitEqualReplicas();
         }
     }
 

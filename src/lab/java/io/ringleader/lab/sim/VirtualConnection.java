@@ -63,6 +63,7 @@ final class VirtualConnection implements Connection, Keeper {
     private boolean halfClosed;
     private boolean endSent;
     private boolean closed;
+    private boolean resetsOnClose;
 
     VirtualConnection(VirtualWorld world, VirtualWorld.Endpoint end, String remoteAddress) {
         this.world = world;
@@ -197,7 +198,7 @@ final class VirtualConnection implements Connection, Keeper {
 
     private void receive(byte[] piece) {
         world.traceBytes(piece);
-        if (!closed) {
+        if (!closed && !(other.closed && other.resetsOnClose)) {
             received.add(piece);
             readSoon();
         }
@@ -326,6 +327,11 @@ final class VirtualConnection implements Connection, Keeper {
         } else if (closing) {
             loop.schedule(LINGER_NANOS, () -> close("this side had said all"));
         }
+    }
+
+    @Override
+    public void resetOnClose() {
+        resetsOnClose = true;
     }
 
     @Override

@@ -284,6 +284,8 @@ final class PeerConnection implements ConnectionHandler {
                         + " ms");
             }
         } else if (silentNanos > limits.livenessTimeoutNanos()) {
+            // Suppose the link returns: the kernel would deliver old writes, whose clients may have given up.
+            connection.resetOnClose();
             fail("the other side was silent for " + TimeUnit.NANOSECONDS.toMillis(limits.livenessTimeoutNanos())
                     + " ms");
         } else {

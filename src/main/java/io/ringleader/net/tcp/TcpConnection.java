@@ -7,6 +7,7 @@ import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -509,6 +510,15 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         input.close();
         updateInterest();
         loop.schedule(LINGER_NANOS, () -> close(ALL_SENT));
+    }
+
+    @Override
+    public void resetOnClose() {
+        try {
+            channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+        } catch (IOException e) {
+            log.debug("The connection to {} cannot be reset: {}", remoteAddress, Reason.of(e));
+        }
     }
 
     @Override

@@ -8,6 +8,9 @@ public interface ResultHandler {
     /** Ignores all results. The node's statistics do not count the commands of this handler. */
     ResultHandler IGNORE = new ResultHandler() {};
 
+    /** Why a write fails whose handler {@link #hasGivenUp}. */
+    String GIVEN_UP = "an earlier command of this connection failed, or its client has given up";
+
     /**
      * Called when a command was executed. Its result is at [offset, end) in an array that the handler may keep.
      *
@@ -36,10 +39,10 @@ public interface ResultHandler {
     default void onFailure(boolean write, long slot, String reason, boolean uncertain) {}
 
     /**
-     * Returns whether the later writes of this handler must not be applied, because one of its writes has failed, see
-     * {@link Router#gaveUp}.
+     * Returns whether the router must neither send nor repeat this write, because an earlier write has failed or the
+     * client has gone. The handler still gets a result or a failure.
      */
-    default boolean hasGivenUp() {
+    default boolean hasGivenUp(long slot) {
         return false;
     }
 

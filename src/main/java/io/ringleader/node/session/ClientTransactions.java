@@ -141,6 +141,11 @@ public final class ClientTransactions {
             public void onFailure(String reason, boolean uncertain) {
                 handler.onFailure(true, 0, reason, uncertain);
             }
+
+            @Override
+            public boolean hasGivenUp() {
+                return handler.hasGivenUp(0);
+            }
         });
     }
 

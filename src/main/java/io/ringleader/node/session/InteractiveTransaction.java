@@ -39,6 +39,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     static final byte[] NONE = line("CLIENT_ERROR no transaction on this connection; if one was begun, the connection"
             + " was lost, and later commands took effect by themselves");
 
+    static final byte[] GIVEN_UP = line("SERVER_ERROR not applied: " + ResultHandler.GIVEN_UP);
     static final byte[] TOO_MANY = line("SERVER_ERROR busy, too many transactions are open");
 
     private static final byte[] COMMITTED = line("COMMITTED");
@@ -255,8 +256,8 @@ final class InteractiveTransaction implements Budget.Waiter {
         }
     }
 
-    /** Commits or rolls back. All commands of the transaction must have their replies. */
-    void end(boolean commits, End client) {
+    /** Executes the commit or rollback with this number. All commands of the transaction must have their replies. */
+    void end(boolean commits, long number, End client) {
         leave();
         // The transaction keeps its memory until the outcome is known, because the coordinator may have to wait.
         End end = (line, uncertain) -> {
@@ -273,7 +274,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         } else {
             TransactionPlan plan = new TransactionPlan();
             view.writeTo(nowMillis(), (key, part) -> plan.add(router.partitionOf(key, 0, key.length), part, false));
-            coordinator.begin(plan, new Outcome(end));
+            coordinator.begin(plan, new Outcome(end, steps, number));
         }
     }
 
@@ -437,7 +438,12 @@ final class InteractiveTransaction implements Budget.Waiter {
         }
     }
 
-    private record Outcome(End end) implements Coordinator.Client {
+    private record Outcome(End end, Step steps, long number) implements Coordinator.Client {
+        @Override
+        public boolean hasGivenUp() {
+            return steps.hasGivenUp(number);
+        }
+
         @Override
         public void onVerdict(byte verdict, byte[] refusedKey) {
             end.accept(

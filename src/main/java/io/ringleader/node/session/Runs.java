@@ -61,7 +61,7 @@ final class Runs implements Coordinator.RunClient {
         boolean isWorthIt =
                 queue.size() >= WRITE_STEPS_MIN && services.transactions().mayRun() && endOfRun(false) > queue.head();
         end = isWorthIt ? endOfRun(true) : queue.head(); // most pipelines need no run, and so no search for contention
-        if (end == queue.head()) {
+        if (end == queue.head() || hasGivenUp()) {
             return false;
         }
         TransactionPlan plan = new TransactionPlan();
@@ -143,6 +143,11 @@ final class Runs implements Coordinator.RunClient {
         return sinceNanos;
     }
 
+    @Override
+    public boolean hasGivenUp() {
+        return steps.hasGivenUp(end - 1);
+    }
+
     // ---- the outcome. If the connection was closed meanwhile, the queue is empty
 
     @Override
@@ -213,7 +218,10 @@ final class Runs implements Coordinator.RunClient {
     @Override
     public void onFailure(String reason, boolean uncertain) {
         triedSinceNanos = 0;
-        if (!queue.isEmpty()) {
+        if (hasGivenUp() && !uncertain) {
+            steps.endAt(queue.head()); // the run may begin with writes that have noreply, and are still wanted
+            steps.go();
+        } else if (!queue.isEmpty()) {
             steps.endAt(queue.head() + 1);
             steps.fail(queue.head(), true, reason, uncertain);
         }

@@ -21,6 +21,9 @@ interface Step {
      */
     boolean hasRoomInTransaction(long number, long valueBytes);
 
+    /** Returns whether the command must be neither begun nor repeated. */
+    boolean hasGivenUp(long number);
+
     /** Returns whether other clients wait for memory for their commands. */
     boolean doOthersWaitForCommands();
 }

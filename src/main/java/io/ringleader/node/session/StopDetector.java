@@ -31,6 +31,9 @@ public final class StopDetector {
      */
     private static final long CLOSING_NANOS = 1_000_000_000L;
 
+    /** Leaves out all stops, even those that are too short for this class. */
+    final AwakeClock awake;
+
     private final Loop loop;
     private final Clock clock;
     private final long commandTimeoutNanos;
@@ -45,6 +48,7 @@ public final class StopDetector {
         this.loop = loop;
         this.clock = clock;
         this.commandTimeoutNanos = commandTimeoutNanos;
+        awake = new AwakeClock(loop, clock, Departure.WAIT_NANOS);
     }
 
     void start(Set<Session> ofNode) {

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * of one node avoid such conflicts by taking turns, see {@link KeyQueues}.
  */
 public final class Coordinator implements TransactionAttempt.Coordinator {
-    /** Receives the outcome of a transaction. Exactly one of the methods is called, once. */
+    /** Receives the outcome of a transaction, exactly once. */
     public interface Client {
         /**
          * @param verdict {@link Vote#YES}: the transaction is committed. {@link Vote#DONE}: an earlier request has
@@ -54,6 +54,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
          * committed, or may be committed later.
          */
         void onFailure(String reason, boolean uncertain);
+
+        /** Returns whether no PREPARE may be sent or repeated any more. The outcome is sent in any case. */
+        default boolean hasGivenUp() {
+            return false;
+        }
     }
 
     /**
@@ -130,6 +135,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         final long beganNanos;
         /** Null once the client has its reply. */
         Client client;
+        /** Whether the client had given up when it got its reply. A PREPARE may still be in flight then. */
+        boolean wasGivenUp;
 
         /** Null until the transaction has its memory. */
         KeyQueues.Place place;
@@ -383,6 +390,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     @Override
+    public boolean isGivenUp(TransactionAttempt attempt) {
+        Transaction transaction = ofAttempts.get(attempt.id.number());
+        return transaction.client == null ? transaction.wasGivenUp : transaction.client.hasGivenUp();
+    }
+
+    @Override
     public int patienceMillis() {
         return (int) (settings.timeoutNanos / 2 / Clock.NANOS_PER_MILLI);
     }
@@ -532,6 +545,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     private void answer(Transaction transaction, Consumer<Client> how) {
         Client client = transaction.client;
+        transaction.wasGivenUp = client.hasGivenUp();
         transaction.client = null;
         transactions.remove(transaction);
         transaction.releaseIfOver();

@@ -302,8 +302,8 @@ public final class TransactionHolds {
         }
 
         @Override
-        public boolean hasGivenUp() {
-            return client.hasGivenUp();
+        public boolean hasGivenUp(long slot) {
+            return client.hasGivenUp(clientSlot);
         }
     }
 }

@@ -94,6 +94,13 @@ public final class CommandBatch {
         ByteWriter.setInt(batch, COUNT_AT, commandCount);
     }
 
+    /** Returns an empty batch with the same session and number. */
+    public static byte[] withoutCommands(byte[] batch) {
+        byte[] header = Arrays.copyOf(batch, HEADER_BYTES);
+        ByteWriter.setInt(header, COUNT_AT, 0);
+        return header;
+    }
+
     /** Writes into a payload by which {@link #RULES} the replicas must execute it. */
     public static void rules(byte[] payload, byte rules) {
         payload[RULES_AT] = rules;

@@ -2,6 +2,7 @@ package io.ringleader.net.tcp;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
@@ -373,6 +374,19 @@ class SelectorLoopTest extends SelectorLoopHarness {
         eventually(loop, () -> network.stats().connectionsCurrent() == 1);
         Socket fourth = client();
         requireEcho(fourth, 'd');
+    }
+
+    @Test
+    void aConnectionCanEndWithAReset() throws Exception {
+        serve(
+                LIMITS,
+                () -> onInput(connection -> {
+                    connection.resetOnClose();
+                    connection.close("silent");
+                }));
+        Socket socket = client();
+        socket.getOutputStream().write('a');
+        assertThatThrownBy(() -> socket.getInputStream().read()).hasMessageContaining("reset");
     }
 
     @Test

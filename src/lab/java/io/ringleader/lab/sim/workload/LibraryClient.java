@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 final class LibraryClient {
     private static final int KEYS = 3;
     private static final int PAUSE_MILLIS = 150;
+    private static final int HASTY_MILLIS = 500;
     /** Plain sets and transactions need not wait for earlier ones, and a node refuses a large value at once. */
     private static final Set<Call.Kind> MAY_OVERTAKE = Set.of(
             Call.Kind.SET, Call.Kind.SET_TO_EXPIRE, Call.Kind.SET_TOO_LARGE, Call.Kind.META_SET, Call.Kind.TRANSACTION);
@@ -38,6 +39,8 @@ final class LibraryClient {
     private final OwnKeys plan;
     private final Random random;
     private final Values values;
+    /** Whether the client gives up long before the command timeout, so that its writes may still be in flight. */
+    private final boolean isHasty;
 
     private List<String> keys;
     /** The values of the keys after all commands whose outcome is known. */
@@ -55,7 +58,8 @@ final class LibraryClient {
 
     private boolean isRecovering;
 
-    LibraryClient(SimCluster cluster, OwnKeys plan) {
+    LibraryClient(SimCluster cluster, OwnKeys plan, boolean isHasty) {
+        this.isHasty = isHasty;
         this.cluster = cluster;
         this.plan = plan;
         values = plan.values;
@@ -135,8 +139,8 @@ final class LibraryClient {
 
     private void awaitAnswer(TextClient used) {
         long sinceMillis = activeMillis;
-        cluster.world().after(plan.patienceMillis(), () -> {
-            if (plan.givesUp && used == connection && !open.isEmpty() && activeMillis == sinceMillis) {
+        cluster.world().after(isHasty ? HASTY_MILLIS : plan.patienceMillis(), () -> {
+            if ((isHasty || plan.givesUp) && used == connection && !open.isEmpty() && activeMillis == sinceMillis) {
                 abandon("no answer to " + open.peek());
             }
         });
@@ -197,7 +201,7 @@ final class LibraryClient {
                     .map(key -> TextClient.set(key, 0, word) + "\r\n")
                     .collect(Collectors.joining());
             ask(TextClient.transaction(sets), stored -> {
-                if (stored.equals("STORED")) {
+                if (stored.equals("STORED") && !isHasty) {
                     plan.overwritten.add(new OwnKeys.Overwritten(
                             abandoned, word, abandonedNode, isUnread, activeMillis, cluster.nowMillis()));
                 }

@@ -26,6 +26,7 @@ import java.util.function.Predicate;
  */
 final class OwnKeys extends PausingClients<SimCluster> {
     private static final long UNREST_MILLIS = 2_000;
+    private static final int HASTY_CLIENTS = 1;
 
     /** A client has given up a node, and has then set its keys to this value at another node. */
     record Overwritten(List<String> keys, String value, int node, boolean isUnread, long sentMillis, long nowMillis) {}
@@ -47,7 +48,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
 
     /** @param earlyMillis by how much items may expire too early */
     OwnKeys(Scene scene, Random random, Coverage coverage, long earlyMillis) {
-        super(scene.cluster(), random, pick(random, 2, 2, 10));
+        super(scene.cluster(), random, pick(random, 2, 2, 10) + HASTY_CLIENTS);
         this.scene = scene;
         this.coverage = coverage;
         values = new Values(cluster, earlyMillis == 0);
@@ -62,7 +63,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
         quietShare = pick(random, 0.0, 0.3, 1.0);
         givesUp = random.nextInt(4) > 0;
         for (int i = 0; i < clients.length; i++) {
-            owners.add(new LibraryClient(cluster, this));
+            owners.add(new LibraryClient(cluster, this, i < HASTY_CLIENTS));
         }
     }
 
