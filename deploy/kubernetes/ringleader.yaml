@@ -14,8 +14,14 @@
 #   3. Change the configuration below in the same way, and "replicas: 5" to 3. kubectl apply -f ringleader.yaml
 #   4. kubectl delete pvc data-ringleader-3 data-ringleader-4
 #
+# A rollout waits only for the pods that it has replaced, so it may stop a second node while another node is down. Before
+# "kubectl rollout restart", or any change of the pods, this command must exit with 0 and say that all replicas are in step:
+#   kubectl exec ringleader-0 -- ringleader status --config /etc/ringleader/cluster.toml
+# To be safe even if a node fails during the rollout, give the StatefulSet "updateStrategy: { type: OnDelete }". Then delete one pod
+# after the other, and repeat the command before each pod.
+#
 # Before you apply a new image, ask the program in the NEW image, because only it knows how much heap it needs. Go on only if it exits
-# with 0, because Kubernetes replaces the last pod at once, even if another pod is down.
+# with 0.
 #   kubectl exec ringleader-0 -- cat /etc/ringleader/cluster.toml | kubectl run upgrade -i --rm --restart=Never --image=NEW \
 #     -- sh -c 'cat >/tmp/cluster.toml && ringleader status --upgrade --config /tmp/cluster.toml'
 #

@@ -70,6 +70,7 @@ class ArchitectureTest {
         arrows.put("invariant", List.of("mark"));
         arrows.put("budget", List.of("invariant", "loop"));
         arrows.put("ring", List.of());
+        arrows.put("recovery", List.of());
         arrows.put("raft", List.of());
         arrows.put("driver", List.of("raft"));
         arrows.put("store.command", List.of("mark", "invariant", "budget", "ring"));
@@ -78,15 +79,16 @@ class ArchitectureTest {
         arrows.put("storage.disk", List.of("mark", "invariant", "loop"));
         arrows.put("storage.snapshot", List.of("mark", "invariant", "loop", "raft", "storage.disk"));
         arrows.put("storage.wal", List.of("mark", "invariant", "loop", "raft", "storage.disk", "storage.snapshot"));
-        arrows.put("storage", List.of("mark", "invariant", "loop", "raft"));
-        arrows.put("net", List.of("loop", "budget"));
-        arrows.put("config", List.of("loop", "budget", "ring"));
+        arrows.put("storage", List.of("recovery", "mark", "invariant", "loop", "raft"));
+        arrows.put("net", List.of("recovery", "loop", "budget"));
+        arrows.put("config", List.of("recovery", "loop", "budget", "ring"));
         List<String> belowNode = List.of(
                 "mark",
                 "invariant",
                 "loop",
                 "budget",
                 "ring",
+                "recovery",
                 "raft",
                 "store",
                 "memcached",
@@ -117,11 +119,11 @@ class ArchitectureTest {
         arrows.put("cli.admin", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.backup", and(belowCli, "cli.common", "cli.client", "cli.admin"));
         arrows.put("cli.keys", and(belowCli, "cli.common", "cli.client", "cli.backup"));
-        arrows.put("cli.recover", and(belowCli, "raft", "cli.common", "cli.client"));
+        arrows.put("cli.recover", and(belowCli, "recovery", "raft", "cli.common", "cli.client"));
         arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli.bench", List.of("loop", "config", "bench", "cli.common"));
-        arrows.put("cli", and(belowCli, "raft", "bench"));
+        arrows.put("cli", and(belowCli, "recovery", "raft", "bench"));
         arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());
         arrows.put("lab.linearizability", List.of());

@@ -28,7 +28,12 @@ public record RingConfig(long version, int virtualNodes, double loadFactor, Layo
         String ignored = movesFrom == 0
                 ? ""
                 : "ring.moves_from = " + movesFrom + " does not count, because this node has ring " + inForce + ". ";
-        return ignored + "If this is no copy, and the machines move one after the other, write \"version = "
-                + (inForce + 1) + "\" and \"moves_from = " + inForce + "\" under [ring], and restart this node.";
+        return ignored + "If this is no copy, but the other machines are lost or move one after the other, "
+                + howToMove(inForce) + ", and restart this node.";
+    }
+
+    /** Returns the part of a sentence that names the settings for a move away from this version of the ring. */
+    public static String howToMove(long inForce) {
+        return "write \"version = " + (inForce + 1) + "\" and \"moves_from = " + inForce + "\" under [ring]";
     }
 }

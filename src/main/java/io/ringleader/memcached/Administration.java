@@ -184,7 +184,7 @@ public sealed interface Administration {
                     case "rollback" -> transact(Step.ROLLBACK, arguments);
                     case "backup" -> backup(first, arguments);
                     case "recover" ->
-                        isOneOf(first, "prepare", "fence", "continue") && arguments.size() < 8
+                        isOneOf(first, "prepare", "survive", "fence", "continue") && arguments.size() < 8
                                 ? new Recover(List.copyOf(arguments))
                                 : error();
                     default -> null;

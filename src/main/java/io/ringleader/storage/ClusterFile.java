@@ -1,5 +1,6 @@
 package io.ringleader.storage;
 
+import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
@@ -23,14 +24,14 @@ import java.util.regex.Pattern;
  * {@link CheckedText}:
  *
  * <pre>
- * ringleader cluster, format 1, 2 OR 3
+ * ringleader cluster, format 1 TO 4
  * cluster SIXTEEN HEX DIGITS
  * partitions NUMBER
  * server SIXTEEN HEX DIGITS
  * founded yes, OR no
  * ring BASE64
  * version NUMBER (from format 2 on)
- * recovery NUMBER prepared NUMBER (only in format 3)
+ * recovery ID prepared ID (from format 3 on; with tiebreakers in format 4)
  * reverted PARTITION SIXTEEN HEX DIGITS (from format 2 on, for each such replica)
  * crc32c EIGHT HEX DIGITS OF ALL LINES BEFORE
  * </pre>
@@ -63,20 +64,23 @@ public record ClusterFile(
         Map<Integer, Long> reverted,
         Recovery recovery) {
     /**
-     * A recovery is named by the term in which its partitions continue.
-     *
-     * @param inForce the last recovery of the cluster; 0 if there was none
-     * @param prepared the last recovery in which this directory was asked to take part; 0 if there was none
+     * @param inForce the last recovery of the cluster
+     * @param prepared the last recovery in which this directory was asked to take part
      */
-    public record Recovery(long inForce, long prepared) {
-        public static final Recovery NONE = new Recovery(0, 0);
+    public record Recovery(RecoveryId inForce, RecoveryId prepared) {
+        public static final Recovery NONE = new Recovery(RecoveryId.NONE, RecoveryId.NONE);
+
+        private int format() {
+            return inForce.hasTiebreaker() || prepared.hasTiebreaker() ? 4 : 3;
+        }
     }
 
     static final String FILE = "cluster";
-    private static final Pattern LINES = Pattern.compile("ringleader cluster, format [123]\\n"
+    private static final Pattern LINES = Pattern.compile("ringleader cluster, format [1234]\\n"
             + "cluster ([0-9a-f]{16})\\npartitions (\\d{1,9})\\nserver ([0-9a-f]{16})\\nfounded (yes|no)\\n"
             + "ring ([A-Za-z0-9+/=]*)\\n(?:version (\\d{1,3})\\n)?"
-            + "(?:recovery (\\d{1,18}) prepared (\\d{1,18})\\n)?((?:reverted \\d{1,9} [0-9a-f]{16}\\n)*+)");
+            + "(?:recovery (" + RecoveryId.FORM + ") prepared (" + RecoveryId.FORM + ")\\n)?"
+            + "((?:reverted \\d{1,9} [0-9a-f]{16}\\n)*+)");
     private static final int HEX = 16;
     private static final long NODE_MASK = 0xffff;
 
@@ -131,7 +135,7 @@ public record ClusterFile(
                 reverted,
                 lines.group(7) == null
                         ? Recovery.NONE
-                        : new Recovery(Long.parseLong(lines.group(7)), Long.parseLong(lines.group(8)))));
+                        : new Recovery(RecoveryId.parse(lines.group(7)), RecoveryId.parse(lines.group(8)))));
     }
 
     private static void requireNoData(Disk disk, String name, String directory) throws IOException {
@@ -161,8 +165,8 @@ public record ClusterFile(
      */
     public void write(Disk disk) throws IOException {
         StringBuilder later = new StringBuilder(version == 0 ? "" : "version " + version + "\n");
-        boolean isFormat3 = !recovery.equals(Recovery.NONE);
-        if (isFormat3) {
+        boolean hasRecovery = !recovery.equals(Recovery.NONE);
+        if (hasRecovery) {
             later.append("recovery " + recovery.inForce() + " prepared " + recovery.prepared() + "\n");
         }
         reverted.forEach((partition, server) ->
@@ -174,7 +178,7 @@ public record ClusterFile(
                 String.format(
                         Locale.ROOT,
                         "ringleader cluster, format %d\ncluster %016x\npartitions %d\nserver %016x\nfounded %s\nring %s\n%s",
-                        isFormat3 ? 3 : later.isEmpty() ? 1 : 2,
+                        hasRecovery ? recovery.format() : later.isEmpty() ? 1 : 2,
                         clusterId,
                         partitions,
                         foundingServer,

@@ -11,6 +11,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.Terminal;
+import io.ringleader.recovery.RecoveryId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,24 @@ class ClonesTest {
         requireAll("new");
     }
 
+    /** The log of such a node does not grow, so no mark shows that the clone is outdated. */
+    @Test
+    void aCloneOfANodeWithoutReplicasStaysOutEvenIfTheRealNodeDiesJustAfterTheFirstRefusal() {
+        cluster = OneThreadCluster.running(1, options -> {
+            options.replicas = 1;
+            options.partitions = 1;
+        });
+        cluster.runMillis(3_000);
+        int idle = cluster.rafts(3).isEmpty() ? 3 : 2;
+        SecondProcess clone = SecondProcess.withFile(cluster, idle, copyOf(idle), fileWithCopies(idle));
+        cluster.runMillis(100);
+        cluster.kill(idle);
+        cluster.runMillis(20_000);
+        assertThat(clone.client().ask("stats")).contains("STAT replaced 1");
+        cluster.start(idle);
+        cluster.set(idle, "key", "value");
+    }
+
     /** A recovery gives the log of the real node a new id. */
     @Test
     void aRefusedCloneFromBeforeARecoveryStaysOut() throws InterruptedException {
@@ -169,7 +188,8 @@ class ClonesTest {
     void aCopyRefusesTheRecoveryOfAnEarlierRelease() {
         start(3);
         ClusterConfig file = cluster.config();
-        String order = new RecoveryOrder.Prepare(5_000, 0).line(file.name(), file.peerSecret());
+        String order =
+                new RecoveryOrder.Prepare(new RecoveryId(5_000, 0), 0, false).line(file.name(), file.peerSecret());
         assertThat(startForTests(3, copyOf(3)).client().ask(order)).contains("this node acts as a copy");
     }
 }

@@ -6,9 +6,11 @@ import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.it.KeptBytes;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
+import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
@@ -17,6 +19,7 @@ import io.ringleader.storage.snapshot.SnapshotFilesTest;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -93,5 +96,14 @@ class ClusterFileTest {
         assertThatThrownBy(() -> new ClusterFile(1, 16, 1, true, new byte[1 << 20]).write(disk))
                 .isInstanceOf(IllegalArgumentException.class);
         assertContains(disk, NEW);
+    }
+
+    @Test
+    void theBytesOfFormat4StayAsTheyAre() throws IOException {
+        ClusterFile.Recovery recovery = new ClusterFile.Recovery(new RecoveryId(5, 0), new RecoveryId(6, 7));
+        ClusterFile file = new ClusterFile(77, 16, 3, true, new byte[] {1}, 12, Map.of(), recovery);
+        file.write(disk);
+        assertContains(disk, file);
+        KeptBytes.assertKept("cluster file 4", disk.content("cluster"));
     }
 }

@@ -382,7 +382,7 @@ public final class VirtualWorld implements Clock, World {
         }
         connectionsMade++;
         VirtualConnection dialling = new VirtualConnection(this, dialler, address.toString());
-        VirtualConnection accepting = new VirtualConnection(this, listener, "dialler:" + connectionsMade);
+        VirtualConnection accepting = new VirtualConnection(this, listener, process.host() + ":" + connectionsMade);
         dialling.join(accepting);
         accepting.open();
         dialling.open();

@@ -11,6 +11,7 @@ import java.util.List;
  * @param moving the partitions whose replicas are not yet on the nodes that the ring names
  * @param fileDiffers whether the configuration file describes another ring, and its version is not lower
  * @param settings a sentence for each setting that needs the operator's attention
+ * @param formerMembers the refused processes that have missed the last recovery, and may serve as a second cluster
  */
 public record ClusterFacts(
         boolean well,
@@ -19,7 +20,8 @@ public record ClusterFacts(
         long ring,
         List<Integer> moving,
         boolean fileDiffers,
-        List<String> settings) {
+        List<String> settings,
+        List<String> formerMembers) {
     /**
      * @param id id of the node; 0 if unknown
      * @param state {@code up}, or what is wrong with the node

@@ -29,6 +29,7 @@ public final class ClusterReport {
     private static final long MIB = 1 << 20;
 
     private final List<NodeReport> nodes;
+    private final RecoveryAdvice recovery;
     private final List<Partition> partitions;
     /** Version of the ring in force; 0 if unknown. */
     private final long ring;
@@ -51,6 +52,7 @@ public final class ClusterReport {
                         || node.id() == 0
                         || inForce.get().has(node.id()))
                 .toList();
+        recovery = new RecoveryAdvice(nodes);
         ring = inForce.map(RingRecord::version).orElse(0L);
         replicas = inForce.map(record -> record.ring().replicas(0).size()).orElse(0);
         int count = nodes.stream()
@@ -181,11 +183,12 @@ public final class ClusterReport {
     /**
      * Returns whether the cluster is healthy: all nodes are up and serve clients, their disks work and have space, all
      * partitions can be written, the replicas of each partition have the same data, and the ring of the configuration
-     * file is in force, unless the file is older.
+     * file is in force, unless the file is older. Also, no former member may be running.
      */
     boolean isWell() {
         return !partitions.isEmpty()
                 && adviceForFile.isEmpty()
+                && recovery.formerMembers().isEmpty()
                 && partitions.stream().allMatch(partition -> partition.writable() && !differs(partition))
                 && nodes.stream()
                         .allMatch(node -> node.isUp()
@@ -210,7 +213,8 @@ public final class ClusterReport {
                 ring,
                 moving,
                 !adviceForFile.isEmpty(),
-                new SettingsChange(nodes).advice("FILE"));
+                new SettingsChange(nodes).advice("FILE"),
+                recovery.formerMembers());
     }
 
     private List<ClusterFacts.Node> nodeFacts() {
@@ -305,6 +309,7 @@ public final class ClusterReport {
             out.println(adviceForLostData);
         }
         adviseOnLeaderless(out, fileName);
+        recovery.onFormerMembers().ifPresent(out::println);
         damage(out);
         trash(out, NodeReport::keepsFlushed, "the items from before a flush_all");
         trash(out, NodeReport::keepsRemoved, "removed or replaced replicas");
@@ -326,7 +331,7 @@ public final class ClusterReport {
                     + " It has just failed, or has another address: during a move, use the new file");
         }
         if (followed.size() < leaderless.size()) {
-            out.println("If no majority can return with its data, run: ringleader recover --config " + fileName);
+            recovery.onLostMajority(ring, fileName).lines().forEach(out::println);
         }
     }
 
@@ -406,9 +411,13 @@ public final class ClusterReport {
     /**
      * Tells the operator whether the damaged files can be deleted. They may hold the only copy of a partition that has
      * no leader. So they must stay until the leaders of all partitions have reported that all replicas are caught up.
+     * After a recovery, even replicas that are caught up may lack writes that the damaged files have.
      */
     private String whatToDoWithDamage() {
-        if (partitions.stream().allMatch(Partition::whole)) {
+        if (recovery.wasRecovered()) {
+            return "The cluster was recovered, so the directory damaged-... may have the ONLY COPY of some writes."
+                    + " Move it out of the data directory, keep it, and see \"Backups of directories\" in docs/disasters.md";
+        } else if (partitions.stream().allMatch(Partition::whole)) {
             return "The other nodes have copied the data back: delete the directory damaged-... in its data directory";
         }
         String keep = "Keep the directory damaged-... in its data directory";

@@ -90,7 +90,7 @@ public record RingChange(
                 ? Optional.empty()
                 : Optional.of("Partitions " + partitions + " have no leader. Start all nodes of ring " + ring.version()
                         + " before you change it: a node that was down when the cluster began could not vote in these"
-                        + " partitions later. If their data is lost for good, use apply --force.");
+                        + " partitions later. If their data is lost for good, first run \"ringleader recover\".");
     }
 
     private static NodeReport reportOf(int node, List<NodeReport> reports) {

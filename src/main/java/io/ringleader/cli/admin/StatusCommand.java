@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
         description = {
             "Shows which nodes are up, which node leads each partition, and which replicas lag behind.",
             "Exit code: 0 if all nodes are up with working disks and all partitions can be read and written, otherwise 1.",
-            "It is also 1 if FILE describes another ring than the ring in force, unless FILE has a lower version."
+            "It is also 1 if FILE describes another ring than the ring in force, unless FILE has a lower version.",
+            "After a recovery, it is 1 while former members run as another cluster and reach this cluster."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand extends Subcommand {

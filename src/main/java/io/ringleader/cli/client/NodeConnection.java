@@ -84,8 +84,18 @@ public final class NodeConnection implements Closeable {
 
     /** Sends a command such as {@code stats settings}, and returns the values of the reply by their names. */
     public Map<String, String> stats(String command) throws IOException {
+        return statsFrom(ask(command));
+    }
+
+    /** Like {@link #stats}, but the result is empty if the node runs a release that does not know the command. */
+    Map<String, String> statsIfKnown(String command) throws IOException {
+        String first = ask(command);
+        return first.equals("ERROR") ? Map.of() : statsFrom(first);
+    }
+
+    private Map<String, String> statsFrom(String firstLine) throws IOException {
         Map<String, String> stats = new TreeMap<>();
-        for (String line = ask(command); !line.equals("END"); line = line()) {
+        for (String line = firstLine; !line.equals("END"); line = line()) {
             String[] words = line.split(" ", 3);
             if (line.equals(UNAUTHENTICATED)) {
                 throw new IOException("clients must log in; give --config, whose auth_file says how");

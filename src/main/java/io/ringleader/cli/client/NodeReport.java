@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param ring the ring that the node uses; empty if the node did not answer or has not joined a cluster yet
  * @param shared the settings of the cluster, as far as the node knows them; also empty during an upgrade from an earlier release
  * @param file what the node's file says about them; empty if this is unknown
+ * @param recovery the node's reply to {@code stats recovery}; empty before release 0.5.0
  */
 public record NodeReport(
         int id,
@@ -34,7 +35,8 @@ public record NodeReport(
         Map<String, String> general,
         Optional<RingRecord> ring,
         Optional<ClusterSettings> shared,
-        Optional<FileSettings> file) {
+        Optional<FileSettings> file,
+        Map<String, String> recovery) {
     private static final long MIB = 1 << 20;
 
     /** Creates the report of a node without settings of the cluster. */
@@ -46,7 +48,7 @@ public record NodeReport(
             Map<String, String> raft,
             Map<String, String> general,
             Optional<RingRecord> ring) {
-        this(id, address, problem, settings, raft, general, ring, Optional.empty(), Optional.empty());
+        this(id, address, problem, settings, raft, general, ring, Optional.empty(), Optional.empty(), Map.of());
     }
 
     /** @param login see {@link NodeConnection} */
@@ -70,7 +72,8 @@ public record NodeReport(
                     general,
                     bytes(ring, "record").map(RingRecord::decode),
                     bytes(ring, "settings").map(ClusterSettings::decode),
-                    bytes(ring, "file").map(FileSettings::decode));
+                    bytes(ring, "file").map(FileSettings::decode),
+                    node.statsIfKnown("stats recovery"));
         } catch (IOException | IllegalArgumentException e) {
             return silent(target.id(), target.name(), Reason.of(e));
         }

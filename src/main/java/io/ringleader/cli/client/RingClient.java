@@ -79,7 +79,8 @@ public final class RingClient {
                     + refusals.stream().distinct().collect(Collectors.joining("; ")) + "." + afterRefusal);
         }
         throw new CommandFailedException("no node could put " + subject + " into force: " + String.join("; ", problems)
-                + ". Repeat the command. This is safe even if " + subject + " is in force by now.");
+                + ". Repeat the command. This is safe even if " + subject + " is in force by now."
+                + " If no majority can return with its data, first run \"ringleader recover\".");
     }
 
     /** Returns all nodes of these rings and of the configuration file. */

@@ -16,6 +16,9 @@ public abstract class Subcommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    /** All questions share the reader, because it may read the next answer ahead. Null until the first question. */
+    private BufferedReader answers;
+
     protected Subcommand() {}
 
     /** Standard output. {@code println} and {@code printf} flush it, {@code print} does not. */
@@ -44,19 +47,28 @@ public abstract class Subcommand implements Callable<Integer> {
      * @param otherwise what the user then reads, such as "nothing was deleted"
      */
     protected final void requireYes(String question, String otherwise) {
-        err().append(question).append(" [y/N] ").flush();
+        if (!ask(question + " [y/N]", otherwise).matches("(?i)y|yes")) {
+            throw new CommandFailedException(otherwise + ".");
+        }
+    }
+
+    /** Returns the user's answer, or ends the command if there is none. See {@link #requireYes}. */
+    protected final String ask(String question, String otherwise) {
+        err().append(question).append(" ").flush();
+        if (answers == null) {
+            answers = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        }
         String answer;
         try {
-            answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            answer = answers.readLine();
         } catch (IOException e) {
             answer = null;
         }
         if (answer == null) {
             err().println();
             throw new CommandFailedException("there was no answer, so " + otherwise + ". In a script, add --yes.");
-        } else if (!answer.strip().matches("(?i)y|yes")) {
-            throw new CommandFailedException(otherwise + ".");
         }
+        return answer.strip();
     }
 
     /** Returns an exception for the caller to throw. The command then prints its usage and ends with exit code 2. */

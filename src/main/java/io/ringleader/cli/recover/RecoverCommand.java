@@ -24,13 +24,16 @@ public final class RecoverCommand extends Subcommand {
     @Option(names = "--config", required = true, paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask. Nodes that act as copies become a cluster of their own.")
     private boolean isConfirmed;
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         Recovery recovery = new Recovery(ConfigFile.load(file), Outside.REAL);
         RecoveryPlan plan = recovery.plan();
+        if (plan.separates() && !isConfirmed && System.console() != null) {
+            plan = askWhetherCopies(plan);
+        }
         plan.text().lines().forEach(out()::println);
         if (!isConfirmed) {
             requireYes("Continue from these replicas?", "nothing has changed");
@@ -51,5 +54,19 @@ public final class RecoverCommand extends Subcommand {
                     + ", or remove them from the ring.");
         }
         return ExitCode.OK;
+    }
+
+    /** The question has no default, because each wrong answer can lose data. */
+    private RecoveryPlan askWhetherCopies(RecoveryPlan plan) {
+        plan.question().lines().forEach(out()::println);
+        while (true) {
+            String answer = ask("Survivor or copy? [survivor/copy]", "nothing has changed");
+            if (answer.matches("(?i)s|survivors?")) {
+                return plan.forSurvivors();
+            } else if (answer.matches("(?i)c|copy|copies")) {
+                return plan;
+            }
+            err().println("Type \"survivor\" or \"copy\", or end the command with Ctrl-C.");
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RecoveryOrder;
 import io.ringleader.loop.Reason;
+import io.ringleader.recovery.RecoveryId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class Recovery {
             List<Survivor> survivors = askAll(absent);
             String obstacle = obstacle(survivors, absent);
             if (obstacle.isEmpty()) {
-                return new RecoveryPlan(found.ring(), survivors, absent);
+                return new RecoveryPlan(found.ring(), survivors, absent, false);
             } else if (pauses == PAUSES_MAX) {
                 throw new CommandFailedException(obstacle + ". Nothing has changed.");
             }
@@ -96,8 +97,9 @@ public final class Recovery {
         for (Survivor node : survivors) {
             Survivor first = survivors.get(0);
             // An interrupted command may have given the new cluster id to only some nodes.
-            boolean isSeparating =
-                    separates && node.founder().equals(first.founder()) && node.inForce() == first.inForce();
+            boolean isSeparating = separates
+                    && node.founder().equals(first.founder())
+                    && node.inForce().equals(first.inForce());
             if (!node.hasJoined()) {
                 return "node " + node.node() + " has not joined the cluster. Read its log, or stop it";
             } else if (separates && node.founder().isEmpty()) {
@@ -106,7 +108,7 @@ public final class Recovery {
             } else if (!node.clusterId().equals(first.clusterId()) && !isSeparating) {
                 return "nodes " + first.node() + " and " + node.node() + " belong to different clusters."
                         + " Stop the node that has the wrong data directory";
-            } else if (node.inForce() != first.inForce()) {
+            } else if (!node.inForce().equals(first.inForce())) {
                 return "only one of the nodes " + first.node() + " and " + node.node()
                         + " knows the last recovery, so they do not reach each other. Repair the network";
             }
@@ -126,7 +128,8 @@ public final class Recovery {
      * started meanwhile: the recovery would give up its replicas.
      */
     void requireUnchanged(RecoveryPlan plan) throws InterruptedException {
-        if (!plan().text().equals(plan.text())) {
+        RecoveryPlan now = plan.areSurvivors() ? plan().forSurvivors() : plan();
+        if (!now.text().equals(plan.text())) {
             throw new CommandFailedException(
                     "the cluster is different by now. Nothing has changed. Repeat the command.");
         }
@@ -138,17 +141,23 @@ public final class Recovery {
      * @throws CommandFailedException if a node fails or refuses a step
      */
     public void carryOut(RecoveryPlan plan) {
+        long wallMillis = outside.wallMillis();
         // The Unix time orders two recoveries even if all running nodes were reverted to before the first of them.
-        long term = Math.max(outside.wallMillis() / 1_000, plan.highestTerm() + TERMS_AHEAD);
+        long term = Math.max(wallMillis / 1_000, plan.highestTerm() + TERMS_AHEAD);
+        RecoveryId id =
+                plan.breaksTies() ? RecoveryId.draw(term, wallMillis, outside.random()) : new RecoveryId(term, 0);
         long casAbove = CasGap.above(plan.highestCas(), outside.random());
         long newClusterId = plan.separates() ? outside.random().nextLong(1, ID_BOUND) : 0;
-        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Prepare(term, newClusterId)));
-        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Fence(term)));
+        for (int node : plan.nodes()) {
+            boolean isSurvivor = plan.areSurvivors() && plan.copies().contains(node);
+            order(node, new RecoveryOrder.Prepare(id, newClusterId, isSurvivor));
+        }
+        plan.nodes().forEach(node -> order(node, new RecoveryOrder.Fence(id)));
         for (RecoveryPlan.Choice choice : plan.choices()) {
             Survivor.Replica from = choice.replica();
             order(
                     choice.node(),
-                    new RecoveryOrder.Continue(term, choice.partition(), from.lastTerm(), from.lastIndex(), casAbove));
+                    new RecoveryOrder.Continue(id, choice.partition(), from.lastTerm(), from.lastIndex(), casAbove));
         }
     }
 

@@ -4,6 +4,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.cli.recover.Survivor.Replica;
 import io.ringleader.cli.recover.Survivor.State;
+import io.ringleader.config.RingConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.Servers;
 import io.ringleader.ring.Ring;
@@ -28,6 +29,11 @@ public final class RecoveryPlan {
             .thenComparingLong(Replica::lastTerm)
             .thenComparingLong(Replica::lastIndex)
             .thenComparing(Replica::isSound);
+
+    private static final String AFTER_SURVIVORS =
+            "Old machines that return fall silent as soon as they reach this cluster.";
+    private static final String AFTER_COPIES =
+            "Old machines that return keep their data, and may serve as a SECOND CLUSTER.";
 
     /** A partition without a majority. */
     public static final class Choice {
@@ -55,18 +61,22 @@ public final class RecoveryPlan {
     }
 
     private final Ring ring;
-    private final long ringVersion;
+    private final RingRecord inForce;
+    private final boolean areSurvivors;
     private final List<Survivor> survivors;
     private final SortedMap<Integer, String> absent;
     private final List<Choice> choices = new ArrayList<>();
 
     /**
      * @param absent for each node that does not take part, the reason
+     * @param areSurvivors whether the operator has said that the nodes that act as copies are real
      * @throws CommandFailedException if no recovery is needed, or none is possible
      */
-    RecoveryPlan(RingRecord inForce, List<Survivor> survivors, SortedMap<Integer, String> absent) {
+    RecoveryPlan(
+            RingRecord inForce, List<Survivor> survivors, SortedMap<Integer, String> absent, boolean areSurvivors) {
         ring = inForce.ring();
-        ringVersion = inForce.version();
+        this.inForce = inForce;
+        this.areSurvivors = areSurvivors;
         this.survivors = survivors;
         this.absent = absent;
         for (int partition = 0; partition < ring.partitions(); partition++) {
@@ -117,10 +127,36 @@ public final class RecoveryPlan {
 
     /** Returns whether the running nodes become a cluster of their own. */
     boolean separates() {
-        return !copies().isEmpty();
+        return !areSurvivors && !copies().isEmpty();
     }
 
-    private List<Integer> copies() {
+    /**
+     * Returns the plan in which the cluster keeps its id, because the nodes that act as copies are real survivors.
+     *
+     * @throws CommandFailedException if the nodes cannot keep the id
+     */
+    RecoveryPlan forSurvivors() {
+        if (survivors.stream().map(Survivor::clusterId).distinct().count() > 1) {
+            throw new CommandFailedException(
+                    "an interrupted recovery has already made some nodes a cluster of their own."
+                            + " Repeat the command, answer \"copy\", and keep the old machines stopped. Nothing has changed.");
+        } else if (survivors.stream().anyMatch(node -> node.actsAsCopy() && !node.mayStaySurvivor())) {
+            throw new CommandFailedException("a survivor runs a release before 0.7.0. In the file of nodes " + copies()
+                    + ", " + howToMove() + " Then repeat the command. Nothing has changed.");
+        }
+        return new RecoveryPlan(inForce, survivors, absent, true);
+    }
+
+    boolean areSurvivors() {
+        return areSurvivors;
+    }
+
+    boolean breaksTies() {
+        return survivors.stream().allMatch(Survivor::breaksTies);
+    }
+
+    /** Returns the nodes that act as copies. */
+    List<Integer> copies() {
         return survivors.stream()
                 .filter(Survivor::actsAsCopy)
                 .map(Survivor::node)
@@ -155,14 +191,29 @@ public final class RecoveryPlan {
         return text.toString();
     }
 
+    /** Explains the two answers to the question whether the nodes that act as copies are survivors or copies. */
+    String question() {
+        return whyCopies() + " Are they survivors of the real cluster, or copies?\n\n"
+                + "  survivor  The cluster stays the same. " + AFTER_SURVIVORS + "\n"
+                + "            Never choose this for a copy: its data could replace the data of the real cluster.\n"
+                + "  copy      The running nodes become a cluster of their own. " + AFTER_COPIES + "\n\n";
+    }
+
+    private String whyCopies() {
+        return "Nodes " + copies()
+                + " act as copies: their file names none of the other nodes at their stored addresses.";
+    }
+
+    private String howToMove() {
+        return RingConfig.howToMove(inForce.version()) + ", and restart them.";
+    }
+
     private void print(PrintWriter out) {
         if (separates()) {
-            out.println("Nodes " + copies() + " act as copies: their file names none of the other nodes at their stored"
-                    + " addresses. So the running nodes become A CLUSTER OF THEIR OWN, and refuse all other directories of"
-                    + " the original cluster.");
-            out.println("If they are real survivors, and other nodes may return, first write \"version = "
-                    + (ringVersion + 1) + "\" and \"moves_from = " + ringVersion
-                    + "\" under [ring], and restart them.");
+            out.println(whyCopies() + " So the running nodes become A CLUSTER OF THEIR OWN, and refuse all other"
+                    + " directories of the original cluster. " + AFTER_COPIES);
+            out.println("If nodes " + copies() + " are real survivors, first " + howToMove()
+                    + " Then the cluster stays the same. " + AFTER_SURVIVORS);
             out.println();
         }
         out.println(choices.size() + " of " + ring.partitions() + " partitions have no majority with data:");

@@ -1,6 +1,7 @@
 package io.ringleader.cli.recover;
 
 import io.ringleader.raft.Configuration;
+import io.ringleader.recovery.RecoveryId;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,8 +15,10 @@ import java.util.TreeMap;
  * @param clusterId "0" if the node has not joined a cluster yet
  * @param founder the server that has founded the cluster; empty before release 0.6.0
  * @param actsAsCopy whether the node's file names other machines than its data directory
+ * @param mayStaySurvivor whether the node can keep its cluster id although it acts as a copy; false before release 0.7.0
+ * @param breaksTies whether the node accepts the id of a recovery with a tiebreaker
  * @param inForce the last recovery of the cluster that the node knows
- * @param prepared the last recovery for which the node has prepared
+ * @param prepared the term of the last recovery for which the node has prepared
  * @param reached the other nodes that the node reaches
  * @param replicas by partition
  */
@@ -24,7 +27,9 @@ record Survivor(
         String clusterId,
         String founder,
         boolean actsAsCopy,
-        long inForce,
+        boolean mayStaySurvivor,
+        boolean breaksTies,
+        RecoveryId inForce,
         long prepared,
         List<Integer> reached,
         Map<Integer, Replica> replicas) {
@@ -64,7 +69,10 @@ record Survivor(
                 stats.get("cluster_id"),
                 stats.getOrDefault("founder", ""),
                 "1".equals(stats.get("acts_as_copy")),
-                Long.parseLong(stats.get("in_force")),
+                stats.containsKey("breaks_ties"),
+                "1".equals(stats.get("breaks_ties")),
+                new RecoveryId(
+                        Long.parseLong(stats.get("in_force")), Long.parseLong(stats.getOrDefault("tiebreaker", "0"))),
                 Long.parseLong(stats.get("prepared")),
                 Arrays.stream(stats.get("reached").split(",", -1))
                         .filter(word -> !word.equals("none"))

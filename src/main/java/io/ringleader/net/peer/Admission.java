@@ -6,7 +6,9 @@ import io.ringleader.net.peer.Handshake.Newest;
 import io.ringleader.net.peer.Handshake.Problem;
 import io.ringleader.net.peer.Handshake.Refused;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -23,6 +25,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This node believes nothing that a refused process says about its data. Suppose an operator has practised a recovery
  * on a copy of a node: the real nodes must not give up their replicas when this copy connects.
+ *
+ * <p>A refused process with the directory of the incumbent is a clone, or the next start after a power loss. So this node
+ * sends the id of the refused process to the incumbent. If the incumbent returns the id, both processes have run at the
+ * same time. The refused process is then a <em>proven clone</em>, and learns this in its next handshake.
  */
 final class Admission {
     private static final Logger log = LoggerFactory.getLogger(Admission.class);
@@ -34,6 +40,8 @@ final class Admission {
     private final AddressBook book;
     private final RandomGenerator random;
     private final Claim claim;
+    /** By node: the process id of its last proven clone. */
+    private final Map<Integer, Long> provenClones = new HashMap<>();
     /** Says where the other process with the id of this process is, according to the last objection. */
     private String rival = "";
 
@@ -71,15 +79,19 @@ final class Admission {
         }
         PeerConnection incumbent = owner.incumbent(node);
         List<LogMark> marks = book.marksOf(node);
+        long clone = provenClones.getOrDefault(node, 0L);
         return incumbent == null
-                ? new Newest(book.incarnation(node), false, "", marks, ProcessIds.UNKNOWN)
-                : new Newest(incumbent.incarnation(), true, incumbent.place(), marks, incumbent.ids());
+                ? new Newest(book.incarnation(node), false, "", marks, ProcessIds.UNKNOWN, clone)
+                : new Newest(incumbent.incarnation(), true, incumbent.place(), marks, incumbent.ids(), clone);
     }
 
     /** Returns the refusal; empty if both processes may use the connection. */
     Optional<Refused> object(PeerConnection connection, Handshake handshake, Done done) {
         PeerConnection incumbent = owner.incumbent(done.peer());
         if (incumbent != null && !mayFollow(incumbent, connection, done)) {
+            if (done.incarnation() > 0 && done.ids().isOtherProcessWithDirectoryOf(incumbent.ids())) {
+                owner.suspectedClone(done.peer(), done.process());
+            }
             return refuseDuplicate(incumbent, connection, handshake, done);
         }
         boolean isOutdated = done.incarnation() < book.incarnation(done.peer());
@@ -87,7 +99,7 @@ final class Admission {
                 ? handshake.toldIncarnation()
                 : newest(self.nodeId()).incarnation();
         boolean objects = passToClaim(done, told);
-        if (!isOutdated && done.recovery() > self.recovery().getAsLong()) {
+        if (!isOutdated && done.recovery().isAfter(self.recovery().get())) {
             // even if another process has replaced this process
             owner.recovered(done.peer(), done.clusterId(), done.recovery());
         }
@@ -117,6 +129,10 @@ final class Admission {
 
     // ---- this process
 
+    boolean confirmClone() {
+        return claim.insist(owner.nowNanos());
+    }
+
     /**
      * Passes the reply of the other node to the claim, and carries out what the claim decides. Returns whether the
      * other node objects.
@@ -133,6 +149,11 @@ final class Admission {
         boolean isRival =
                 other.ids().areKnown() ? other.ids().process() != self.ids().process() : other.incarnation() != own;
         boolean objects = other.isConnected() && isRival && refuses;
+        if (!isActive()
+                && self.ids().areKnown()
+                && other.provenClone() == self.ids().process()) {
+            claim.bar();
+        }
         if (objects) {
             rival = other.place();
             claim.onObjection(done.peer(), other.incarnation() > own, mayReturnAfter(other), owner.nowNanos());
@@ -220,6 +241,10 @@ final class Admission {
     }
 
     // ---- the process on the other side
+
+    void rememberClone(int node, long process) {
+        provenClones.put(node, process);
+    }
 
     private static Optional<Refused> refuseDuplicate(
             PeerConnection incumbent, PeerConnection connection, Handshake handshake, Done done) {

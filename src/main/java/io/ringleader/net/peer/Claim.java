@@ -95,7 +95,19 @@ final class Claim {
         }
     }
 
-    /** Called when this process turns out to run on an outdated copy of the other process's directory. */
+    /**
+     * Returns whether this process may declare the other process a clone. If so, this process no longer gives way at
+     * once. Suppose both processes have just started, and each declares the other a clone: only one must be barred.
+     */
+    boolean insist(long nowNanos) {
+        boolean insists = isUndisputed(nowNanos);
+        if (insists) {
+            connectedNanos = nowNanos - 2 * livenessNanos;
+        }
+        return insists;
+    }
+
+    /** Called when this process turns out to run on a copy of the other process's directory. */
     void bar() {
         state = State.BARRED;
     }

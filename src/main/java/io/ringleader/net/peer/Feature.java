@@ -57,7 +57,13 @@ public enum Feature {
     /** The result of a read names the transactions that have written its keys. */
     WRITERS(11),
     /** A delayed flush of the caches removes the items of prepared runs at once. */
-    BATCH_RULES_3(11);
+    BATCH_RULES_3(11),
+
+    // ---- release 0.7.0
+    /** The id of a recovery has a tiebreaker. */
+    TIEBREAKERS(12),
+    /** A process confirms that it runs beside a clone of its directory. */
+    CLONE_PROOFS(12);
 
     private final int since;
 

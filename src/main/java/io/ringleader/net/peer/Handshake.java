@@ -2,6 +2,7 @@ package io.ringleader.net.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringleader.recovery.RecoveryId;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -130,10 +132,17 @@ final class Handshake {
      * @param place where that process is, for messages; empty if it is not connected, and without {@link Feature#INCUMBENTS}
      * @param marks the marks of the logs of node B that node A remembers; none without {@link Feature#LOG_MARKS}
      * @param ids the ids of that process, if it is connected
+     * @param provenClone the id of the last process of node B that is a {@linkplain Admission proven clone}; 0 if none
      */
-    record Newest(long incarnation, boolean isConnected, String place, List<LogMark> marks, ProcessIds ids) {
+    record Newest(
+            long incarnation,
+            boolean isConnected,
+            String place,
+            List<LogMark> marks,
+            ProcessIds ids,
+            long provenClone) {
         Newest(long incarnation, boolean isConnected) {
-            this(incarnation, isConnected, "", List.of(), ProcessIds.UNKNOWN);
+            this(incarnation, isConnected, "", List.of(), ProcessIds.UNKNOWN, 0);
         }
     }
 
@@ -165,15 +174,24 @@ final class Handshake {
             Newest newestHere,
             InetSocketAddress address,
             long clusterId,
-            long recovery)
+            RecoveryId recovery)
             implements Outcome {
         long process() {
             return ids.processOr(incarnation);
         }
     }
 
-    /** Send these bytes, if there are any, and close the connection. */
-    record Refused(Problem problem, String reason, byte[] bytes) implements Outcome {}
+    /**
+     * Send these bytes, if there are any, and close the connection.
+     *
+     * @param formerMember the address of the peer, if it is one of the {@link FormerMembers}
+     */
+    record Refused(Problem problem, String reason, byte[] bytes, Optional<InetSocketAddress> formerMember)
+            implements Outcome {
+        Refused(Problem problem, String reason, byte[] bytes) {
+            this(problem, reason, bytes, Optional.empty());
+        }
+    }
 
     private final Role role;
     private final Peers.Identity self;
@@ -276,7 +294,7 @@ final class Handshake {
             return notAPeer(
                     "it announced a handshake of " + bodyBytes + " bytes; the most there can be is " + BODY_MAX_BYTES);
         }
-        boolean isTooOld = spoken < self.version().get();
+        boolean isTooOld = spoken < self.version().get() && !mayBeFormerMember(spoken);
         if (type == TYPE_HELLO && type == expectedType && !isTooOld && spoken <= ClusterVersion.NEWEST) {
             version = spoken;
         }
@@ -308,6 +326,13 @@ final class Handshake {
                     new byte[0]);
         }
         return handle(type, body);
+    }
+
+    /** Returns whether a dialler that is too old is refused only after its PROOF, which says who the dialler is. */
+    private boolean mayBeFormerMember(int spoken) {
+        return role == Role.ACCEPTOR
+                && Feature.INCUMBENTS.isIn(spoken)
+                && self.recovery().get().isAfter(RecoveryId.NONE);
     }
 
     private Outcome handle(int type, byte[] body) {
@@ -457,11 +482,17 @@ final class Handshake {
             }
         }
         if (Feature.RECOVERIES.isIn(version)) {
-            padded.putLong(self.recovery().getAsLong());
+            padded.putLong(self.recovery().get().term());
         }
         if (Feature.PROCESS_IDS.isIn(version)) {
             self.ids().write(padded);
             ofPeer.ids().write(padded);
+        }
+        if (Feature.TIEBREAKERS.isIn(version)) {
+            padded.putLong(self.recovery().get().tiebreaker());
+        }
+        if (Feature.CLONE_PROOFS.isIn(version)) {
+            padded.putLong(ofPeer.provenClone());
         }
         return ByteBuffer.allocate(
                         INCARNATIONS_BYTES + PADDING_BYTES + Short.BYTES + 1 + host.length + agreement.length)
@@ -488,16 +519,18 @@ final class Handshake {
         long clusterId = padded.getLong();
         String place = readable(shortText(padded));
         List<LogMark> marks = readMarks(padded);
-        long recovery = padded.getLong();
+        long recoveryTerm = padded.getLong();
         ProcessIds ids = ProcessIds.read(padded);
-        Newest newestHere = new Newest(known, isConnected, place, marks, ProcessIds.read(padded));
+        ProcessIds idsHere = ProcessIds.read(padded);
+        RecoveryId recovery = new RecoveryId(recoveryTerm, padded.getLong());
+        Newest newestHere = new Newest(known, isConnected, place, marks, idsHere, padded.getLong());
         int port = Short.toUnsignedInt(statement.getShort());
         String host = shortText(statement);
         SortedMap<String, String> agreement = decodeAgreement(statement);
         boolean isAddress = port > 0 && HOST.matcher(host).matches();
         boolean areIncarnations = Math.min(incarnation, newestHere.incarnation()) >= 0
                 && Math.max(incarnation, newestHere.incarnation()) <= AddressBook.INCARNATION_MAX;
-        if (statement.hasRemaining() || !isAddress || !areIncarnations) {
+        if (statement.hasRemaining() || !isAddress || !areIncarnations || !recovery.isWellFormed()) {
             return notAPeer("its second message is malformed");
         }
         if (!isProved(otherMac, rest)) {
@@ -509,6 +542,11 @@ final class Handshake {
         boolean isNumeric = host.indexOf(':') >= 0 || host.matches("[0-9.]+"); // a number needs no look-up
         InetSocketAddress address =
                 isNumeric ? new InetSocketAddress(host, port) : InetSocketAddress.createUnresolved(host, port);
+        Optional<InetSocketAddress> formerMember =
+                clusterId != 0 && self.recovery().get().isAfter(recovery) ? Optional.of(address) : Optional.empty();
+        if (version < self.version().get()) {
+            return refuse(Problem.VERSION, self.version().refusal(version), formerMember);
+        }
         long ownId = self.clusterId().getAsLong();
         if (clusterId != 0 && ownId != 0 && clusterId != ownId) {
             return refuse(
@@ -518,7 +556,8 @@ final class Handshake {
                             + AddressBook.text(self.address()) + " (" + Long.toHexString(ownId)
                             + "), although both have the same name. Correct the addresses in the configuration. Or"
                             + " stop the node that has the wrong data directory, and give it the right one or an"
-                            + " empty one");
+                            + " empty one",
+                    formerMember);
         }
         String differences = differences(self.agreement().get(), agreement);
         if (!differences.isEmpty()) {
@@ -610,10 +649,14 @@ final class Handshake {
     }
 
     Refused refuse(Problem problem, String reason) {
+        return refuse(problem, reason, Optional.empty());
+    }
+
+    private Refused refuse(Problem problem, String reason, Optional<InetSocketAddress> formerMember) {
         byte[] text = reason.getBytes(UTF_8);
         byte[] body = Arrays.copyOf(text, Math.min(text.length, BODY_MAX_BYTES));
         return new Refused(
-                problem, reason, message(TYPE_REFUSAL, body.length).put(body).array());
+                problem, reason, message(TYPE_REFUSAL, body.length).put(body).array(), formerMember);
     }
 
     /** Encodes the agreement as {@code u16 count | (u8 length, key, u16 length, value)*}, sorted by key. */

@@ -7,6 +7,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.LogLimiter;
 import io.ringleader.net.Network;
+import io.ringleader.recovery.RecoveryId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -83,7 +84,7 @@ public final class Peers {
      * @param secrets none, or the secret of the cluster and perhaps its previous secret. Two nodes connect if they have
      *     a secret in common. Secrets are never sent
      * @param clusterId returns the id of the cluster; 0 until the node belongs to one
-     * @param recovery returns the number of the cluster's last recovery, as far as this node knows; 0 if there was none
+     * @param recovery returns the cluster's last recovery, as far as this node knows
      * @param version this node refuses processes that speak an older version of the protocol
      */
     public record Identity(
@@ -94,7 +95,7 @@ public final class Peers {
             List<String> secrets,
             ProcessIds ids,
             LongSupplier clusterId,
-            LongSupplier recovery,
+            Supplier<RecoveryId> recovery,
             ClusterVersion version) {
         /** Creates the identity of a node that has no ids. */
         public Identity(
@@ -111,7 +112,7 @@ public final class Peers {
                     secret.stream().toList(),
                     ProcessIds.UNKNOWN,
                     () -> 0,
-                    () -> 0,
+                    () -> RecoveryId.NONE,
                     new ClusterVersion());
         }
 
@@ -177,7 +178,10 @@ public final class Peers {
         }
 
         /** Called in a handshake, before any frame, if the other node knows a later {@link Identity#recovery}. */
-        default void onRecovery(int node, long clusterId, long recovery) {}
+        default void onRecovery(int node, long clusterId, RecoveryId recovery) {}
+
+        /** Called when this node has refused a process that has the directory of the node's connected process. */
+        default void onSuspectedClone(int node, long process) {}
     }
 
     private final Network network;
@@ -192,6 +196,7 @@ public final class Peers {
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private final Set<PeerConnection> strangers = new LinkedHashSet<>();
     private final LogLimiter logLimiter = new LogLimiter(LOG_INTERVAL_NANOS);
+    private final FormerMembers formerMembers = new FormerMembers();
     private long lastTickNanos;
     private boolean started;
     final Admission admission;
@@ -393,7 +398,26 @@ public final class Peers {
                 .forEach(connection -> connection.fail(reason)));
     }
 
-    void recovered(int node, long clusterId, long recovery) {
+    /** Returns the addresses of the {@link FormerMembers} that still dial this node, by node. */
+    public SortedMap<Integer, String> formerMembers() {
+        return formerMembers.addresses(nowNanos());
+    }
+
+    /** Called when another node has refused a process with this directory. Returns whether that process is the clone. */
+    public boolean confirmClone() {
+        return admission.confirmClone();
+    }
+
+    /** Called when the connected process of the node has confirmed that the other process is its clone. */
+    public void rememberClone(int node, long process) {
+        admission.rememberClone(node, process);
+    }
+
+    void suspectedClone(int node, long process) {
+        handler.onSuspectedClone(node, process);
+    }
+
+    void recovered(int node, long clusterId, RecoveryId recovery) {
         handler.onRecovery(node, clusterId, recovery);
     }
 
@@ -525,6 +549,7 @@ public final class Peers {
 
     void refused(PeerConnection connection, Handshake.Refused refused) {
         strangers.remove(connection);
+        refused.formerMember().ifPresent(address -> formerMembers.onRefused(connection.peer(), address, nowNanos()));
         Peer peer = peers.get(connection.peer());
         boolean isOlder = refused.problem() == Handshake.Problem.OLDER_VERSION;
         if (isOlder || refused.problem() == Handshake.Problem.RENUMBERED) {

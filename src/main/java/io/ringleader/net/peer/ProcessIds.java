@@ -24,6 +24,10 @@ public record ProcessIds(long process, long directory) {
         return process != 0;
     }
 
+    boolean isOtherProcessWithDirectoryOf(ProcessIds other) {
+        return process != other.process && directory == other.directory;
+    }
+
     /** Returns the id of the process. A process of an earlier release has only its incarnation. */
     long processOr(long incarnation) {
         return areKnown() ? process : incarnation;

@@ -446,7 +446,7 @@ public final class ClusterEntry {
      * silence the recovered replicas.
      */
     public void setRecovery(ClusterFile.Recovery next) {
-        server = next.inForce() > recovery.inForce() ? Servers.draw(self, random) : server;
+        server = next.inForce().isAfter(recovery.inForce()) ? Servers.draw(self, random) : server;
         recovery = next;
         isChanged = true;
         writeChanges();

@@ -152,4 +152,13 @@ public final class Gossip {
             outbox.send(mark.node(), mark);
         }
     }
+
+    /** Confirms a clone of this node to all nodes, or remembers the confirmation of another node. */
+    void onClone(int from, int original, long process) {
+        if (original == from) {
+            peers.rememberClone(original, process);
+        } else if (original == self && peers.confirmClone()) {
+            List.copyOf(peers.nodes()).forEach(node -> outbox.sendClone(node, self, process));
+        }
+    }
 }

@@ -10,6 +10,7 @@ import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.routing.Router;
 import io.ringleader.raft.Raft;
+import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.ClusterFile.Recovery;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * The command finishes each step on all running nodes before it begins the next step:
  *
  * <ol>
- *   <li><b>Prepare.</b> The node records that its directory takes part in the recovery. If the nodes act as copies, they
+ *   <li><b>Prepare.</b> The node records that its directory takes part in the recovery. Copies of nodes
  *       also take a new cluster id, so that the fence never reaches the real cluster.
  *   <li><b>Fence.</b> The node names the recovery in every handshake from now on. A node that learns of a recovery for
  *       which it has not prepared silences its replicas before it sends a frame ({@link RevertGuard}). Suppose two of
@@ -67,7 +68,7 @@ public final class RecoverySteps {
         } else if (order instanceof RecoveryOrder.Continue step) {
             continueAlone(step, accept);
         } else if (order instanceof RecoveryOrder.Fence) {
-            fence(order.term());
+            fence(order.id());
             entry.whenKept(accept);
         } else {
             prepare((RecoveryOrder.Prepare) order);
@@ -85,21 +86,24 @@ public final class RecoverySteps {
             entry.whenKept(() -> peers.reconnect("the cluster has a new id"));
         }
         settings.onRecovery();
-        entry.setRecovery(new Recovery(entry.recovery().inForce(), step.term()));
+        entry.setRecovery(new Recovery(entry.recovery().inForce(), step.id()));
     }
 
     private String mistake(RecoveryOrder order) {
         Recovery known = entry.recovery();
         if (!entry.isEntered()) {
             return "this node does not belong to a cluster yet";
-        } else if (order.term() < known.prepared()) {
+        } else if (order.id().hasTiebreaker() && !entry.version().allKnow(Feature.TIEBREAKERS)) {
+            return "some nodes may still run a release before 0.7.0";
+        } else if (known.prepared().isAfter(order.id())) {
             return "a later recovery has begun";
         } else if (order instanceof RecoveryOrder.Continue step) {
-            return order.term() == known.inForce() ? mistake(step) : "this recovery is not in force";
-        } else if (order instanceof RecoveryOrder.Prepare step && step.newClusterId() == 0 && identity.actsAsCopy()) {
+            return order.id().equals(known.inForce()) ? mistake(step) : "this recovery is not in force";
+        } else if (order instanceof RecoveryOrder.Prepare step && !step.isDecided() && identity.actsAsCopy()) {
             return "this node acts as a copy, so it needs the \"ringleader recover\" of release 0.6.0 or later";
         }
-        boolean isUnprepared = order instanceof RecoveryOrder.Fence && order.term() != known.prepared();
+        boolean isUnprepared =
+                order instanceof RecoveryOrder.Fence && !order.id().equals(known.prepared());
         return isUnprepared ? "this node has not prepared for this recovery" : "";
     }
 
@@ -110,15 +114,16 @@ public final class RecoverySteps {
         boolean isSame = raft != null
                 && raft.lastTerm() == step.lastTerm()
                 && raft.lastIndex() == step.lastIndex()
-                && raft.term() < step.term();
+                && raft.term() < step.id().term();
         return isSame && !replicas.hasLeader(group) ? "" : "partition " + step.partition() + " has changed meanwhile";
     }
 
-    private void fence(long term) {
-        if (term > entry.recovery().inForce()) {
-            log.info("Recovery {} is in force", term);
-            entry.raiseVersion(Feature.RECOVERIES.since());
-            entry.setRecovery(new Recovery(term, Math.max(term, entry.recovery().prepared())));
+    private void fence(RecoveryId id) {
+        if (id.isAfter(entry.recovery().inForce())) {
+            log.info("Recovery {} is in force, with the tiebreaker {}", id.term(), id.tiebreaker());
+            entry.raiseVersion((id.hasTiebreaker() ? Feature.TIEBREAKERS : Feature.RECOVERIES).since());
+            RecoveryId prepared = entry.recovery().prepared();
+            entry.setRecovery(new Recovery(id, prepared.isAfter(id) ? prepared : id));
             router.run(Router::forgetIndexes);
             peers.reconnect("the cluster was recovered");
         }
@@ -132,16 +137,16 @@ public final class RecoverySteps {
                 step.partition(),
                 step.lastIndex());
         PartitionGroup group = replicas.group(step.partition());
-        replicas.continueAlone(group, step.term(), step.casAbove(), () -> guard.trustAgain(group, replicas, done));
+        replicas.continueAlone(group, step.id().term(), step.casAbove(), () -> guard.trustAgain(group, replicas, done));
     }
 
     /** Called when another node knows a later recovery. Returns whether this node has missed it. */
-    boolean onRecovery(int node, long term) {
-        boolean isMissed = entry.recovery().prepared() != term;
+    boolean onRecovery(int node, RecoveryId id) {
+        boolean isMissed = !entry.recovery().prepared().equals(id);
         if (isMissed) {
             guard.onMissedRecovery(node, replicas); // first, so that no file has the recovery without this verdict
         }
-        fence(term);
+        fence(id);
         return isMissed;
     }
 }

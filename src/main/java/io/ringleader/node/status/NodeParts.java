@@ -26,6 +26,7 @@ import java.util.function.Supplier;
  *
  * @param processId a random number that no other process has
  * @param actsAsCopy whether the node keeps away from the addresses in its data directory
+ * @param formerMembers by node: the peer address of a refused process that has missed the last recovery
  * @param peerAddresses by node: the peer address of its newest process. Any thread may ask for them
  * @param file what this node's file says about the settings of the cluster; empty if that may be out of date
  */
@@ -45,6 +46,7 @@ public record NodeParts(
         Trash trash,
         long processId,
         BooleanSupplier actsAsCopy,
+        Supplier<Map<Integer, String>> formerMembers,
         Supplier<Map<Integer, HostPort>> peerAddresses,
         Supplier<SettingsInForce> settings,
         Supplier<Optional<FileSettings>> file) {}

@@ -1,6 +1,7 @@
 package io.ringleader.node.status;
 
 import io.ringleader.memcached.StatsWriter;
+import io.ringleader.net.peer.Feature;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.raft.EntryType;
@@ -24,8 +25,11 @@ final class RecoveryStatistics {
                 Long.toHexString(parts.entry().isEntered() ? parts.entry().clusterId() : 0));
         lines.stat("founder", Long.toHexString(parts.entry().founder()));
         lines.stat("acts_as_copy", parts.actsAsCopy().getAsBoolean() ? 1 : 0);
-        lines.stat("in_force", recovery.inForce());
-        lines.stat("prepared", recovery.prepared());
+        lines.stat("in_force", recovery.inForce().term());
+        lines.stat("tiebreaker", recovery.inForce().tiebreaker());
+        lines.stat("prepared", recovery.prepared().term());
+        lines.stat("breaks_ties", parts.entry().version().allKnow(Feature.TIEBREAKERS) ? 1 : 0);
+        parts.formerMembers().get().forEach((node, address) -> lines.stat("former_member_" + node, address));
         lines.stat(
                 "reached",
                 reached.isEmpty()

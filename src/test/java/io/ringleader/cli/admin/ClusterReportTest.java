@@ -322,4 +322,43 @@ class ClusterReportTest {
         assertThat(print(NodeReport.silent(1, "node-1", "connection refused"), third))
                 .contains("ringleader recover");
     }
+
+    private static NodeReport withRecovery(NodeReport node, String name, String value) {
+        return new NodeReport(
+                node.id(),
+                node.address(),
+                node.problem(),
+                node.settings(),
+                node.raft(),
+                node.general(),
+                node.ring(),
+                node.shared(),
+                node.file(),
+                Map.of(name, value));
+    }
+
+    @Test
+    void damagedFilesAreKeptAfterARecovery() {
+        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
+
+        assertThat(print(withRecovery(leaderOfThree(), "in_force", "5000"), damaged, third))
+                .contains("may have the ONLY COPY of some writes")
+                .doesNotContain("delete");
+    }
+
+    @Test
+    void aFormerMemberIsNamedAndTheClusterIsNotWell() {
+        NodeReport leader = withRecovery(leaderOfThree(), "former_member_2", "old:12211");
+
+        assertThat(print(leader, second, third)).contains("as a second cluster: node 2 at old:12211. Stop them");
+        assertThat(isWell(leader, second, third)).isFalse();
+    }
+
+    @Test
+    void movesFromIsSuggestedOnlyIfANodeActsAsACopy() {
+        NodeReport alone = node(1, "follower", 0, 7);
+
+        assertThat(print(withRecovery(alone, "acts_as_copy", "1"))).contains("ringleader recover", "moves_from");
+        assertThat(print(withRecovery(alone, "acts_as_copy", "0"))).doesNotContain("moves_from");
+    }
 }

@@ -123,7 +123,7 @@ class RingChangeTest {
                 .singleElement()
                 .asString()
                 .startsWith("Partitions [2] have no leader. Start all nodes of ring 1 before you change it")
-                .endsWith("If their data is lost for good, use apply --force.");
+                .endsWith("If their data is lost for good, first run \"ringleader recover\".");
         assertThat(problems(BEFORE, one)).as("it is in force").isEmpty();
     }
 

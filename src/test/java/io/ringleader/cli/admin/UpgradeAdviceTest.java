@@ -26,7 +26,7 @@ class UpgradeAdviceTest {
     private String advice(boolean mayGoOn) {
         Partition partition = new Partition(0, 2, true, whole, 1, 9, 9, 9, 0, "", followers);
         UpgradeAdvice advice = UpgradeAdvice.of(
-                new ClusterFacts(well, nodes, List.of(partition), 1, moving, false, List.of()),
+                new ClusterFacts(well, nodes, List.of(partition), 1, moving, false, List.of(), List.of()),
                 "0.3.0",
                 "new",
                 List.of());

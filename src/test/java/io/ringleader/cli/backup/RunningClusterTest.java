@@ -33,7 +33,7 @@ class RunningClusterTest {
         return switch (request) {
             case "stats settings" -> "STAT node_id 1\r\nSTAT partitions 1\r\nEND";
             case "stats raft" -> "STAT 0:role " + role + "\r\nSTAT 0:leader " + leader + "\r\nSTAT 0:term 7\r\nEND";
-            case "stats" -> "END";
+            case "stats", "stats recovery" -> "END";
             case "stats ring" ->
                 "STAT record "
                         + Base64.getEncoder().encodeToString(config.ringRecord().encode()) + "\r\nEND";

@@ -11,9 +11,11 @@ import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.recovery.RecoveryId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -293,9 +295,87 @@ class RecoveryTest {
 
     @Test
     void aClientWithoutTheSecretCannotOrderAStep() {
-        String line = new RecoveryOrder.Prepare(5_000, 0).line(cluster.config().name(), Optional.of("guess"));
+        String line = new RecoveryOrder.Prepare(new RecoveryId(5_000, 0), 0, false)
+                .line(cluster.config().name(), Optional.of("guess"));
 
         assertThat(cluster.client(1).ask(line)).startsWith("CLIENT_ERROR cluster.name or cluster.peer_secret");
         assertThat(cluster.stats(1, "stats recovery")).containsEntry("prepared", "0");
+    }
+
+    /** Each command reaches only the node on its side of the cut. */
+    private Runnable prepareAlone(int node) throws InterruptedException {
+        cluster.heal();
+        cluster.isolate(node);
+        cluster.world().cutBetween(OneThreadCluster.CLIENTS, OneThreadCluster.host(3 - node));
+        cluster.runMillis(3_000);
+        Recovery recovery = command(600_000);
+        RecoveryPlan plan = recovery.plan();
+        cluster.heal();
+        cluster.isolate(node);
+        return () -> recovery.carryOut(plan);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void ofTwoRecoveriesInOneSecondTheLaterWins(int winner) throws InterruptedException {
+        int loser = 3 - winner;
+        lose(3);
+        List<Runnable> commands = List.of(prepareAlone(loser), prepareAlone(winner));
+        cluster.runMillis(1_000 - cluster.nowMillis() % 1_000);
+        commands.forEach(Runnable::run);
+        String second = Long.toString(new Terminal(cluster, 0).wallMillis() / 1_000);
+        for (int node : List.of(1, 2)) {
+            assertThat(cluster.stats(node, "stats recovery")).containsEntry("in_force", second);
+            setKeys(cluster.client(node), KEYS, i -> "side" + node);
+            cluster.crash(node);
+            cluster.start(node);
+        }
+
+        cluster.heal();
+        cluster.start().runMillis(5_000);
+
+        cluster.nodes().forEach(node -> requireAllKeysAt(node, "side" + winner));
+        assertThat(cluster.stats(loser, "stats")).containsEntry("trash_removed", "8");
+    }
+
+    /** Only node 3 is left, and its file names new machines for nodes 1 and 2. Then the old machines return. */
+    private void recoverWithNewMachines(UnaryOperator<RecoveryPlan> answer) throws InterruptedException {
+        lose(1, 2, 3);
+        ClusterConfig file = cluster.file(cluster.ring()
+                .withVersion(2)
+                .withNodes(
+                        3,
+                        List.of(
+                                cluster.options().member(1, 5),
+                                cluster.options().member(2, 5),
+                                cluster.member(3))));
+        cluster.use(3, file);
+        cluster.start(3);
+        Recovery recovery = new Recovery(file, new Terminal(cluster, 60_000));
+        RecoveryPlan plan = answer.apply(recovery.plan());
+        recovery.requireUnchanged(plan);
+        recovery.carryOut(plan);
+        setKeys(cluster.client(3), KEYS, i -> "new");
+        cluster.start().runMillis(5_000);
+    }
+
+    @Test
+    void oldMachinesFollowANodeThatTheOperatorHasCalledASurvivor() throws InterruptedException {
+        recoverWithNewMachines(RecoveryPlan::forSurvivors);
+
+        requireAllKeysAt(1, "new");
+    }
+
+    @Test
+    void aRecoveredCopyNamesTheOldMachinesUntilTheyStop() throws InterruptedException {
+        recoverWithNewMachines(plan -> plan);
+        assertThat(cluster.stats(3, "stats recovery")).containsKeys("former_member_1", "former_member_2");
+
+        lose(1);
+        cluster.runMillis(10_000);
+
+        assertThat(cluster.stats(3, "stats recovery"))
+                .containsKey("former_member_2")
+                .doesNotContainKey("former_member_1");
     }
 }

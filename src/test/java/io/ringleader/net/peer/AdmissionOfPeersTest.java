@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.Servers;
+import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.DataDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,17 +36,17 @@ class AdmissionOfPeersTest {
         final AddressBook book = new AddressBook();
         final VirtualProcess process;
         final Peers peers;
-        final long directory;
+        final ProcessIds ids;
         long ownRecovery;
         long heardRecovery;
 
         /** Starts with a new directory. */
         Process(int id, String host, long incarnation, long cluster) throws IOException {
-            this(id, host, incarnation, cluster, Servers.draw(id, world.random()));
+            this(id, host, incarnation, cluster, idsWith(Servers.draw(id, world.random())));
         }
 
-        Process(int id, String host, long incarnation, long cluster, long directory) throws IOException {
-            this.directory = directory;
+        Process(int id, String host, long incarnation, long cluster, ProcessIds ids) throws IOException {
+            this.ids = ids;
             process = world.process(host);
             Loop loop = process.loop("raft", 0);
             book.learn(id, new AddressBook.Entry(incarnation, address(host)));
@@ -55,7 +56,7 @@ class AdmissionOfPeersTest {
                     loop,
                     world,
                     world.random(),
-                    identity(id, host, cluster, directory, () -> ownRecovery),
+                    identity(id, host, cluster, ids, () -> ownRecovery),
                     address(host),
                     book,
                     new PeerLimits(1_000, 10_000, 100 * MILLI, 300 * MILLI, 1_000 * MILLI));
@@ -64,32 +65,40 @@ class AdmissionOfPeersTest {
         }
 
         @Override
-        public void onRecovery(int node, long clusterId, long recovery) {
-            heardRecovery = recovery;
+        public void onRecovery(int node, long clusterId, RecoveryId recovery) {
+            heardRecovery = recovery.term();
         }
     }
 
     private Process startWithRealDirectory(String host) throws IOException {
         Process next = new Process(
-                2, host, DataDirectory.nextIncarnation(realIncarnation, world.random()), CLUSTER, real.directory);
+                2,
+                host,
+                DataDirectory.nextIncarnation(realIncarnation, world.random()),
+                CLUSTER,
+                idsWith(real.ids.directory()));
         next.book.learn(1, one.book.entries().get(1));
         return next;
+    }
+
+    private ProcessIds idsWith(long directory) {
+        return new ProcessIds(world.random().nextLong(), directory);
     }
 
     private static InetSocketAddress address(String host) {
         return InetSocketAddress.createUnresolved(host, 7000);
     }
 
-    private Peers.Identity identity(int id, String host, long cluster, long directory, LongSupplier recovery) {
+    private Peers.Identity identity(int id, String host, long cluster, ProcessIds ids, LongSupplier recovery) {
         return new Peers.Identity(
                 id,
                 "orchard",
                 address(host),
                 TreeMap::new,
                 List.of(),
-                new ProcessIds(world.random().nextLong(), directory),
+                ids,
                 () -> cluster,
-                recovery,
+                () -> new RecoveryId(recovery.getAsLong(), 0),
                 new ClusterVersion());
     }
 
@@ -149,6 +158,14 @@ class AdmissionOfPeersTest {
         assertThat(one.book.incarnation(2)).isEqualTo(2 * realIncarnation);
     }
 
+    @Test
+    void aCloneOfARunningMachineIsRefusedAlthoughItHasTheIdOfTheProcess() throws IOException {
+        Process clone = new Process(2, "clone", realIncarnation, CLUSTER, real.ids);
+        world.runMillis(3_000);
+        assertThat(one.losses + real.losses).isZero();
+        assertThat(clone.peers.isConnected(1)).isFalse();
+    }
+
     /** The machine loses power, so nobody closes its connections. */
     @Test
     void theNextStartOfASilentNodeConnectsAtOnce() throws IOException {
@@ -191,11 +208,21 @@ class AdmissionOfPeersTest {
         assertThat(one.heardRecovery).isZero();
     }
 
+    @Test
+    void aNodeOfAnotherClusterIsAFormerMemberOnlyIfItHasMissedARecovery() throws IOException {
+        new Process(2, "old", 1, 0xbb);
+        world.runMillis(2_000);
+        assertThat(one.peers.formerMembers()).isEmpty();
+        one.ownRecovery = 5_000;
+        world.runMillis(2_000);
+        assertThat(one.peers.formerMembers()).containsEntry(2, "old:7000");
+    }
+
     /** Such a process would take a WELCOME with a lower incarnation for a success. */
     @Test
     void aProcessOfVersion7WithAHigherIncarnationGetsARefusal() {
         Handshake handshake = Handshake.dial(
-                identity(2, "spare", 0, 0, () -> 0),
+                identity(2, "spare", 0, idsWith(0), () -> 0),
                 node -> new Handshake.Newest(node == 2 ? 2 * realIncarnation : 0, false),
                 1,
                 7,

@@ -11,6 +11,7 @@ import io.ringleader.net.peer.Handshake.Outcome;
 import io.ringleader.net.peer.Handshake.Problem;
 import io.ringleader.net.peer.Handshake.Refused;
 import io.ringleader.net.peer.Handshake.Reply;
+import io.ringleader.recovery.RecoveryId;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -48,6 +49,10 @@ class HandshakeTest {
     }
 
     private static Peers.Identity inCluster(int node, List<String> secrets) {
+        return inCluster(node, secrets, RecoveryId.NONE);
+    }
+
+    private static Peers.Identity inCluster(int node, List<String> secrets, RecoveryId recovery) {
         return new Peers.Identity(
                 node,
                 "orchard",
@@ -56,7 +61,7 @@ class HandshakeTest {
                 secrets,
                 new ProcessIds(100 + node, 200 + node),
                 () -> 77,
-                () -> 0,
+                () -> recovery,
                 new ClusterVersion());
     }
 
@@ -321,18 +326,29 @@ class HandshakeTest {
         assertThat(((Refused) atDialler).problem()).isEqualTo(Problem.VERSION);
     }
 
+    @Test
+    void anOlderNodeThatHasMissedARecoveryIsRefusedAsAFormerMember() {
+        Peers.Identity recovered = inCluster(2, List.of("s"), new RecoveryId(5_000, 0));
+        recovered.version().raise(12);
+        Result result = run(dial(inCluster(1, List.of("s")), 2, 11, random), accept(recovered));
+        assertThat(result.acceptorRefused().formerMember()).contains(address(1));
+        assertThat(result.diallerRefused().reason()).contains("all nodes have run release 0.7.0 or later");
+    }
+
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
     @ParameterizedTest
-    @ValueSource(ints = {7, 8, 9, 10, 11})
+    @ValueSource(ints = {7, 8, 9, 10, 11, 12})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
         IntFunction<Handshake.Newest> newest = node -> new Handshake.Newest(
                 10L * node,
                 node == 2,
                 node == 2 ? "node2:7000" : "",
                 List.of(new LogMark(1, 2, 3, 4)),
-                new ProcessIds(5, 6));
-        Handshake dialler = Handshake.dial(inCluster(1, List.of("s")), newest, 2, version, new Random(1));
-        Handshake acceptor = Handshake.accept(inCluster(2, List.of("s")), newest, new Random(2));
+                new ProcessIds(5, 6),
+                7);
+        RecoveryId recovery = Feature.TIEBREAKERS.isIn(version) ? new RecoveryId(8, 9) : RecoveryId.NONE;
+        Handshake dialler = Handshake.dial(inCluster(1, List.of("s"), recovery), newest, 2, version, new Random(1));
+        Handshake acceptor = Handshake.accept(inCluster(2, List.of("s"), recovery), newest, new Random(2));
         byte[] hello = dialler.opening();
         byte[] challenge = answer(acceptor, acceptor.receive(ByteBuffer.wrap(hello)));
         byte[] proof = answer(dialler, dialler.receive(ByteBuffer.wrap(challenge)));

@@ -98,6 +98,7 @@ class PeerBytesTest {
                 "NewestProcess",
                 out -> PeerCodec.write(
                         out, 4, new AddressBook.Entry(60, InetSocketAddress.createUnresolved("node4", 12_211))));
+        messages.put("Clone", out -> PeerCodec.writeClone(out, 4, 40));
         messages.put("Size", out -> PeerCodec.writeSize(out, 1, 40));
         messages.put("Unreached", out -> PeerCodec.writeUnreached(out, List.of(2, 4)));
         messages.put("Versions", out -> PeerCodec.write(out, new VersionAgreement.Report(8, 9)));
@@ -143,6 +144,7 @@ class PeerBytesTest {
         ResponseWithWriters 24000000000000001400000000000000000100000003010203000000000000003200000000000000330000000100000000000000300000000000000007
         NewestProcess       3700000004000000000000003c0000000b6e6f6465343a3132323131
         Size                38000000010000000000000028
+        Clone               47000000040000000000000028
         Versions            390809
         LogMark             3a0000000000000001000000000000000200000000000000030000000000000004
         CachePrefixes       4100000004000000000000003c0000000200000002613a0000000162

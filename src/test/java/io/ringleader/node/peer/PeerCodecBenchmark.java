@@ -152,6 +152,9 @@ public class PeerCodecBenchmark {
         public void onCache(int node, CacheMessage message) {}
 
         @Override
+        public void onClone(int node, int original, long process) {}
+
+        @Override
         public void onLeads(int node, int partition) {
             throw new IllegalStateException("Nobody leads.");
         }

@@ -106,6 +106,7 @@ class StatisticsTest {
                         null,
                         null,
                         null,
+                        null,
                         null),
                 null,
                 new Ledger(List.of()));

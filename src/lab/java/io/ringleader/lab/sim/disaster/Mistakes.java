@@ -33,9 +33,9 @@ import java.util.stream.Stream;
  */
 public final class Mistakes {
     private static final String CACHED = "app:";
-    /** Within this time, the other nodes refuse a copy for the first time. This bars a copy whose log lacks writes. */
+    /** Within this time, the other nodes refuse a copy for the first time, which bars the copy. */
     private static final long REFUSED_MILLIS = 100;
-    /** Any other copy needs this time to be sure that its rival lives, and that no old connection has caused the refusal. */
+    /** After this time, the refusals alone show a copy that its rival lives. */
     private static final long SURE_MILLIS = 8_000;
     /** Longer than a refused process waits before it asks whether its rival has gone. */
     private static final long REBOOT_MILLIS = 8_000;
@@ -112,7 +112,6 @@ public final class Mistakes {
     private void startCopy(MemoryDisk disk) {
         boolean isRecovered = random.nextInt(3) > 0 && practiseRecovery(disk);
         cluster.runMillis(REPORTED_MILLIS + cluster.options().lookUpsMillis());
-        boolean lacksWrites = !cluster.rafts(original).isEmpty();
         if (isRecovered && random.nextBoolean()) {
             cluster.kill(original);
         }
@@ -120,7 +119,7 @@ public final class Mistakes {
         SecondProcess.withFile(cluster, original, disk, SecondProcess.wrongFile(cluster, original))
                 .keepBusy(strayCommands());
         coverage.saw(Sight.CLONE_STARTED);
-        long bothMillis = isRecovered || lacksWrites ? pick(random, REFUSED_MILLIS, 1_000L, SURE_MILLIS) : SURE_MILLIS;
+        long bothMillis = pick(random, REFUSED_MILLIS, 1_000L, SURE_MILLIS);
         cluster.runMillis(bothMillis + 4 * cluster.options().lookUpsMillis());
         restart(original, pick(random, 0L, REBOOT_MILLIS, REBOOT_MILLIS));
     }
