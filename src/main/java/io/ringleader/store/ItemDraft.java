@@ -32,8 +32,6 @@ final class ItemDraft {
     private final Source second = new Source();
     /** How many spaces follow the two parts of the value. */
     private int spaces;
-    /** Whether the value is longer than the old value, because a command has added bytes to the old value. */
-    private boolean isExtended;
 
     /** Bytes of an array, or the first bytes of a large value. */
     private static final class Source {
@@ -143,7 +141,6 @@ final class ItemDraft {
         first.set(bytes, offset, length);
         second.set(null, 0, 0);
         spaces = 0;
-        isExtended = false;
         return this;
     }
 
@@ -167,7 +164,6 @@ final class ItemDraft {
         value(null, 0, 0);
         (append ? first : second).setToValueOf(old);
         (append ? second : first).set(c.buffer(), c.valueOffset(), c.valueLength());
-        isExtended = true;
         return this;
     }
 
@@ -216,10 +212,6 @@ final class ItemDraft {
 
     int keyOffset() {
         return keyOffset;
-    }
-
-    boolean isExtended() {
-        return isExtended;
     }
 
     /**

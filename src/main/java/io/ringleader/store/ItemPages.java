@@ -21,7 +21,7 @@ import java.util.BitSet;
  * a page can grow, see {@link #resize}. The first pages are small, so that a partition with few items takes little memory.
  *
  * <p>An item of more than {@value #LARGE_BYTES} bytes gets a tiny page of its own for its header and key, and a
- * {@link LargeValue}. The same holds for an item of more than {@value #GROWING_BYTES} bytes if a client appends to it.
+ * {@link LargeValue}. Only the size decides this, so an item takes the same room when a node loads it from a snapshot.
  *
  * <p>New cells of {@link CachedItems} go to pages of their own, which have their own pins. So a backup of the durable items
  * keeps no memory for the cached items that are evicted meanwhile. All other pages may have both kinds of items.
@@ -37,15 +37,10 @@ final class ItemPages {
     static final int PAGE_BYTES = Regions.REGION_BYTES - Regions.ARRAY_HEADER_BYTES;
     /**
      * The size of the largest cell that may share a page with other cells. If the next cell does not fit into the rest
-     * of a page, the rest stays unused. So at most this many bytes are unused at the end of a page.
+     * of a page, the rest stays unused. So at most this many bytes are unused at the end of a page. An append to such a
+     * cell usually copies the whole cell.
      */
-    static final int LARGE_BYTES = PAGE_BYTES / 16;
-
-    /**
-     * The size of the largest new cell that shares a page with other cells if a client appends to its item. An append to
-     * such a cell usually copies the whole cell.
-     */
-    private static final int GROWING_BYTES = 32 << 10;
+    static final int LARGE_BYTES = 32 << 10;
 
     static final int ADDRESS_BITS = 40;
 
@@ -111,7 +106,7 @@ final class ItemPages {
     private long allLiveBytes;
     /**
      * The memory of all holes. The unused ends of pages do not count, because moving items does not always make these
-     * ends smaller. Suppose each cell has 56,000 bytes, and each new page has 106,000 bytes. Then a page has space for
+     * ends smaller. Suppose each cell has 28,000 bytes, and each new page has 53,000 bytes. Then a page has space for
      * only one cell. If the store moves this cell to a new page, the end of the new page is unused again.
      */
     private long allHoleBytes;
@@ -154,7 +149,7 @@ final class ItemPages {
     /** Allocates room for the item, and returns the address for {@link #write}. */
     long allocate(ItemDraft draft, boolean isCached) {
         int cellBytes = draft.cellBytes();
-        return cellBytes > (draft.isExtended() ? GROWING_BYTES : LARGE_BYTES)
+        return cellBytes > LARGE_BYTES
                 ? allocateLarge(draft, isCached)
                 : addCell(pageFor(cellBytes, isCached), cellBytes);
     }
@@ -249,7 +244,7 @@ final class ItemPages {
         }
         int cellBytes = draft.cellBytes();
         if (largeAt(largeValues, address) != null) {
-            boolean staysLarge = cellBytes > GROWING_BYTES;
+            boolean staysLarge = cellBytes > LARGE_BYTES;
             if (staysLarge) {
                 setLargeLength(page, draft.valueLength());
             }

@@ -215,10 +215,10 @@ class ItemPagesPropertyTest {
     void itemsStopMovingEvenIfPagesHaveUnusedEnds() {
         int keys = 12;
         for (int key = 0; key < keys; key++) {
-            put(key, new byte[55_960], Item.NEVER);
+            put(key, new byte[27_960], Item.NEVER);
         }
         for (int key = 0; key < 3; key++) {
-            put(key, new byte[55_900], Item.NEVER);
+            put(key, new byte[27_900], Item.NEVER);
         }
         for (int call = 0; call < 100; call++) {
             items.compact();
