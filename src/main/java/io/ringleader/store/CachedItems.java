@@ -1,5 +1,8 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.store.command.CachePrefixes;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -101,6 +104,7 @@ public final class CachedItems {
         if (shard < countedShards) {
             bytes += sign * item.sizeBytes();
             counts[shard] += sign;
+            expect(bytes >= 0 && counts[shard] >= 0, "only counted items leave the cache");
         }
     }
 
@@ -154,5 +158,21 @@ public final class CachedItems {
             }
         }
         return found;
+    }
+
+    /** See {@link StoreAudit}. */
+    void recount() {
+        long sum = 0;
+        for (int shard = 0; isOn() && shard < countedShards; shard++) {
+            int count = 0;
+            for (long slot : items.slotsOf(shard)) {
+                if (slot != 0 && contains(items.itemAt(ItemTable.addressIn(slot)))) {
+                    sum += items.itemAt(ItemTable.addressIn(slot)).sizeBytes();
+                    count++;
+                }
+            }
+            require(count == counts[shard], "the cached items of a shard equal a recount");
+        }
+        require(sum == bytes, "the size of the cached items equals a recount");
     }
 }

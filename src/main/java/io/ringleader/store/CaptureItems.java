@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Map;
@@ -33,6 +35,7 @@ public final class CaptureItems {
 
     /** The next item, or null after the last. */
     public Item next() {
+        require(!capture.isReleased(), "nobody reads a released capture");
         for (; shard < capture.shards.length; shard++, slot = 0) {
             long[] slots = capture.shards[shard];
             while (slots != null && slot < slots.length) {

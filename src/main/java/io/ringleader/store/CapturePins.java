@@ -83,6 +83,19 @@ final class CapturePins {
         return madeIn > newestPinned || madeIn > findNewestPinned();
     }
 
+    /** The opposite of {@link #mayChange}, for assertions: it asks every pin, and relies on no cached number. */
+    boolean isPinned(int madeIn) {
+        if (pins.isEmpty()) {
+            return false;
+        }
+        for (Pin pin : pins) {
+            if (pin.generation >= madeIn && !pin.released) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the newest generation whose arrays a slow pin protects; {@link #NONE} if there is no such pin. */
     int newestSlowlyPinned() {
         int newest = NONE;

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
@@ -73,6 +75,8 @@ final class CommandExecutor {
             ResultWriter.code(results, Result.OVER_LIMIT);
             return;
         }
+        long usedBefore = items.usedBytes();
+        long casBefore = items.lastCas();
         switch (c.op()) {
             case Op.GET, Op.GAT -> get(c, results);
             case Op.SET, Op.ADD, Op.REPLACE, Op.CAS, Op.APPEND, Op.PREPEND, Op.STORE -> general.store(c, results);
@@ -87,6 +91,11 @@ final class CommandExecutor {
             case Op.LOOK -> look(c, results);
             default -> throw new IllegalStateException("There is no execution for " + Op.name(c.op()) + ".");
         }
+        boolean hasGrown = items.usedBytes() > usedBefore;
+        expect(
+                !hasGrown || items.usedBytes() + items.reservedBytes() <= partitionMaxBytes,
+                "items grow only into free room");
+        expect(!items.awaitsRoom() || (!hasGrown && items.lastCas() == casBefore), "a waiting command has no effect");
     }
 
     private boolean isOverLimit(CommandReader c) {

@@ -1,7 +1,10 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import java.util.Arrays;
+import java.util.Comparator;
 
 /**
  * Finds the items that expire next. The items are ordered by expiry, and items with the same expiry by key. The index
@@ -161,10 +164,7 @@ final class ExpiryIndex {
         while (at < end && block[2 * at] == time && block[2 * at + 1] != address) {
             at++;
         }
-        if (at == end || block[2 * at] != time) {
-            throw new IllegalStateException(
-                    "An item at address " + address + " that expires at " + time + " is not in the index of expiries.");
-        }
+        require(at < end && block[2 * at] == time, "the index of expiries has each item that is moved or removed");
         return at;
     }
 
@@ -263,5 +263,22 @@ final class ExpiryIndex {
         System.arraycopy(blocks, from, blocks, to, blockCount - from);
         System.arraycopy(counts, from, counts, to, blockCount - from);
         System.arraycopy(firstExpiries, from, firstExpiries, to, blockCount - from);
+    }
+
+    /** Checks the order, and returns the number of items. See {@link StoreAudit}. */
+    long recount() {
+        Comparator<Item> order = Comparator.comparingLong(Item::expiresAtMillis).thenComparing(Item::compareKeys);
+        long count = 0;
+        Item previous = null;
+        for (int b = 0; b < blockCount; b++) {
+            require(counts[b] > 0 && firstExpiries[b] == blocks[b][0], "the directory has the first expiry of a block");
+            for (int at = 0; at < counts[b]; at++, count++) {
+                Item item = item(blocks[b][2 * at + 1]);
+                require(!item.isDead() && item.expiresAtMillis() == blocks[b][2 * at], "an expiry matches its item");
+                require(previous == null || order.compare(previous, item) < 0, "all replicas expire in one order");
+                previous = item;
+            }
+        }
+        return count;
     }
 }

@@ -112,6 +112,10 @@ public final class Item {
         return page[at + STATE_AT] == DEAD;
     }
 
+    boolean isDead() {
+        return isDead(page, at);
+    }
+
     static void markDead(byte[] page, int at) {
         page[at + STATE_AT] = DEAD;
     }
@@ -304,6 +308,15 @@ public final class Item {
 
     static long sizeBytes(int keyLength, long valueLength) {
         return OVERHEAD_BYTES + keyLength + valueLength;
+    }
+
+    /** A cheap number that nearly every change of the item changes. */
+    long fingerprint() {
+        return fingerprint(cas(), expiresAtMillis(), valueLength());
+    }
+
+    static long fingerprint(long cas, long expiresAtMillis, int valueLength) {
+        return (cas * 31 + expiresAtMillis) * 31 + valueLength;
     }
 
     boolean isVisibleAt(long timeMillis) {

@@ -1,11 +1,13 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Regions;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.SparePieces;
-import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.Predicate;
 
 /**
  * Stores the items of a partition in large byte arrays, the pages. A page is filled from the front with cells, and each
@@ -60,6 +62,8 @@ final class ItemPages {
     private static final int HOLES_SHARE = 8;
     /** A page is compacted only if holes take at least 1 / WORTHWHILE_SHARE of it. */
     private static final int WORTHWHILE_SHARE = 8;
+    /** See {@link #isRoomForSpare}. */
+    private static final int SPARE_SHARE = 32;
     /** Value of {@link #filling} if there is no page. Page 0 is never used, so that no cell has the address 0. */
     private static final int NO_PAGE = 0;
 
@@ -80,9 +84,9 @@ final class ItemPages {
 
     /**
      * The last dropped page that no capture reads. It becomes the next page, because the garbage collector would pause the
-     * node to copy a new page. It counts against no limit, because the collector may free it.
+     * node to copy a new page. Null if there is none, see {@link #isRoomForSpare}.
      */
-    private WeakReference<byte[]> dropped = new WeakReference<>(null);
+    private byte[] dropped;
     /** False until the next compaction. Suppose a command has removed an item: it may still read the item. */
     private boolean isDroppedUnused;
 
@@ -170,8 +174,12 @@ final class ItemPages {
     }
 
     /** Writes the item for which {@link #allocate} or {@link #resize} has made room. */
-    void write(long address, ItemDraft draft) {
-        draft.writeTo(pageOf(address), offsetOf(address), largeAt(largeValues, address));
+    void write(long address, ItemDraft draft, boolean overwrites) {
+        int page = (int) (address >>> OFFSET_BITS);
+        LargeValue large = largeAt(largeValues, address);
+        require(!overwrites || !isPinned(page), "no capture pins an overwritten cell");
+        require(large != null || offsetOf(address) + draft.cellBytes() <= filledBytes[page], "an item fits its cell");
+        draft.writeTo(pages[page], offsetOf(address), large);
     }
 
     private long addCell(int page, int cellBytes) {
@@ -188,6 +196,7 @@ final class ItemPages {
         int cellBytes = largeAt(largeValues, address) == null
                 ? Item.cellBytes(pages[page], offsetOf(address))
                 : pages[page].length;
+        require(!Item.isDead(pages[page], offsetOf(address)), "a cell is freed only once");
         Item.markDead(pages[page], offsetOf(address));
         liveBytes[page] -= cellBytes;
         allLiveBytes -= cellBytes;
@@ -265,6 +274,7 @@ final class ItemPages {
 
     /** Copies a cell of {@link #nextToMove}, and returns the new address. The caller then frees the old cell. */
     long copy(long address, boolean isCached) {
+        require(largeAt(largeValues, address) == null, "compaction moves no large value");
         byte[] from = pageOf(address);
         int at = offsetOf(address);
         int cellBytes = Item.cellBytes(from, at);
@@ -307,15 +317,13 @@ final class ItemPages {
         return worthwhile ? (long) victim << OFFSET_BITS : 0;
     }
 
-    /**
-     * Returns the first live cell at this address or after it in the same page. There always is one, because a page
-     * without live cells is dropped.
-     */
+    /** Returns the first live cell at this address or after it in the same page. */
     private long nextLive(long address) {
         int page = (int) (address >>> OFFSET_BITS);
         int at = offsetOf(address);
         while (Item.isDead(pages[page], at)) {
             at += Item.cellBytes(pages[page], at);
+            require(at < filledBytes[page], "a page without live cells is dropped");
         }
         return (long) page << OFFSET_BITS | at / UNIT_BYTES;
     }
@@ -392,9 +400,7 @@ final class ItemPages {
 
     private int add(int pageBytes, boolean isCached) {
         int page = freeNumberCount > 0 ? freeNumbers[--freeNumberCount] : usedNumbers++;
-        if (page == MAX_PAGES) {
-            throw new IllegalStateException("A partition has at most " + MAX_PAGES + " pages of items.");
-        }
+        require(page < MAX_PAGES, "each page of a partition has an address");
         if (page == pages.length) {
             pages = Arrays.copyOf(pages, 2 * page);
             largeValues = Arrays.copyOf(largeValues, 2 * page);
@@ -402,6 +408,7 @@ final class ItemPages {
             liveBytes = Arrays.copyOf(liveBytes, 2 * page);
             madeIn = Arrays.copyOf(madeIn, 2 * page);
         }
+        require(pages[page] == null && liveBytes[page] == 0, "a new page gets an unused number");
         pages[page] = arrayFor(pageBytes);
         filledBytes[page] = 0;
         madeIn[page] = pins.generation();
@@ -413,11 +420,11 @@ final class ItemPages {
 
     /** Returns an array with undefined bytes. */
     private byte[] arrayFor(int pageBytes) {
-        byte[] old = isDroppedUnused ? dropped.get() : null;
+        byte[] old = isDroppedUnused ? dropped : null;
         if (old == null || old.length != pageBytes) {
             return new byte[pageBytes];
         }
-        dropped.clear();
+        dropped = null;
         return old;
     }
 
@@ -430,19 +437,31 @@ final class ItemPages {
         }
     }
 
-    /** Drops a page without live cells. */
+    /** A spare page may take the room that {@link #mostBytes} reserves for holes, and a little of the collector's room. */
+    private boolean isRoomForSpare(int bytes) {
+        return bytes <= MIN_PAGE_BYTES + Math.max(0, bytesWithUsualHoles() - allPageBytes) + allPageBytes / SPARE_SHARE;
+    }
+
+    private boolean isPinned(int page) {
+        return pinsOf(page).isPinned(madeIn[page]);
+    }
+
     private void dropPage(int page) {
+        require(liveBytes[page] == 0 && !isFilling(page), "a dropped page has no live cells, and gets no new cells");
         pinsOf(page).drop(madeIn[page], heapBytes(page));
         allPageBytes -= pages[page].length;
         allExtraBytes -= heapBytes(page) - pages[page].length;
         allHoleBytes -= filledBytes[page];
-        if (largeValues[page] == null && pinsOf(page).mayChange(madeIn[page])) {
-            dropped = new WeakReference<>(pages[page]);
+        boolean isReusable = pinsOf(page).mayChange(madeIn[page]);
+        require(!isReusable || !isPinned(page), "no capture pins a recycled page or piece");
+        if (largeValues[page] == null && isReusable) {
+            dropped = pages[page];
             isDroppedUnused = false;
         }
+        dropped = dropped != null && isRoomForSpare(dropped.length) ? dropped : null;
         pages[page] = null;
         if (largeValues[page] != null) {
-            largeValues[page].giveBack(spare, pinsOf(page).mayChange(madeIn[page]));
+            largeValues[page].giveBack(spare, isReusable);
             largeValues[page] = null;
         }
         onlyCached.clear(page);
@@ -453,5 +472,45 @@ final class ItemPages {
             freeNumbers = Arrays.copyOf(freeNumbers, 2 * freeNumberCount);
         }
         freeNumbers[freeNumberCount++] = page;
+    }
+
+    /** Checks all sums against the cells, and returns the number of live cells. See {@link StoreAudit}. */
+    long recount(Predicate<Item> isCached) {
+        long cells = 0;
+        long pageSum = 0;
+        long heapSum = 0;
+        long liveSum = 0;
+        long filledSum = 0;
+        for (int page = 1; page < usedNumbers; page++) {
+            if (pages[page] != null) {
+                cells += recount(page, isCached);
+                pageSum += pages[page].length;
+                heapSum += heapBytes(page);
+                liveSum += liveBytes[page];
+                filledSum += filledBytes[page];
+            }
+        }
+        require(pageSum == allPageBytes && heapSum == pageSum + allExtraBytes, "the memory of pages equals a recount");
+        require(liveSum == allLiveBytes && filledSum == liveSum + allHoleBytes, "cells and holes equal a recount");
+        return cells;
+    }
+
+    private int recount(int page, Predicate<Item> isCached) {
+        int cells = 0;
+        int live = 0;
+        for (int at = 0, bytes; at < filledBytes[page]; at += bytes) {
+            Item item = itemAt((long) page << OFFSET_BITS | at / UNIT_BYTES);
+            boolean isLarge = Item.cellBytes(pages[page], at) > LARGE_BYTES;
+            require(isLarge == (item.large() != null), "only the size decides whether a value is in pieces");
+            require(!isLarge || item.large().length() == item.valueLength(), "pieces have the length of their value");
+            bytes = isLarge ? filledBytes[page] : Item.cellBytes(pages[page], at);
+            if (!item.isDead()) {
+                require(!onlyCached.get(page) || isCached.test(item), "a page for cached items has no durable item");
+                cells++;
+                live += bytes;
+            }
+        }
+        require(live == liveBytes[page] && (live > 0 || isFilling(page)), "the live bytes of a page equal a recount");
+        return cells;
     }
 }

@@ -1,6 +1,9 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * The hash table of one partition: it finds the address of an item by its key. It consists of {@value #SHARDS} small
@@ -144,6 +147,7 @@ final class ItemTable {
             long address = slot & ADDRESS_MASK;
             if (tagIn(slot) == tag
                     && Item.hasKey(pages.pageOf(address), ItemPages.offsetOf(address), key, offset, length)) {
+                require(!Item.isDead(pages.pageOf(address), ItemPages.offsetOf(address)), "a search finds no hole");
                 return address;
             }
             at = (at + 1) & mask;
@@ -223,10 +227,7 @@ final class ItemTable {
         int mask = shard.length - 1;
         int at = tagOf(hash) & mask;
         while (shard[at] != wanted) {
-            if (shard[at] == 0) {
-                throw new IllegalStateException(
-                        "There is no item at address " + address + " in the table (hash " + hash + ").");
-            }
+            require(shard[at] != 0, "the table has each item that is moved or removed");
             at = (at + 1) & mask;
         }
         return at;
@@ -273,6 +274,7 @@ final class ItemTable {
             pins.drop(madeIn[s], (long) shard.length * Long.BYTES);
             shard = shard.clone();
         } else {
+            require(!pins.isPinned(madeIn[s]), "no capture pins a shard that changes");
             return shard;
         }
         slots[s] = shard;
@@ -282,9 +284,7 @@ final class ItemTable {
 
     /** Moves the items of a shard to a new array. The caller must have called {@link #writable} for this shard. */
     private long[] resize(int s, int slotCount) {
-        if (slotCount > MAX_CAPACITY) {
-            throw new IllegalStateException("A part of the table holds at most " + MAX_CAPACITY + " items.");
-        }
+        require(slotCount <= MAX_CAPACITY, "the hash has enough bits for each slot of a shard");
         long[] to = new long[slotCount];
         capacity += slotCount - slots[s].length;
         for (long slot : slots[s]) {
@@ -294,5 +294,27 @@ final class ItemTable {
         }
         slots[s] = to;
         return to;
+    }
+
+    /** Checks all sums against the slots, and passes each item to the visitor. See {@link StoreAudit}. */
+    void recount(Consumer<Item> visitor) {
+        long itemSum = 0;
+        long slotSum = 0;
+        for (int s = 0; s < slots.length; s++) {
+            int count = 0;
+            for (long slot : slotsOf(s)) {
+                if (slot != 0) {
+                    Item item = pages.itemAt(addressIn(slot));
+                    long found = find(item.data(), item.keyOffset(), item.keyLength(), item.hash());
+                    require(found == item.address(), "a search finds each item, and no key has two items");
+                    visitor.accept(item);
+                    count++;
+                }
+            }
+            require(count == counts[s], "the items of a shard equal a recount");
+            itemSum += count;
+            slotSum += slotsOf(s).length;
+        }
+        require(itemSum == size && slotSum == capacity, "the size of the table equals a recount");
     }
 }

@@ -1,5 +1,8 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
@@ -8,7 +11,9 @@ import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.ItemMarks;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.UnixTimes;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * Contains the items of a partition, and data that must match them: their total size, the order in which they expire,
@@ -61,6 +66,8 @@ final class Items {
     private boolean defersNewExpiries;
 
     private long usedBytes;
+    /** The sum of all {@linkplain Item#fingerprint fingerprints}. A snapshot checks with it that no item has changed. */
+    private long fingerprint;
     /**
      * Memory that is reserved for the prepared transactions: the items may grow by this many bytes when all these
      * transactions end.
@@ -221,6 +228,7 @@ final class Items {
 
     /** Called before the first command of a batch, with its {@link CommandBatch#mostFreeBytes} and its rules. */
     void begin(long newMostFreeBytes, byte newRules) {
+        expect(awaitedBytes == 0 && !defersNewExpiries, "a batch inherits no state from the previous batch");
         mostFreeBytes = newMostFreeBytes;
         rules = newRules;
     }
@@ -274,7 +282,9 @@ final class Items {
         boolean isCached = cached.contains(draft);
         boolean inPlace = old != 0 && pages.resize(old, draft, isCached);
         long address = inPlace ? old : pages.allocate(draft, isCached);
-        pages.write(address, draft);
+        pages.write(address, draft, inPlace);
+        expect(!isFlushed(address), "a flush hides no item that was stored after it");
+        fingerprint += Item.fingerprint(draft.cas, draft.expiresAtMillis, draft.valueLength());
         usedBytes += Item.sizeBytes(draft.keyLength, draft.valueLength());
         if (isCached) {
             cached.onChange(itemAt(address), 1);
@@ -515,6 +525,14 @@ final class Items {
         return usedBytes;
     }
 
+    long reservedBytes() {
+        return reservedBytes;
+    }
+
+    long fingerprint() {
+        return fingerprint;
+    }
+
     long count() {
         return table.size();
     }
@@ -627,6 +645,8 @@ final class Items {
 
     private void forget(Item item, boolean withExpiry) {
         usedBytes -= item.sizeBytes();
+        expect(usedBytes >= 0, "only counted items are removed");
+        fingerprint -= item.fingerprint();
         freedBytes += item.sizeBytes();
         cached.onChange(item, -1);
         if (withExpiry && isIndexed(item)) {
@@ -648,7 +668,19 @@ final class Items {
         table = new ItemTable(pages, pins, shards);
         expiring = new ExpiryIndex(pages);
         usedBytes = 0;
+        fingerprint = 0;
         cached.onCleared();
         cacheFlush = null;
+    }
+
+    /** Checks the table, the pages and both indexes against each other, and returns all items. See {@link StoreAudit}. */
+    List<Item> recount() {
+        List<Item> all = new ArrayList<>();
+        table.recount(all::add);
+        cached.recount();
+        require(all.stream().mapToLong(Item::sizeBytes).sum() == usedBytes, "the size of the items equals a recount");
+        require(pages.recount(cached::contains) == all.size(), "the table has each live cell");
+        require(expiring.recount() == all.stream().filter(Items::isIndexed).count(), "each expiry is in the index");
+        return all;
     }
 }

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import java.util.HashMap;
@@ -63,6 +65,7 @@ final class KeyLocks {
         Holder gone = new Holder(part, patienceUntilMillis);
         long hash = part.hash();
         Holder first = byHash.remove(hash);
+        require(first != null, "only a locked key is unlocked");
         if (!first.isLike(gone)) {
             Holder before = first;
             while (!before.next.isLike(gone)) {

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.TransactionId;
@@ -51,6 +53,7 @@ final class LastChanges {
             buckets = new long[BUCKETS];
             writers = new long[BUCKETS];
         }
+        expect(index >= of(keyHash), "the index of a key's last change never falls");
         buckets[bucket(keyHash)] = index;
         writers[bucket(keyHash)] = hashOf(writer) ^ keyHash;
     }

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.CommandBatch;
 
@@ -36,6 +38,7 @@ final class PreparedLimit {
     /** Adds {@code byBytes}, which may be negative, to the size of the prepared transactions. */
     void add(long byBytes) {
         bytes += byBytes;
+        expect(bytes >= 0, "a transaction releases its memory only once");
     }
 
     long bytes() {

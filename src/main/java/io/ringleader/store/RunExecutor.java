@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
@@ -124,6 +126,8 @@ public final class RunExecutor {
             boolean isAlone,
             Obstacles obstacles,
             ByteWriter results) {
+        expect(touched.isEmpty() && saved.length() == 0, "a run inherits no keys from the previous run");
+        long usedBefore = items.usedBytes();
         commands = buffer;
         changedBytes = 0;
         changesMaxBytes = Math.min(Marks.size("bytes that a run may change", 512, CHANGES_MAX_BYTES), savedMaxBytes);
@@ -136,6 +140,7 @@ public final class RunExecutor {
         if (obstacle != NONE) {
             rollBack(saved.array(), saved.length());
             forget();
+            expect(items.usedBytes() <= usedBefore, "a run that is cut leaves no items");
         }
         ResultWriter.forgetHints(results.array(), resultsAt, results.length());
         return obstacle;

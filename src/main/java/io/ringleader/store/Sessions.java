@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.store.command.SessionNumbers;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,14 +47,14 @@ public final class Sessions {
     }
 
     void put(Session session) {
-        byNumber.put(session.node(), session);
-        newest.merge(SessionNumbers.senderOf(session.node()), session, Sessions::newer);
+        Session last = byNumber.put(session.node(), session);
+        expect(last == null || isNewer(session, last), "a session applies each batch once, and in order");
+        expect(last == null || session.incarnation() >= incarnationOf(session.node()), "a restart ends all sessions");
+        newest.merge(SessionNumbers.senderOf(session.node()), session, (a, b) -> isNewer(a, b) ? a : b);
     }
 
-    private static Session newer(Session a, Session b) {
-        boolean isFirst =
-                a.incarnation() == b.incarnation() ? a.sequence() > b.sequence() : a.incarnation() > b.incarnation();
-        return isFirst ? a : b;
+    private static boolean isNewer(Session a, Session b) {
+        return a.incarnation() == b.incarnation() ? a.sequence() > b.sequence() : a.incarnation() > b.incarnation();
     }
 
     /** Returns the highest incarnation of the session's sender; 0 if it has sent nothing yet. */

@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.SnapshotSink;
 import java.io.IOException;
@@ -16,6 +18,9 @@ public final class SnapshotEncoder {
     private int nextShard;
     /** Bytes of the current piece so far. */
     private long pieceBytes;
+
+    private long itemCount;
+    private long fingerprint;
 
     SnapshotEncoder(SnapshotCapture capture) {
         this.capture = capture;
@@ -39,7 +44,10 @@ public final class SnapshotEncoder {
                 writeShard(shard, sink);
             }
         }
+        require(!capture.omitsCached(), "a capture is not released while a snapshot reads it");
         if (nextShard == capture.shards.length) {
+            require(itemCount == capture.itemCount, "a snapshot has as many items as its header says");
+            require(fingerprint == capture.fingerprint, "the items of a capture do not change");
             flush(sink);
             return false;
         }
@@ -97,6 +105,8 @@ public final class SnapshotEncoder {
     }
 
     private void writeItem(Item item, SnapshotSink sink) throws IOException {
+        itemCount++;
+        fingerprint += item.fingerprint();
         chunk.putByte(item.keyLength());
         chunk.putInt(item.clientFlags());
         chunk.putLong(item.cas());

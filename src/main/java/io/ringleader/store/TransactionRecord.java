@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.TransactionId;
@@ -71,6 +73,7 @@ final class TransactionRecord {
 
     /** Clears the fields that only a prepared transaction needs. */
     void finish(State end) {
+        expect(state == State.PREPARED, "only a prepared transaction ends");
         state = end;
         pinned = false;
         isRun = false;

@@ -1,5 +1,9 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.TransactionRecord.State;
@@ -19,9 +23,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * The transactions in which one partition takes part, as a participant of two-phase commit.
@@ -200,6 +207,8 @@ final class Transactions {
 
     private TransactionRecord prepared(
             TransactionId id, byte[] buffer, int at, byte[] preparedParts, long reservedBytes) {
+        audit(() -> records.get(id) == null, "a transaction is prepared only once, and never after a refusal");
+        audit(() -> isEach(preparedParts, 0, preparedParts.length, this::isFree), "no two locks conflict");
         TransactionRecord record = new TransactionRecord(id, State.PREPARED, items.timeMillis());
         record.patienceUntilMillis =
                 items.timeMillis() + ByteWriter.getInt(buffer, at + TransactionCommands.PATIENCE_AT);
@@ -513,6 +522,8 @@ final class Transactions {
 
     /** Carries out the changes of a transaction. */
     private void write(TransactionId id, byte[] buffer, int from, int end) {
+        audit(() -> isEach(buffer, from, end, this::isFree), "a transaction changes no key that is locked");
+        audit(() -> isEach(buffer, from, end, this::holdsUnlessGone), "conditions hold from the vote to the commit");
         parts.reset(buffer, from, end - from);
         while (parts.next()) {
             if (parts.changes()) {
@@ -618,6 +629,7 @@ final class Transactions {
     }
 
     private void release(TransactionRecord record) {
+        expect(record.state == State.PREPARED, "only a prepared transaction has locks");
         parts.reset(record.parts, 0, record.parts.length);
         while (parts.next()) {
             locks.unlock(parts, record.patienceUntilMillis);
@@ -694,6 +706,48 @@ final class Transactions {
 
     int lockedKeys() {
         return locks.size();
+    }
+
+    // ---- assertions
+
+    /** Asks the rule once for each part, at which {@link #parts} is then placed. */
+    private boolean isEach(byte[] buffer, int from, int end, BooleanSupplier rule) {
+        boolean holds = true;
+        parts.reset(buffer, from, end - from);
+        while (parts.next()) {
+            holds &= rule.getAsBoolean();
+        }
+        return holds;
+    }
+
+    private boolean isFree() {
+        return !locks.hides(parts.hash(), true) && !(parts.changes() && locks.keeps(parts.hash()));
+    }
+
+    /** A lock does not keep an item from expiring. */
+    private boolean holdsUnlessGone() {
+        return visible(parts) == null || holds(visible(parts));
+    }
+
+    /** Checks the locks and the memory against the records. See {@link StoreAudit}. */
+    void recount() {
+        Set<Long> keys = new HashSet<>();
+        long partsBytes = 0;
+        long reservedBytes = 0;
+        for (TransactionRecord record : records.all()) {
+            if (record.state == State.PREPARED) {
+                partsBytes += record.parts.length;
+                reservedBytes += record.reservedBytes;
+                PartReader part = new PartReader().reset(record.parts, 0, record.parts.length);
+                while (part.next()) {
+                    keys.add(part.hash());
+                    require(!part.changes() || locks.hides(part.hash(), true), "reads wait for a prepared change");
+                }
+            }
+        }
+        require(keys.size() == locks.size() && keys.stream().allMatch(locks::keeps), "the locks equal a recount");
+        require(partsBytes == prepared.bytes(), "the memory of prepared transactions equals a recount");
+        require(reservedBytes == items.reservedBytes(), "the reserved room equals a recount");
     }
 
     // ---- snapshots

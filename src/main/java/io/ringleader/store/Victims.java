@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
@@ -34,7 +36,8 @@ public final class Victims {
     private static final int STEPS_MAX = STEPS_PER_ITEM << 14;
 
     /** @param cas a copy of the item's cas id, because reading scattered items would make comparisons slow */
-    private record Candidate(int partition, Item item, double coldness, long cas) implements Comparable<Candidate> {
+    private record Candidate(PartitionStore store, Item item, double coldness, long cas)
+            implements Comparable<Candidate> {
         /** The coldest item goes first. A replica that has loaded a snapshot knows no accesses: then the oldest does. */
         @Override
         public int compareTo(Candidate other) {
@@ -120,7 +123,7 @@ public final class Victims {
         return item -> {
             if ((!hasLocks || !store.isInTheWay(item.hash())) && !store.cached().isFlushed(item)) {
                 double coldness = item.coldness(nowMillis) * Math.sqrt(item.sizeBytes());
-                sample.add(new Candidate(store.partition(), item, coldness, item.cas()));
+                sample.add(new Candidate(store, item, coldness, item.cas()));
                 sampleBytes += item.sizeBytes();
             }
         };
@@ -132,7 +135,8 @@ public final class Victims {
         long leftBytes = bytes;
         while (!coldestFirst.isEmpty()) {
             Candidate victim = coldestFirst.poll();
-            Eviction eviction = evictions.computeIfAbsent(victim.partition, partition -> new Eviction());
+            require(victim.store.cached().contains(victim.item), "only cached items are evicted");
+            Eviction eviction = evictions.computeIfAbsent(victim.store.partition(), partition -> new Eviction());
             eviction.add(victim.item);
             leftBytes -= victim.item.sizeBytes();
             if (leftBytes <= 0 || eviction.batch.length() >= entryMaxBytes) {

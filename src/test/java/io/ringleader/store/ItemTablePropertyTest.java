@@ -33,7 +33,7 @@ class ItemTablePropertyTest {
     /** Stores the item in the pages, but in no table. */
     static Item store(ItemPages pages, ItemDraft draft) {
         long address = pages.allocate(draft, false);
-        pages.write(address, draft);
+        pages.write(address, draft, false);
         return pages.itemAt(address);
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Test;
 
 class PageReuseTest {
@@ -31,5 +32,17 @@ class PageReuseTest {
         items.remove(first);
         items.compact();
         assertThat(put('b').data()).isNotSameAs(first.data());
+    }
+
+    @Test
+    void theCollectorTakesNoSparePage() {
+        Items other = new Items(0, 1);
+        long address = other.put(new ItemDraft().begin(new byte[1], 0, 1, 0));
+        WeakReference<byte[]> page = new WeakReference<>(other.itemAt(address).data());
+        other.remove(other.itemAt(address));
+        other.compact();
+        System.gc();
+        address = other.put(new ItemDraft().begin(new byte[1], 0, 1, 0));
+        assertThat(other.itemAt(address).data()).isSameAs(page.get());
     }
 }

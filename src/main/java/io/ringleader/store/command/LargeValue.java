@@ -1,5 +1,7 @@
 package io.ringleader.store.command;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Regions;
 import java.util.Arrays;
 
@@ -65,6 +67,7 @@ public final class LargeValue {
 
     /** Overwrites {@code count} bytes of this value. Begins with the last piece, for {@link #copyTo(LargeValue, int, int)}. */
     public void write(int at, byte[] bytes, int offset, int count) {
+        require(at + count <= length, "a write stays within its large value");
         for (int end = at + count, from; end > at; end = from) {
             int piece = (end - 1) / PIECE_BYTES;
             from = Math.max(at, piece * PIECE_BYTES);

@@ -1,19 +1,22 @@
 package io.ringleader.store.command;
 
-import java.lang.ref.SoftReference;
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.require;
+
 import java.util.ArrayDeque;
 
 /**
  * Keeps pieces of removed {@link LargeValue}s for the next values of the partition. Otherwise the garbage collector would
  * copy each new value, and compact the heap around each old value. In a full cache, it would fall behind and stop the node.
  *
- * <p>The pieces count against no limit for items, because the collector may free them. This class is not thread-safe.
+ * <p>The pieces count against no limit for items, because they fit into the room of the collector.
+ * This class is not thread-safe.
  */
 public final class SparePieces {
     /** There is at most one spare piece for this many pieces in use. */
-    private static final int USED_PER_SPARE = 8;
+    private static final int USED_PER_SPARE = 32;
 
-    private SoftReference<ArrayDeque<byte[]>> spare = new SoftReference<>(null);
+    private final ArrayDeque<byte[]> pieces = new ArrayDeque<>();
     private long used;
 
     /** Returns a piece with undefined bytes. */
@@ -22,7 +25,6 @@ public final class SparePieces {
             return new byte[length];
         }
         used++;
-        ArrayDeque<byte[]> pieces = pieces();
         return pieces.isEmpty() ? new byte[length] : pieces.removeLast();
     }
 
@@ -32,21 +34,13 @@ public final class SparePieces {
             return;
         }
         used--;
-        ArrayDeque<byte[]> pieces = pieces();
+        require(used >= 0, "only pieces in use are given back");
+        audit(() -> !pieces.contains(piece), "a piece is given back only once");
         if (isReusable) {
             pieces.addLast(piece);
         }
         while (pieces.size() > used / USED_PER_SPARE) {
             pieces.removeLast();
         }
-    }
-
-    private ArrayDeque<byte[]> pieces() {
-        ArrayDeque<byte[]> pieces = spare.get();
-        if (pieces == null) {
-            pieces = new ArrayDeque<>();
-            spare = new SoftReference<>(pieces);
-        }
-        return pieces;
     }
 }

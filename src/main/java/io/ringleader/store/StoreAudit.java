@@ -1,0 +1,46 @@
+package io.ringleader.store;
+
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.isAudited;
+import static io.ringleader.invariant.Invariant.require;
+
+/**
+ * Checks the state of a partition after each entry. In tests and in the simulator, it also recounts the whole state from
+ * time to time. This class is not thread-safe.
+ */
+final class StoreAudit {
+    /** Between two recounts are this many entries, and one more for each item. So the work for an entry is constant. */
+    private static final int ENTRIES_BETWEEN = 32;
+
+    private final Items items;
+    private final Transactions transactions;
+    private long timeMillis;
+    private long lastCas;
+    private long entries;
+
+    StoreAudit(Items items, Transactions transactions) {
+        this.items = items;
+        this.transactions = transactions;
+    }
+
+    void afterEntry(long stampMillis) {
+        expect(items.timeMillis() >= Math.max(timeMillis, stampMillis), "the time follows the stamps, and never falls");
+        expect(items.flushAtMillis() == 0 || items.flushAtMillis() > items.timeMillis(), "no due flush is left");
+        // A restored backup may have raised the cas ids so far that they overflow.
+        expect(items.lastCas() >= lastCas || items.lastCas() < 0, "the last cas id never falls");
+        timeMillis = items.timeMillis();
+        lastCas = items.lastCas();
+        if (isAudited() && ++entries > ENTRIES_BETWEEN + items.count()) {
+            entries = 0;
+            recount();
+        }
+    }
+
+    private void recount() {
+        transactions.recount();
+        for (Item item : items.recount()) {
+            boolean isPending = item.isExpiryPending() && !items.isFlushed(item.address());
+            require(!isPending || transactions.keep(item.hash()), "an expiry is pending only until its run ends");
+        }
+    }
+}
