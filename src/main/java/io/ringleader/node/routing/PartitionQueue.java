@@ -1,5 +1,9 @@
 package io.ringleader.node.routing;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.Sessions;
@@ -77,6 +81,8 @@ final class PartitionQueue {
 
     /** Whether a batch of writes has failed with an unknown outcome, and no later batch has fenced it off. */
     private boolean needsFence;
+    /** The lowest number that fences off all batches that have failed with an unknown outcome. */
+    private long fencingSequence;
     /**
      * Batches that get no more commands and wait for the batches in flight, in the order in which they will
      * be sent.
@@ -115,6 +121,7 @@ final class PartitionQueue {
     void number(Batch batch, int node, long incarnation, long wallMillis) {
         int session = SessionNumbers.number(node, ofTransactions, batch.channel);
         sequence++;
+        batch.onNumbered(sequence);
         long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
         CommandBatch.session(batch.bytes, session, used, sequence, batch.commandCount());
         CommandBatch.wallClock(batch.bytes, wallMillis);
@@ -200,6 +207,30 @@ final class PartitionQueue {
      */
     void onFailed(Batch batch) {
         needsFence |= write && batch.uncertain;
+        if (write && batch.uncertain) {
+            fencingSequence = Math.max(fencingSequence, batch.sequence + Sessions.FENCE);
+        }
+    }
+
+    void addInFlight(Batch next) {
+        require(next.sequence >= fencingSequence, "a new batch fences off all batches with an unknown outcome");
+        require(next.channel < SessionNumbers.CHANNELS, "at most one batch for each channel is in flight");
+        expect(next.commandCount() <= MAX_COMMANDS, "a batch has a limited number of commands");
+        for (Batch batch : inFlight) {
+            require(batch.channel != next.channel, "each batch in flight has its own channel");
+            audit(() -> !hasClientOf(next.waitingHandlers(), Stream.of(batch)), "no batch can overtake its own client");
+        }
+        audit(() -> !passesDeferred(next), "no read passes a deferred read of its client");
+        inFlight.add(next);
+    }
+
+    private boolean passesDeferred(Batch next) {
+        return deferred != null && deferred.unanswered().anyMatch(each -> !next.isIndependentOf(each));
+    }
+
+    /** Returns whether commands wait, although no event will send them. Usual reads may wait for deferred reads. */
+    boolean isForgotten() {
+        return !dirty && deferred == null && inFlight.isEmpty() && (isGathering() || !sealed.isEmpty());
     }
 
     /** Returns whether a command for this key is in flight, or in the batch that is being filled. */

@@ -1,5 +1,7 @@
 package io.ringleader.node.routing;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.node.Servers;
 import io.ringleader.ring.Ring;
@@ -169,6 +171,7 @@ public final class Routes {
     }
 
     void lost(int node) {
+        expect(node != self, "a node always reaches itself");
         connected.remove(node);
         detours.values().removeIf(detour -> detour.via == node);
     }

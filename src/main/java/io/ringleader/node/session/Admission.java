@@ -1,5 +1,8 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.net.LogLimiter;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -65,6 +68,9 @@ public final class Admission {
     }
 
     void enter(Session session, boolean mustLogIn, long nowNanos) {
+        expect(clients <= clientsMax && anonymous.size() <= clients, "each client has one of the limited places");
+        expect(guests.size() <= GUESTS_MAX + ofBackups.size(), "the number of guests is limited");
+        audit(() -> guests.containsAll(ofBackups), "only guests have the places for backups");
         if (takePlace(LOGIN_NANOS, nowNanos)) {
             if (mustLogIn) {
                 anonymous.put(session, nowNanos);
@@ -173,6 +179,7 @@ public final class Admission {
         ofBackups.remove(session);
         if (!guests.remove(session) && !refused.remove(session)) {
             clients--;
+            expect(clients >= 0, "a client frees its place only once");
             loggedFull &= clients > clientsMax - clientsMax / 10;
         }
     }

@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
 import io.ringleader.store.RunExecutor;
@@ -55,6 +57,7 @@ final class Answers {
             claim.stopWaiting();
         }
         claim.shrink(neededBytes());
+        expect(claim.bytes() >= queue.answerBytes(), "a session has claimed the memory of its results");
     }
 
     void stopWaiting() {

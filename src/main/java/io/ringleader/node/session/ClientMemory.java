@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Limits;
@@ -44,6 +46,9 @@ public final class ClientMemory {
 
     TextProtocol takeParser(Limits limits) {
         TextProtocol spare = spareParser;
+        require(
+                spare == null || spare.isBetweenRequests(),
+                "a shared parser holds no part of another client's request");
         spareParser = null;
         return spare == null ? new TextProtocol(limits) : spare;
     }

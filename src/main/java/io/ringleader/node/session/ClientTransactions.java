@@ -1,5 +1,6 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.expect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringleader.budget.Budget;
@@ -155,6 +156,7 @@ public final class ClientTransactions {
             return null;
         }
         openCount++;
+        expect(openCount > 0 && openCount <= OPEN_MAX, "the number of open transactions is limited");
         return new InteractiveTransaction(router, coordinator, clock, itemMaxBytes, open, steps, () -> openCount--);
     }
 

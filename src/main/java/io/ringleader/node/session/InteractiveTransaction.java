@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.budget.Budget;
@@ -236,6 +238,7 @@ final class InteractiveTransaction implements Budget.Waiter {
 
     /** Adds a copy of an encoded command to the transaction. {@link #go} executes it. */
     void command(byte[] encoded, int length, long number) {
+        require(!over, "an ended transaction gets no commands");
         CommandReader reader = new CommandReader().reset(encoded, 0, length);
         reader.next();
         byte[] key = Arrays.copyOfRange(encoded, reader.keyOffset(), reader.keyOffset() + reader.keyLength());
@@ -256,8 +259,9 @@ final class InteractiveTransaction implements Budget.Waiter {
         }
     }
 
-    /** Executes the commit or rollback with this number. All commands of the transaction must have their replies. */
+    /** Executes the commit or rollback with this number. */
     void end(boolean commits, long number, End client) {
+        require(waiting.isEmpty(), "a transaction ends after all its commands");
         leave();
         // The transaction keeps its memory until the outcome is known, because the coordinator may have to wait.
         End end = (line, uncertain) -> {
@@ -272,6 +276,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         } else if (view.keys() == 0) {
             end.accept(COMMITTED, false);
         } else {
+            expect(view.keys() <= KEYS_MAX, "a transaction has a limited number of keys");
             TransactionPlan plan = new TransactionPlan();
             view.writeTo(nowMillis(), (key, part) -> plan.add(router.partitionOf(key, 0, key.length), part, false));
             coordinator.begin(plan, new Outcome(end, steps, number));
@@ -285,6 +290,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     }
 
     private void leave() {
+        expect(!over, "a transaction ends only once");
         waiting.clear();
         over = true;
         claim.stopWaiting();
@@ -305,6 +311,8 @@ final class InteractiveTransaction implements Budget.Waiter {
                 look(next.key);
             }
         }
+        expect(looking.size() <= LOOKS_MAX, "a transaction reads a limited number of keys at once");
+        expect(waiting.isEmpty() == (waitingBytes == 0), "only waiting commands count as waiting");
         int before = waiting.size();
         while (!waiting.isEmpty() && isReady(waiting.peek()) && mayExecute(waiting.peek())) {
             execute(waiting.poll());

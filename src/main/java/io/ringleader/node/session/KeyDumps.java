@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
@@ -138,6 +140,8 @@ public final class KeyDumps {
                 capture.release();
                 return;
             }
+            expect(captured == null, "a list holds at most one capture");
+            expect(next > partition, "a list has each partition once");
             partition = next;
             captured = capture;
             items = new CaptureItems(capture, store.times.millis(next));

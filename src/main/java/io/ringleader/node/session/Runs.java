@@ -1,5 +1,8 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionPlan;
@@ -35,6 +38,8 @@ final class Runs implements Coordinator.RunClient {
     private long end;
     /** The partitions of the run that is in flight, in ascending order. */
     private int[] partitions;
+
+    private boolean isInFlight;
     /** The partitions of this run whose results may contain values. */
     private final BitSet returningValues = new BitSet();
     /**
@@ -71,6 +76,7 @@ final class Runs implements Coordinator.RunClient {
             if (next.type == Command.Type.PLAIN) {
                 long resultBytes =
                         next.isWrite() ? Command.OVERHEAD_BYTES + next.expectedBytes : RunExecutor.RESULTS_MAX_BYTES;
+                require(!next.isInFlight && next.result == null, "a run has no command that was executed already");
                 plan.addToRun(next.partition, next, next.isWrite(), resultBytes);
                 if (!next.isWrite() || next.expectedBytes > 0) {
                     returningValues.set(next.partition);
@@ -81,6 +87,9 @@ final class Runs implements Coordinator.RunClient {
                 || !answers.claimForRun(queue.get(end - 1), returningValues.cardinality())) {
             return false;
         }
+        require(!isInFlight, "a connection has at most one run in flight");
+        expect(queue.get(end - 1).isWrite(), "a run ends with a write");
+        isInFlight = true;
         partitions = plan.partitions();
         triedSinceNanos = sinceNanos(nowNanos);
         steps.endAt(end);
@@ -137,6 +146,7 @@ final class Runs implements Coordinator.RunClient {
 
     /** Called when a command is sent without a run. Returns the time at which its time limit begins. */
     long onSentAlone(long nowNanos) {
+        require(!isInFlight, "no command passes a run");
         long sinceNanos = sinceNanos(nowNanos);
         triedSinceNanos = 0;
         commandsMax++;
@@ -152,12 +162,18 @@ final class Runs implements Coordinator.RunClient {
 
     @Override
     public void onResults(byte[][] results) {
+        onOutcome();
         triedSinceNanos = 0;
         isSecondTry = false;
         shrinkClaim(results);
         int answered = distribute(results);
         commandsMax += answered;
         steps.go();
+    }
+
+    private void onOutcome() {
+        require(isInFlight, "a run has one outcome");
+        isInFlight = false;
     }
 
     /** Reduces the claimed memory to the size of the results, which count until the last reply of the run is written. */
@@ -190,6 +206,7 @@ final class Runs implements Coordinator.RunClient {
 
     @Override
     public void onObstacles(int[] first) {
+        onOutcome();
         int[] seen = new int[partitions.length];
         int commands = 0;
         int beforeObstacle = -1;
@@ -217,6 +234,7 @@ final class Runs implements Coordinator.RunClient {
      */
     @Override
     public void onFailure(String reason, boolean uncertain) {
+        onOutcome();
         triedSinceNanos = 0;
         if (hasGivenUp() && !uncertain) {
             steps.endAt(queue.head()); // the run may begin with writes that have noreply, and are still wanted

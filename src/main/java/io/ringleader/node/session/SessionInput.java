@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.memcached.Protocol;
 import io.ringleader.memcached.RequestHandler;
 import io.ringleader.memcached.TextProtocol;
@@ -39,6 +41,7 @@ final class SessionInput {
         if (protocol == null) {
             return 0;
         }
+        require(current == null, "no input is read while earlier input is being read");
         current = in;
         int start = in.position();
         int needed = protocol.consume(in, handler);

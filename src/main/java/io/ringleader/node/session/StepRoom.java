@@ -1,5 +1,7 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
 import java.util.function.LongSupplier;
@@ -29,10 +31,14 @@ final class StepRoom {
 
     /** Begins a new step. */
     void clear() {
+        expect(expectedBytes == 0, "a finished step expects no results");
         valueLimit = ValueLimit.NONE;
     }
 
     void onSent(Command command) {
+        expect(
+                valueLimit == ValueLimit.NONE || command.expectedBytes > 0,
+                "a step with a limit has only keys of a gat");
         expectedBytes += command.expectedBytes;
     }
 

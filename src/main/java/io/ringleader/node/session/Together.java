@@ -1,5 +1,8 @@
 package io.ringleader.node.session;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.memcached.RequestHandler.Kind;
 import java.util.Collections;
 import java.util.HashSet;
@@ -29,6 +32,7 @@ final class Together {
 
     /** Begins a new step. */
     void clear() {
+        expect(keyHashes.isEmpty(), "a step ends after all its transactions");
         hasCommands = false;
         hasTransactions = false;
     }
@@ -39,6 +43,7 @@ final class Together {
 
     /** Adds a plain command that this object {@link #admits}. */
     void add(Command next) {
+        expect(!hasTransactions, "a step has either transactions or plain commands");
         isOneGroup = isInGroup(next);
         isOnePartition = isInPartition(next);
         kind = next.kind;
@@ -60,6 +65,7 @@ final class Together {
     }
 
     void addTransaction(Set<Long> keys) {
+        audit(() -> keys.stream().noneMatch(keyHashes::contains), "transactions in flight together share no key");
         hasTransactions = true;
         keyHashes.addAll(keys);
     }
