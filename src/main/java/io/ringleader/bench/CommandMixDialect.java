@@ -9,14 +9,14 @@ import java.util.stream.Stream;
  * Writes the commands of a {@link CommandMix}. If the mix has {@code incr}, all values are numbers. Items expire and
  * change, so this class checks only that an answer fits a read or a write.
  */
-final class CommandMixDialect extends LineDialect {
+class CommandMixDialect extends LineDialect {
     private static final byte[] VALUE = bytes("VALUE ");
     private static final byte[] END = bytes("END\r\n");
     private static final List<byte[]> WRITTEN = Stream.of("STORED", "NOT_STORED", "EXISTS", "NOT_FOUND", "DELETED")
             .map(LineDialect::bytes)
             .toList();
 
-    private static final int PREPENDED_BYTES = 100;
+    static final int PREPENDED_BYTES = 100;
     /** Room for what the prepends between two sets add to a value. */
     private static final int GROWTH_BYTES = 64 << 10;
 
@@ -54,7 +54,7 @@ final class CommandMixDialect extends LineDialect {
 
     @Override
     public void set(long sequence, long key, int valueBytes, ByteBuffer out) {
-        String verb = isPreload ? "set" : anyOf(mix.writes());
+        String verb = nextWrite();
         begin(verb, key, out);
         switch (verb) {
             case "delete" -> {}
@@ -66,13 +66,22 @@ final class CommandMixDialect extends LineDialect {
         out.put(CRLF);
     }
 
+    String nextWrite() {
+        return isPreload ? "set" : anyOf(mix.writes());
+    }
+
     private String anyOf(List<String> verbs) {
         return verbs.get(random.nextInt(verbs.size()));
     }
 
     private void begin(String verb, long preloadedKey, ByteBuffer out) {
+        out.put(bytes(verb)).put((byte) ' ');
+        putNextKey(preloadedKey, out);
+    }
+
+    void putNextKey(long preloadedKey, ByteBuffer out) {
         long key = isPreload ? preloadedKey : ranks.next(random) - 1;
-        out.put(bytes(verb)).put((byte) ' ').put(firstKey, 0, firstKey.length - Decimal.digits((int) key));
+        out.put(firstKey, 0, firstKey.length - Decimal.digits((int) key));
         Decimal.put((int) key, out);
     }
 
@@ -100,14 +109,21 @@ final class CommandMixDialect extends LineDialect {
         boolean isGet = answers.isGet(sequence);
         if (isGet && startsWith(in, at, lineEnd, END)) {
             answers.answered(sequence, isHit ? AnswerKind.HIT : AnswerKind.MISS, null);
-        } else if (!isGet
-                && (Character.isDigit(in[at])
-                        || WRITTEN.stream().anyMatch(word -> startsWith(in, at, lineEnd, word)))) {
+        } else if (!isGet && (Character.isDigit(in[at]) || isWritten(in, at, lineEnd))) {
             answers.answered(sequence, AnswerKind.STORED, null);
         } else {
             answers.answered(sequence, AnswerKind.REFUSED, Decimal.text(in, at, lineEnd));
         }
         isHit = false;
         return lineEnd;
+    }
+
+    private static boolean isWritten(byte[] in, int at, int lineEnd) {
+        for (byte[] word : WRITTEN) {
+            if (startsWith(in, at, lineEnd, word)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -26,7 +26,6 @@ final class Connection implements Dialect.Answers {
     private final int number;
     private final InetSocketAddress server;
     private final Supplier<Dialect> dialects;
-    private final Pace pace;
     private final Operations operations;
     private final Tally tally;
     private final int pipeline;
@@ -44,6 +43,7 @@ final class Connection implements Dialect.Answers {
 
     private final ByteBuffer in;
     private final ByteBuffer out;
+    private Pace pace;
     private Dialect dialect;
     private SocketChannel channel;
     private SelectionKey key;
@@ -60,14 +60,12 @@ final class Connection implements Dialect.Answers {
             int pipeline,
             int valueMaxBytes,
             Supplier<Dialect> dialects,
-            Pace pace,
             Operations operations,
             Tally tally) {
         this.number = number;
         this.server = server;
         this.pipeline = pipeline;
         this.dialects = dialects;
-        this.pace = pace;
         this.operations = operations;
         this.tally = tally;
         int slots = slots(pipeline);
@@ -115,6 +113,12 @@ final class Connection implements Dialect.Answers {
         next = 0;
         dialect.begin(out);
         flush();
+    }
+
+    /** Sends the first requests. */
+    void start(Pace ofThread, long nowNanos) {
+        pace = ofThread;
+        send(nowNanos);
     }
 
     boolean isIdle() {
@@ -230,6 +234,7 @@ final class Connection implements Dialect.Answers {
             key = channel.register(selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
             if (connected) {
                 established();
+                send(nowNanos);
             }
         } catch (IOException e) {
             lost(nowNanos, e.getMessage());

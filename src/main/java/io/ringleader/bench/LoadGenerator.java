@@ -59,7 +59,7 @@ public final class LoadGenerator {
     }
 
     /**
-     * @param workload the commands to send to servers with memcached's protocol; null for plain gets and sets
+     * @param workload null for plain gets and sets. An {@link Application} needs memcached's protocol
      * @throws BenchException if an option has an impossible value
      */
     public LoadGenerator(BenchOptions options, Workload workload, Observer observer) throws BenchException {
@@ -79,20 +79,15 @@ public final class LoadGenerator {
         if (options.preload()) {
             preload();
         }
-        long start = System.nanoTime();
-        long begin = start + (long) (options.warmupSeconds() * SECOND_NANOS);
-        long end = begin + (long) (options.seconds() * SECOND_NANOS);
-        try (Run run = new Run(begin, end, false)) {
-            run.execute(start);
+        try (Run run = new Run(false)) {
+            run.execute((long) (options.warmupSeconds() * SECOND_NANOS), (long) (options.seconds() * SECOND_NANOS));
             return run.result();
         }
     }
 
     private void preload() throws BenchException, InterruptedException {
-        long start = System.nanoTime();
-        long end = start + PRELOAD_MAX_NANOS;
-        try (Run run = new Run(end, end, true)) {
-            run.execute(start);
+        try (Run run = new Run(true)) {
+            run.execute(PRELOAD_MAX_NANOS, 0);
             BenchResult result = run.result();
             if (run.errors() > 0 || run.all() < options.keys()) {
                 throw new IncompletePreload("only " + (run.all() - run.errors()) + " of " + options.keys()
@@ -103,13 +98,16 @@ public final class LoadGenerator {
 
     private Dialect dialect(int pipeline, boolean preload) {
         if (workload instanceof CommandMix mix) {
-            return new CommandMixDialect(mix, contents, options.keys(), preload, nextSeed.getAndIncrement());
+            long seed = nextSeed.getAndIncrement();
+            return options.protocol() == BenchOptions.Protocol.REDIS
+                    ? new RedisMixDialect(mix, contents, options.keys(), preload, seed)
+                    : new CommandMixDialect(mix, contents, options.keys(), preload, seed);
         }
         if (workload instanceof Application application && !preload) {
             return new ApplicationDialect(application, contents, options.verify(), options.keys());
         }
         // A request to Redis counts as answered only after the next WAIT. Usually, the generator sends a WAIT after
-        // each full pipeline. At a fixed rate or during a preload, it sends a WAIT after each request, because the last
+        // each full pipeline. At a fixed rate or during a preload, it sends a WAIT after each write, because the last
         // pipeline may never become full.
         int waitEvery = preload || options.ratePerSecond() > 0 ? 1 : pipeline;
         WrittenKeys written = new WrittenKeys(options.keys(), options.transactionKeys(), options.partitions());
@@ -127,8 +125,6 @@ public final class LoadGenerator {
 
     /** Sends either the preload, or the warm-up and the measured load. Each run has its own threads and connections. */
     private final class Run implements AutoCloseable {
-        private final long beginNanos;
-        private final long endNanos;
         private final boolean preload;
         private final List<Tally> tallies = new ArrayList<>();
         private final List<Worker> workers = new ArrayList<>();
@@ -136,18 +132,30 @@ public final class LoadGenerator {
         private final List<Connection> connections = new ArrayList<>();
         private final Histogram gets = Tally.histogram();
         private final Histogram sets = Tally.histogram();
+        private final Histogram lastSecond = Tally.histogram();
+        private long beginNanos;
+        private long endNanos;
         private long allBefore;
         private long toldNanos;
 
-        Run(long beginNanos, long endNanos, boolean preload) {
-            this.beginNanos = beginNanos;
-            this.endNanos = endNanos;
+        Run(boolean preload) {
             this.preload = preload;
         }
 
-        void execute(long startNanos) throws BenchException, InterruptedException {
+        /** The time begins when all clients have connected. Otherwise a short run would mostly measure its own start. */
+        void execute(long warmUpNanos, long measuredNanos) throws BenchException, InterruptedException {
+            List<List<Connection>> byThread = new ArrayList<>();
             for (int thread = 0; thread < options.threads(); thread++) {
-                prepare(thread, startNanos);
+                byThread.add(connect(thread));
+            }
+            long startNanos = System.nanoTime();
+            beginNanos = startNanos + warmUpNanos;
+            endNanos = beginNanos + measuredNanos;
+            for (int thread = 0; thread < options.threads(); thread++) {
+                List<Connection> own = byThread.get(thread);
+                tallies.get(thread).measure(beginNanos, endNanos);
+                workers.add(new Worker(
+                        own, pace(thread, own.size(), startNanos), selectors.get(thread), endNanos, preload));
             }
             List<Thread> threads = new ArrayList<>();
             for (Worker worker : workers) {
@@ -165,12 +173,11 @@ public final class LoadGenerator {
             }
         }
 
-        private void prepare(int thread, long startNanos) throws BenchException {
-            Tally tally = new Tally(beginNanos, endNanos);
+        private List<Connection> connect(int thread) throws BenchException {
+            Tally tally = new Tally();
             Operations operations = preload ? Operations.preload(options, thread) : Operations.mixed(options, thread);
             List<Connection> own = new ArrayList<>();
             int count = share(options.connections(), thread);
-            Pace pace = pace(thread, count, startNanos);
             int pipeline = preload ? Math.max(options.pipeline(), PRELOAD_PIPELINE) : options.pipeline();
             Supplier<Dialect> dialects = () -> dialect(pipeline, preload);
             Selector selector = selector();
@@ -180,13 +187,13 @@ public final class LoadGenerator {
                         .get((thread + i * options.threads())
                                 % options.servers().size());
                 Connection connection =
-                        new Connection(i, server, pipeline, options.valueMaxBytes(), dialects, pace, operations, tally);
+                        new Connection(i, server, pipeline, options.valueMaxBytes(), dialects, operations, tally);
                 connections.add(connection);
                 connection.connect(selector);
                 own.add(connection);
             }
             tallies.add(tally);
-            workers.add(new Worker(own, pace, selector, endNanos, preload));
+            return own;
         }
 
         private Pace pace(int thread, int connections, long startNanos) {
@@ -251,12 +258,8 @@ public final class LoadGenerator {
         }
 
         private void tell(long startNanos, long now) {
-            Histogram newGets = Tally.histogram();
-            Histogram newSets = Tally.histogram();
-            tallies.forEach(tally -> tally.drainInto(newGets, newSets));
-            gets.add(newGets);
-            sets.add(newSets);
-            newGets.add(newSets);
+            lastSecond.reset();
+            drain();
             double seconds = (now - toldNanos) / 1e9;
             long all = all();
             String phase = preload ? "preload" : toldNanos + (now - toldNanos) / 2 < beginNanos ? "warm-up" : "run";
@@ -265,11 +268,17 @@ public final class LoadGenerator {
                     phase,
                     Math.round((now - from) / 1e9),
                     (all - allBefore) / seconds,
-                    newGets.getValueAtPercentile(50),
-                    newGets.getValueAtPercentile(99),
+                    lastSecond.getValueAtPercentile(50),
+                    lastSecond.getValueAtPercentile(99),
                     errors()));
             allBefore = all;
             toldNanos = now;
+        }
+
+        private void drain() {
+            for (Tally tally : tallies) {
+                tally.drainInto(gets, sets, lastSecond);
+            }
         }
 
         long all() {
@@ -281,7 +290,7 @@ public final class LoadGenerator {
         }
 
         BenchResult result() {
-            tallies.forEach(tally -> tally.drainInto(gets, sets));
+            drain();
             double seconds = (endNanos - beginNanos) / 1e9;
             long getsInTime = tallies.stream().mapToLong(Tally::getsInTime).sum();
             long setsInTime = tallies.stream().mapToLong(Tally::setsInTime).sum();

@@ -67,6 +67,11 @@ class Pace {
         return Long.MAX_VALUE;
     }
 
+    /** Returns when the request with this number is due; never, without a fixed rate. Any thread may call this method. */
+    long dueNanos(long number) {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Called after the end, to count the requests that were due but never sent. Each call returns the time at which
      * another of these requests was due, or {@link #NONE} if there are no more.
@@ -97,7 +102,8 @@ class Pace {
             taken = new long[connections];
         }
 
-        private long dueNanos(long number) {
+        @Override
+        long dueNanos(long number) {
             return startNanos + (long) (number * intervalNanos);
         }
 

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Redis' protocol, with {@code WAIT 1} after every few requests. Redis answers {@code WAIT 1} when a replica has
  * acknowledged all earlier writes. A request counts as answered only when the next {@code WAIT 1} is answered, because
- * only then would a write survive the loss of one machine.
+ * only then would a write survive the loss of one machine. If each write has its own {@code WAIT 1}, gets need none.
  */
 final class RedisWaitDialect extends RedisDialect implements Dialect.Answers {
     private static final byte[] WAIT = bytes("*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n");
@@ -27,7 +27,9 @@ final class RedisWaitDialect extends RedisDialect implements Dialect.Answers {
     @Override
     public void get(long sequence, long key, ByteBuffer out) {
         super.get(sequence, key, out);
-        maybeWait(out);
+        if (waitEvery > 1) {
+            maybeWait(out);
+        }
     }
 
     @Override
@@ -82,6 +84,10 @@ final class RedisWaitDialect extends RedisDialect implements Dialect.Answers {
 
     @Override
     public void answered(long sequence, AnswerKind kind, String text) {
-        held.add(new Held(sequence, kind, text));
+        if (waitEvery == 1 && isGet(sequence)) {
+            answers.answered(sequence, kind, text);
+        } else {
+            held.add(new Held(sequence, kind, text));
+        }
     }
 }

@@ -17,8 +17,8 @@ final class Tally {
     private static final int DIGITS = 3;
     private static final int TEXTS_MAX = 8;
 
-    private final long beginNanos;
-    private final long endNanos;
+    private long beginNanos;
+    private long endNanos;
     private final SingleWriterRecorder gets = new SingleWriterRecorder(HIGHEST_NANOS, DIGITS);
     private final SingleWriterRecorder sets = new SingleWriterRecorder(HIGHEST_NANOS, DIGITS);
     private final AtomicLongArray kinds = new AtomicLongArray(AnswerKind.values().length);
@@ -35,10 +35,14 @@ final class Tally {
 
     private final Set<String> texts = new ConcurrentSkipListSet<>();
 
-    /** @param beginNanos when the measurement begins; it ends at {@code endNanos} */
-    Tally(long beginNanos, long endNanos) {
-        this.beginNanos = beginNanos;
-        this.endNanos = endNanos;
+    // The recorders reuse these histograms, because new histograms would cause collections during the measurement.
+    private Histogram drainedGets = gets.getIntervalHistogram();
+    private Histogram drainedSets = sets.getIntervalHistogram();
+
+    /** Sets when the measurement begins and ends. Called before the thread starts. */
+    void measure(long fromNanos, long untilNanos) {
+        beginNanos = fromNanos;
+        endNanos = untilNanos;
     }
 
     /**
@@ -99,9 +103,18 @@ final class Tally {
     }
 
     /** Adds the latencies that were recorded since the last call. Called by one thread at a time. */
-    void drainInto(Histogram allGets, Histogram allSets) {
-        allGets.add(gets.getIntervalHistogram());
-        allSets.add(sets.getIntervalHistogram());
+    void drainInto(Histogram allGets, Histogram allSets, Histogram both) {
+        drainedGets = gets.getIntervalHistogram(drainedGets);
+        drainedSets = sets.getIntervalHistogram(drainedSets);
+        add(drainedGets, allGets, both);
+        add(drainedSets, allSets, both);
+    }
+
+    private static void add(Histogram drained, Histogram all, Histogram both) {
+        if (drained.getTotalCount() > 0) {
+            all.add(drained);
+            both.add(drained);
+        }
     }
 
     static Histogram histogram() {

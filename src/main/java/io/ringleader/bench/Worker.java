@@ -19,12 +19,18 @@ final class Worker implements Runnable {
      * this long, and then looks for answers again.
      */
     private static final long REST_NANOS = 30_000L;
+    /**
+     * If requests are at least this far apart, a timer thread wakes the selector instead. Suppose a request is due each
+     * millisecond: short sleeps would wake this thread a dozen times for it.
+     */
+    private static final long TIMER_INTERVAL_MIN_NANOS = 250_000L;
 
     private final List<Connection> connections;
     private final Pace pace;
     private final Selector selector;
     private final long endNanos;
     private final boolean endsWhenIdle;
+    private final boolean hasTimer;
     private final Consumer<SelectionKey> ready = this::ready;
 
     private volatile long cpuNanos;
@@ -40,15 +46,22 @@ final class Worker implements Runnable {
         this.selector = selector;
         this.endNanos = endNanos;
         this.endsWhenIdle = endsWhenIdle;
+        hasTimer = pace.dueNanos(1) - pace.dueNanos(0) >= TIMER_INTERVAL_MIN_NANOS;
     }
 
     @Override
     public void run() {
+        Thread timer = new Thread(this::wakeWhenDue, "bench-timer");
+        timer.setDaemon(true);
         try {
+            if (hasTimer) {
+                timer.start();
+            }
             work();
         } catch (IOException | RuntimeException | Error e) {
             failure = e;
         } finally {
+            timer.interrupt();
             connections.forEach(Connection::close);
             cpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         }
@@ -68,7 +81,7 @@ final class Worker implements Runnable {
         long now = System.nanoTime();
         long maintainAt = now;
         for (Connection connection : connections) {
-            connection.send(now);
+            connection.start(pace, now);
         }
         while (now < endNanos && !(endsWhenIdle && isIdle())) {
             for (int due = pace.nextDue(now); due >= 0; due = pace.nextDue(now)) {
@@ -92,8 +105,21 @@ final class Worker implements Runnable {
         }
     }
 
+    private void wakeWhenDue() {
+        long number = 1;
+        while (pace.dueNanos(number) < endNanos && !Thread.currentThread().isInterrupted()) {
+            long leftNanos = pace.dueNanos(number) - System.nanoTime();
+            if (leftNanos > 0) {
+                LockSupport.parkNanos(leftNanos);
+            } else {
+                selector.wakeup();
+                number++;
+            }
+        }
+    }
+
     private void await(long untilNanos, long now) throws IOException {
-        long millis = (untilNanos - now) / 1_000_000;
+        long millis = ((hasTimer ? endNanos : untilNanos) - now) / 1_000_000;
         if (millis > 0) {
             selector.select(ready, Math.min(millis, MAINTAIN_NANOS / 1_000_000));
         } else if (selector.selectNow(ready) == 0) {

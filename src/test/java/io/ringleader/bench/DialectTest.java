@@ -206,6 +206,15 @@ class DialectTest {
     }
 
     @Test
+    void aGetOutsideOfAPipelineWaitsForNoReplica() throws Exception {
+        ByteBuffer out = ByteBuffer.allocate(1000);
+        RedisWaitDialect dialect = new RedisWaitDialect(CONTENTS, true, WrittenKeys.ONE, 1);
+        dialect.get(0, KEY, out);
+        assertThat(new String(out.array(), StandardCharsets.US_ASCII)).doesNotContain("WAIT");
+        assertThat(ApplicationDialectTest.heard(dialect, true, "$-1\r\n")).containsExactly(AnswerKind.MISS);
+    }
+
+    @Test
     void redisWaitsAfterEachPipeline() {
         ByteBuffer out = ByteBuffer.allocate(1000);
         RedisWaitDialect dialect = new RedisWaitDialect(CONTENTS, true, WrittenKeys.ONE, 2);
