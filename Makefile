@@ -171,15 +171,24 @@ jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, W
 
 ROUNDS ?= 5
 MEASURE = $(LAB).compare
+# The load generator leaves the processors to the servers: it uses only Java's first compiler, and collects garbage between the turns.
+COMPARE = $(patsubst java,java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m,$(MEASURE))
 bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH for more than 90 minutes, or only some rows (ROWS=regex), or beside older builds (OLD=path,path); SECONDS=10, ROUNDS=5
-	@$(MEASURE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
+	@$(COMPARE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)
 
 bench-chart: build ## Draw latency against load for Ringleader and its peers into docs/images/latency.svg: four minutes
-	@$(MEASURE).LatencyChart $(ARGS)
+	@$(COMPARE).LatencyChart $(ARGS)
 
 bench-headline: build ## Compare throughput with other systems in ten minutes (ARGS=--write puts the table into docs/performance.md)
-	@$(MEASURE).Comparison --headline --seconds $(or $(SECONDS),3) --rounds $(if $(filter file,$(origin ROUNDS)),3,$(ROUNDS)) $(ARGS)
+	@$(COMPARE).Comparison --headline --seconds $(or $(SECONDS),3) --rounds $(if $(filter file,$(origin ROUNDS)),3,$(ROUNDS)) $(ARGS)
+
+bench-library: CLASSES = target/libraries:$$(cat target/libraries/classpath):target/classes
+bench-library: build ## Compare the Raft library with SOFAJRaft, which it downloads (ARGS=--write puts the row into docs/performance.md)
+	@$(MVN) -f src/lab/libraries org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
+		"-Dmdep.outputFile=$(CURDIR)/target/libraries/classpath"
+	@javac -proc:none -cp "$(CLASSES)" -d target/libraries src/lab/libraries/ThreeReplicas.java
+	@$(COMPARE).Comparison --libraries "$(CLASSES)" --seconds $(or $(SECONDS),3) --rounds $(ROUNDS) $(ARGS)
 
 ITEMS ?= 5000000
 bench-memory: build ## Measure the memory that an item takes, how many fit into 2 GiB, and how full nodes behave (ITEMS=5000000)

@@ -18,7 +18,7 @@ fi
 touch $out/sums $out/stale
 find src/*/java -name '*.java' ! -name package-info.java -exec sha1sum {} + | sort >$out/sums.new
 comm -3 $out/sums $out/sums.new | awk '{ print $2 }' >$out/changed
-sed 's|.*/||; s|\.java$||' $out/changed | { grep -rlwF --file=- --include='*.java' src || true; } |
+sed 's|.*/||; s|\.java$||' $out/changed | { grep -rlwF --file=- --include='*.java' src/{main,lab,test}/java || true; } |
     sort -u -o $out/stale - $out/changed $out/stale
 mv $out/sums.new $out/sums
 

@@ -95,7 +95,8 @@ public final class Children {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {
             for (Path thread : threads) {
                 String stat = Files.readString(thread.resolve("stat"));
-                if (stat.charAt(stat.lastIndexOf(')') + 2) != 'T') { // the name of the thread is in parentheses
+                char state = stat.charAt(stat.lastIndexOf(')') + 2); // the name of the thread is in parentheses
+                if (state != 'T' && state != 't') { // 't' under strace
                     return false;
                 }
             }

@@ -2,6 +2,7 @@ package io.ringleader.lab.compare;
 
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.ClusterSetup;
 import java.io.BufferedReader;
@@ -17,10 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +43,14 @@ abstract class Candidate {
     final List<InetSocketAddress> servers = new ArrayList<>();
 
     Delays delays = Delays.none();
+    /** Systems that exist at the same time need different places, so that they get different ports. */
+    int place;
+    /** The clock of the Java processes; null for the real clock. */
+    StoppedClock clock;
+
+    private final Set<Path> javaLogs = new HashSet<>();
+    private List<Long> frozenPids = List.of();
+    private long frozenAtNanos;
 
     private final List<Process> processes = new ArrayList<>();
     private final List<String> commands = new ArrayList<>();
@@ -58,6 +70,15 @@ abstract class Candidate {
 
     /** The version, or null if the system is not installed. */
     abstract String version();
+
+    /** Tells the user if the system is missing. */
+    boolean isInstalled() {
+        boolean isFound = version() != null;
+        if (!isFound) {
+            Rounds.say(name + ": not on the PATH, so it is left out.");
+        }
+        return isFound;
+    }
 
     /** The name without the build. Systems of the same shape are compared under the same rates. */
     String shape() {
@@ -124,11 +145,69 @@ abstract class Candidate {
         processes.add(Children.start(delays.withSlowSyncs(List.of(command)), Map.of(), log));
     }
 
-    /** Starts a node of Ringleader. Its log is beside the file. */
-    void launchNode(List<String> program, Path file, int id) throws IOException {
-        launch(
-                file.resolveSibling("node" + id + ".log"),
-                ClusterSetup.serve(program, file, id).toArray(String[]::new));
+    /**
+     * Starts a node of Ringleader. Its log is beside the file.
+     *
+     * @param javaOptions the user's {@code RINGLEADER_JAVA_OPTS} win over these flags
+     */
+    void launchNode(List<String> program, String javaOptions, Path file, int id) throws IOException {
+        String options = String.join(
+                " ", Conditions.JAVA_OPTIONS, javaOptions, System.getenv().getOrDefault("RINGLEADER_JAVA_OPTS", ""));
+        List<String> command = new ArrayList<>(List.of("env", "RINGLEADER_JAVA_OPTS=" + options.strip()));
+        command.addAll(ClusterSetup.serve(program, file, id));
+        launchJava(file.resolveSibling("node" + id + ".log"), command);
+    }
+
+    void launchJava(Path log, List<String> command) throws IOException {
+        javaLogs.add(log);
+        Stream<String> prefix = clock == null ? Stream.of() : clock.prefix().stream();
+        launch(log, Stream.concat(prefix, command.stream()).toArray(String[]::new));
+    }
+
+    Set<Path> javaLogs() {
+        return Set.copyOf(javaLogs);
+    }
+
+    boolean runsJava() {
+        return !javaLogs.isEmpty();
+    }
+
+    /** Sends SIGSTOP to all processes and their children. Java with the real clock keeps running, see {@link StoppedClock}. */
+    void freeze() throws IOException {
+        if (runsJava() && clock == null) {
+            return;
+        }
+        frozenPids = Stream.concat(
+                        pids().stream(),
+                        processes.stream().flatMap(Process::descendants).map(ProcessHandle::pid))
+                .toList();
+        signalFrozen("STOP");
+        Await.until(
+                name + " is frozen",
+                Children.PATIENCE,
+                () -> processes.stream().filter(Process::isAlive).allMatch(Children::isPaused));
+        frozenAtNanos = System.nanoTime();
+    }
+
+    /** Lets frozen processes go on, and waits until they serve. */
+    void thaw() throws IOException {
+        if (frozenPids.isEmpty()) {
+            return;
+        }
+        if (clock != null) {
+            clock.hide(System.nanoTime() - frozenAtNanos);
+        }
+        signalFrozen("CONT");
+        frozenPids = List.of();
+        requireRunning();
+    }
+
+    /** One command signals all processes, so that no process misses its peers for long. */
+    private void signalFrozen(String signal) {
+        output(
+                "sh",
+                "-c",
+                "kill -" + signal + frozenPids.stream().map(pid -> " " + pid).collect(Collectors.joining()));
     }
 
     /** The commands of the last start. */
@@ -148,8 +227,21 @@ abstract class Candidate {
             }
         }
         processes.clear();
+        javaLogs.clear();
         servers.clear();
         delays.closeLinks();
+    }
+
+    /** Ends the system at once, even if it is frozen. */
+    void discard() throws InterruptedException {
+        processes.forEach(Children::killWithDescendants);
+        frozenPids = List.of();
+        stop();
+    }
+
+    /** Sends SIGTERM to the process that was started first, and waits for its end. */
+    void stopOldest() {
+        Children.stop(processes.remove(0), Children.PATIENCE);
     }
 
     /** Kills all processes at once, like {@code kill -9}. The addresses of the servers stay the same. */
@@ -166,9 +258,9 @@ abstract class Candidate {
         kill(processes.size() - 1);
     }
 
-    /** Kills one process, like {@code kill -9}. The first process that was started has the place 0. */
-    void kill(int place) throws InterruptedException {
-        Children.kill(processes.remove(place));
+    /** Kills one process, like {@code kill -9}. The first process that was started has the index 0. */
+    void kill(int index) throws InterruptedException {
+        Children.kill(processes.remove(index));
     }
 
     interface Condition {

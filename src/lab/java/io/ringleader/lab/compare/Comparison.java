@@ -28,7 +28,8 @@ final class Comparison implements Callable<Integer> {
     /** The shortest measurement that may be published. A shorter one is only a trial. */
     private static final int ROUNDS_MIN = 3;
 
-    private static final double SECONDS_MIN = 3;
+    private static final int SECONDS_MIN = 2;
+    private static final String MANUAL = "docs/performance.md";
 
     @Option(names = "--seconds", defaultValue = "10", description = "Of each measurement (${DEFAULT-VALUE}).")
     private double seconds;
@@ -61,11 +62,22 @@ final class Comparison implements Callable<Integer> {
 
     @Option(
             names = "--write",
-            description = "Writes the zones into README.md, and the headline into docs/performance.md.")
+            description = "Writes the zones into README.md, and the other tables into docs/performance.md.")
     private boolean writes;
 
     @Option(names = "--readme", description = "Writes these tables into this page instead.")
     private Path otherPage;
+
+    @Option(
+            names = "--warm-up-limit",
+            description = "Seconds after which a warm-up ends, even if Java still compiles (${DEFAULT-VALUE}).")
+    private double warmUpLimitSeconds = Turns.WARM_UP_LIMIT_SECONDS;
+
+    @Option(names = "--all-caches", description = "All production loads instead of every sixth.")
+    private boolean allCaches;
+
+    @Option(names = "--libraries", description = "Only the Raft libraries, with this class path.")
+    private String libraries;
 
     /** @param args see {@code --help} */
     public static void main(String[] args) {
@@ -84,6 +96,9 @@ final class Comparison implements Callable<Integer> {
             require(rounds >= 1, "ROUNDS is " + rounds + ", but must be at least 1.");
             require(seconds > 0, "SECONDS is " + seconds + ", but must be more than 0.");
             require(
+                    warmUpLimitSeconds >= 0,
+                    "--warm-up-limit is " + warmUpLimitSeconds + ", but must not be negative.");
+            require(
                     !headline || (old == null && only.isEmpty() && regex.isEmpty()),
                     "The headline has fixed rows and systems. Use \"make bench\" with ROWS, OLD or --only.");
             rows = headline ? Summary.ROWS : Rows.matching(regex);
@@ -96,46 +111,75 @@ final class Comparison implements Callable<Integer> {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
+        if (libraries != null) {
+            write(MANUAL, "library", Libraries.measure(libraries, rounds, seconds, turns(), command()), ROUNDS_MIN);
+            return CommandLine.ExitCode.OK;
+        }
         if (!Collections.disjoint(rows, Zones.ROWS)) {
             measureZones(rows, oldPrograms);
         }
         if (!Collections.disjoint(rows, Production.ROWS)) {
-            new Production(
-                            rows,
-                            oldPrograms,
-                            name -> only.isEmpty() || only.stream().anyMatch((name + ".")::contains),
-                            seconds)
-                    .run(work);
+            measureProduction(rows, oldPrograms);
+        }
+        if (!Collections.disjoint(rows, ColdStart.ROWS)) {
+            ColdStart start = new ColdStart(rows, oldPrograms, turns());
+            start.run(rounds, seconds);
+            write(MANUAL, "start", start.summary(command()), 1); // one round takes minutes
         }
         if (rows.contains(SimulatedScale.ROW)) {
             SimulatedScale.printTable();
         }
-        new ReadModes(rows, rounds, seconds, work).run();
+        if (!Collections.disjoint(rows, ReadModes.ROWS)) {
+            new ReadModes(rows, rounds, seconds, turns()).run();
+        }
         return systems.isEmpty() || compare(rows, systems) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
-        Zones zones = new Zones(rows, oldPrograms, seconds);
-        boolean isComplete = zones.run(rounds, work) && rows.containsAll(Zones.ROWS) && old == null;
-        if (isComplete) {
-            write("README.md", "zones", zones.summary(command()));
+    private Turns turns() throws IOException {
+        return new Turns(work, warmUpLimitSeconds);
+    }
+
+    private void measureProduction(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
+        List<ProductionCache> caches = rows.containsAll(Production.ROWS) && !allCaches
+                ? ProductionCache.sample()
+                : ProductionCache.ALL.stream()
+                        .filter(cache -> rows.contains(cache.row()))
+                        .toList();
+        Production production = new Production(
+                caches, oldPrograms, name -> only.isEmpty() || only.stream().anyMatch((name + ".")::contains), turns());
+        production.run(rounds, seconds);
+        production.draw(work.resolve("production.svg"));
+        if (write(MANUAL, "production", production.summary(command()), ROUNDS_MIN) && otherPage == null) {
+            production.draw(Path.of("docs/images/production.svg"));
         }
     }
 
-    private void write(String usualPage, String table, String text) throws IOException {
+    private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
+        Zones zones = new Zones(rows, oldPrograms, seconds, turns());
+        boolean isComplete = zones.run(rounds) && rows.containsAll(Zones.ROWS) && old == null;
+        if (isComplete) {
+            write("README.md", "zones", zones.summary(command()), ROUNDS_MIN);
+        }
+    }
+
+    /** Returns whether the page has changed. */
+    private boolean write(String usualPage, String table, String text, int roundsMin) throws IOException {
         Path page = otherPage == null ? Path.of(usualPage) : otherPage;
         if (!writes && otherPage == null) {
             Rounds.say(page + " stays as it is. To change it, add ARGS=--write.");
-        } else if (rounds < ROUNDS_MIN || seconds < SECONDS_MIN) {
-            Rounds.say(page + " stays as it is, because the run was short.");
+        } else if (rounds < roundsMin || seconds < SECONDS_MIN) {
+            Rounds.say(page + " stays as it is, because it needs at least ROUNDS=" + roundsMin + " SECONDS="
+                    + SECONDS_MIN + ".");
         } else {
             ManualPage.write(page, table, text);
             Rounds.say("Written: " + page);
+            return true;
         }
+        return false;
     }
 
-    private int measureMemoryAndFailOver() throws InterruptedException {
-        Rounds measured = new Rounds(List.of(), List.of(), seconds, work);
+    private int measureMemoryAndFailOver() throws IOException, InterruptedException {
+        Rounds measured = new Rounds(List.of(), List.of(), seconds, work, turns());
         measured.memoryAndFailOver();
         List<Candidate> systems = all(List.of());
         Rounds.say("\n" + new Page("", measured.figures, systems, Map.of(), List.of(), 1).table());
@@ -184,6 +228,7 @@ final class Comparison implements Callable<Integer> {
         IntFunction<String> name = build -> build == olds ? "new" : olds == 1 ? "old" : "old " + (build + 1);
         Stream<Ringleader> clusters = Stream.of(
                 new Ringleader(3),
+                Ringleader.withReadLeases(3),
                 Ringleader.withOneLeader(3),
                 Ringleader.withClientsAtLeader(3),
                 new Ringleader(1),
@@ -199,8 +244,7 @@ final class Comparison implements Callable<Integer> {
                 new Etcd());
         Stream<Candidate> builds = clusters.flatMap(cluster -> olds == 0
                 ? Stream.of(cluster)
-                : IntStream.rangeClosed(0, olds)
-                        .mapToObj(build -> cluster.of(name.apply(build), programs.get(build), olds - build)));
+                : IntStream.rangeClosed(0, olds).mapToObj(build -> cluster.of(name.apply(build), programs.get(build))));
         // an old build may not know copysets
         Stream<Candidate> scaled = ScaledCluster.ALL.stream()
                 .flatMap(cluster -> olds == 0 || cluster.layout != Layout.SPREAD
@@ -218,51 +262,53 @@ final class Comparison implements Callable<Integer> {
                 .filter(ScaledCluster.class::isInstance)
                 .map(ScaledCluster.class::cast)
                 .toList();
+        Turns turns = turns();
         Rounds measured = new Rounds(
-                installed.stream().filter(system -> !scaled.contains(system)).toList(), rows, seconds, work);
+                installed.stream().filter(system -> !scaled.contains(system)).toList(), rows, seconds, work, turns);
         for (Candidate system : systems) {
             String version = installed.contains(system) ? system.version() : "not on the PATH, so it is left out";
             Rounds.say(system.name + ": " + version + ". An acknowledged write is " + system.promise() + ".");
         }
-        if (old != null) {
-            measured.runSideBySide(rounds);
-        }
-        for (int round = 1; old == null && round <= rounds; round++) {
-            measured.run(round);
-        }
-        new ScaleOut(measured, rows, rounds, seconds, work).run(scaled);
+        measured.run(rounds);
+        new ScaleOut(measured, rows, rounds, seconds, turns).run(scaled);
         if (measured.figures.rows().isEmpty()) {
             System.err.println("Nothing could be measured. See above what went wrong.");
             return false;
         }
         Page page = new Page(command(), measured.figures, installed, measured.commands, measured.problems, rounds);
         Files.writeString(work.resolve("benchmarks.md"), page.render());
-        Rounds.say("\n" + page.table());
+        turns.report("figures.md", page.table() + page.ratios());
         measured.problems.forEach(Rounds::say);
         Rounds.say("Written: " + work.resolve("benchmarks.md"));
         if (old == null && only.isEmpty() && regex.isEmpty()) {
-            publish(measured);
+            publish(measured, turns);
         }
         return true;
     }
 
-    private void publish(Rounds measured) throws IOException {
+    private void publish(Rounds measured, Turns turns) throws IOException {
         List<Candidate> systems = Summary.systems();
         String text = Summary.table(measured.figures, systems) + "\n"
-                + Summary.origin(measured.figures, systems, command(), ManualPage.machine());
+                + Summary.origin(measured.figures, systems, command(), ManualPage.machine()) + turns.remarks();
         Rounds.say("\n" + text);
         if (measured.problems.isEmpty()) {
-            write("docs/performance.md", "benchmarks", text);
+            write(MANUAL, "benchmarks", text, ROUNDS_MIN);
         } else {
             Rounds.say("The manual stays as it is, because something went wrong.");
         }
     }
 
     private String command() {
-        return (headline ? "make bench-headline" : "make bench") + " SECONDS="
+        String arguments = (only.isEmpty() ? "" : " --only \"" + String.join(",", only) + "\"")
+                + (allCaches ? " --all-caches" : "")
+                + (warmUpLimitSeconds == Turns.WARM_UP_LIMIT_SECONDS
+                        ? ""
+                        : " --warm-up-limit " + Math.round(warmUpLimitSeconds));
+        return (headline ? "make bench-headline" : libraries != null ? "make bench-library" : "make bench")
+                + " SECONDS="
                 + Figures.number(seconds).replaceAll("\\.0+$", "") + " ROUNDS=" + rounds
                 + (regex.isEmpty() ? "" : " ROWS='" + regex + "'")
                 + (old == null ? "" : " OLD='" + old + "'")
-                + (only.isEmpty() ? "" : " ARGS='--only \"" + String.join(",", only) + "\"'");
+                + (arguments.isEmpty() ? "" : " ARGS='" + arguments.strip() + "'");
     }
 }

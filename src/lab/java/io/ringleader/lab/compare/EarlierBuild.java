@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An earlier build of Ringleader, to be measured beside the present build. */
 final class EarlierBuild {
@@ -12,8 +14,7 @@ final class EarlierBuild {
     /**
      * Copies a build, so that the comparison goes on if somebody builds again in its checkout.
      *
-     * @param old a jar, which will run with the script and so with the Java flags of the present build; or a checkout
-     *     in which {@code make build} has run, which will run with its own script
+     * @param old a jar, or a checkout in which {@code make build} has run
      * @param directory where the copy goes
      * @return the script that starts the copy
      * @throws IllegalArgumentException if there is no build of Ringleader
@@ -42,7 +43,22 @@ final class EarlierBuild {
         require(
                 version != null && version.startsWith("ringleader "),
                 "OLD is " + old + ", but this is no jar of Ringleader. Asked for its version, it says: " + version);
+        if (!isCheckout) {
+            useOwnScript(version, program);
+        }
         return program.toString();
+    }
+
+    /** Takes the script of a jar from the git history, because the script has the flags for Java, and calls classes of the jar. */
+    private static void useOwnScript(String version, Path program) throws IOException {
+        Matcher commit = Pattern.compile("\\(([0-9a-f]{7,})").matcher(version);
+        String script = commit.find() ? Candidate.output("git", "show", commit.group(1) + ":bin/ringleader") : null;
+        if (script != null && script.startsWith("#!")) {
+            Files.writeString(program, script + "\n");
+        } else {
+            Rounds.say("The git history has no script for " + version
+                    + ". If its nodes do not start with the present script, set OLD to a checkout.");
+        }
     }
 
     private static void require(boolean holds, String message) {

@@ -69,6 +69,16 @@ final class Etcd extends Candidate implements FailOver.Elects {
                     "--quota-backend-bytes",
                     Long.toString(8L << 30));
         }
+        awaitHealth();
+    }
+
+    @Override
+    void thaw() throws IOException {
+        super.thaw();
+        awaitHealth(); // after a long freeze, the nodes connect again
+    }
+
+    private void awaitHealth() throws IOException {
         for (InetSocketAddress server : servers) {
             await("it is healthy", () -> send(request(server, "/health")).contains("true"));
         }

@@ -24,6 +24,8 @@ final class Figures {
     }
 
     static final String NONE = "–";
+    /** The unit of whole numbers. */
+    static final String COUNT = "count";
 
     private final Map<Row, Map<String, Map<Integer, Double>>> figures = new LinkedHashMap<>();
 
@@ -47,17 +49,18 @@ final class Figures {
 
     /** The median alone. */
     String median(Row row, String system) {
-        return has(row, system) ? number(median(sorted(rounds(row, system).values()))) : NONE;
+        return has(row, system) ? number(median(rounds(row, system).values())) : NONE;
     }
 
-    private static double median(List<Double> sorted) {
+    static double median(Collection<Double> some) {
+        List<Double> sorted = sorted(some);
         int n = sorted.size();
         return (sorted.get((n - 1) / 2) + sorted.get(n / 2)) / 2;
     }
 
     /** The median, with the lowest and the highest figure of all rounds. */
     String cell(Row row, String system) {
-        return spread(sorted(rounds(row, system).values()), Figures::number);
+        return spread(sorted(rounds(row, system).values()), row.unit.equals(COUNT) ? Figures::count : Figures::number);
     }
 
     /**
@@ -93,11 +96,18 @@ final class Figures {
 
     /** The number with three significant digits, and with separators between thousands. */
     static String number(double value) {
+        if (Double.isInfinite(value)) {
+            return "not reached";
+        }
         if (value >= 100) {
             double scale = Math.pow(10, Math.floor(Math.log10(value)) - 2);
             return String.format(Locale.ROOT, "%,d", (long) (Math.round(value / scale) * scale));
         }
         return String.format(Locale.ROOT, value >= 10 ? "%.1f" : "%.2f", value);
+    }
+
+    private static String count(double value) {
+        return number(value).replaceAll("\\.0+$", "");
     }
 
     private static String ratio(double value) {

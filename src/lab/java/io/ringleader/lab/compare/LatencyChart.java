@@ -34,8 +34,6 @@ final class LatencyChart implements Callable<Integer> {
     private static final int CONNECTIONS = 200;
     /** A system keeps up if it answers this share of the rate. Requests are due at random, so their number varies. */
     private static final double KEEPS_UP = 0.9;
-    /** How many times as long as one point Ringleader warms up, because Java must compile its code. */
-    private static final int WARM_POINTS = 10;
 
     private static final int STORING_CONNECTIONS = 16;
     private static final int STORING_PIPELINE = 64;
@@ -60,46 +58,51 @@ final class LatencyChart implements Callable<Integer> {
             System.err.println("--seconds is " + seconds + ", but must be more than 0.");
             return CommandLine.ExitCode.USAGE;
         }
+        Turns turns = new Turns(work, Turns.WARM_UP_LIMIT_SECONDS);
         List<Curves> all = new ArrayList<>();
         Redis waiting = Redis.valkey(true).version() == null ? new Redis(true) : Redis.valkey(true);
         for (Candidate system : List.of(new Ringleader(3), waiting, new Etcd(), new Memcached(1024))) {
             if (system.version() == null) {
                 System.out.println(system.name + " is not installed and was left out.");
             } else {
-                all.add(measure(system));
+                all.add(measure(system, turns));
             }
         }
         String method = "make bench-chart: " + CONNECTIONS + " connections without pipelines, values of "
                 + Load.VALUE_BYTES + " bytes. All on one machine: " + ManualPage.machine() + ".";
         Files.writeString(out, LatencySvg.render(all, method));
-        System.out.println("Written: " + out);
+        System.out.println(turns.conditions.table() + turns.remarks() + "Written: " + out);
         return CommandLine.ExitCode.OK;
     }
 
-    private Curves measure(Candidate system) throws IOException, InterruptedException, BenchException {
+    private Curves measure(Candidate system, Turns turns) throws IOException, InterruptedException, BenchException {
         try {
-            system.start(Candidate.emptied(work.resolve("chart")).toAbsolutePath());
+            turns.start(system);
             run(load(system, 1)
                     .connections(STORING_CONNECTIONS, STORING_PIPELINE)
                     .preload(true)
                     .seconds(0, 0.1)
                     .build());
-            if (system instanceof Ringleader) {
-                run(load(system, 0.5).seconds(0, WARM_POINTS * seconds).build());
-            }
-            return new Curves(system.name, curve(system, false), curve(system, true));
+            turns.warmUp(
+                    system,
+                    List.of(0, 1),
+                    getRatio -> run(load(system, getRatio).build()));
+            return new Curves(system.name, curve(turns, system, false), curve(turns, system, true));
         } finally {
-            system.stop();
+            turns.stop(List.of(system));
         }
     }
 
-    private List<Point> curve(Candidate system, boolean gets) throws InterruptedException, BenchException {
+    private List<Point> curve(Turns turns, Candidate system, boolean gets)
+            throws IOException, InterruptedException, BenchException {
         List<Point> points = new ArrayList<>();
         for (int rate : RATES) {
-            BenchResult result = run(load(system, gets ? 1 : 0)
-                    .ratePerSecond(rate)
-                    .seconds(seconds / 4, seconds)
-                    .build());
+            BenchResult result = turns.measure(
+                    system,
+                    () -> run(load(system, gets ? 1 : 0)
+                            .ratePerSecond(rate)
+                            .seconds(seconds / 4, seconds)
+                            .build()));
             Latencies latencies = gets ? result.gets() : result.sets();
             Point point = new Point(rate, latencies.p50Nanos() / 1e6, latencies.p99Nanos() / 1e6);
 

@@ -27,9 +27,9 @@ final class LatencySvg {
     private static final int GAP = 62;
     private static final int TOP = 70;
     private static final int BOTTOM = 350;
-    private static final int LEGEND_STEP = 150;
+    private static final int LEGENDS_WIDTH = 620;
     private static final String INK = "#747c86";
-    private static final List<String> COLOURS = List.of("#2384d6", "#d9622b", "#1a9a74", "#b565b0");
+    private static final List<String> COLOURS = List.of("#2384d6", "#d9622b", "#1a9a74", "#b565b0", "#a88a12");
     private static final String SOLID = "stroke-width='2.5'";
     private static final String DASHED = "stroke-width='1.3' stroke-dasharray='4 3'";
 
@@ -47,7 +47,7 @@ final class LatencySvg {
                         + " font-size='13' fill='%s'>",
                 WIDTH, HEIGHT, INK);
         for (int i = 0; i < systems.size(); i++) {
-            legend(LEFT + i * LEGEND_STEP, colour(i), systems.get(i));
+            legend(LEFT + i * LEGENDS_WIDTH / systems.size(), colour(i), systems.get(i));
         }
         text(LEFT + 2 * PANEL + GAP, 22, "end", note);
         add("<g font-size='11'>");

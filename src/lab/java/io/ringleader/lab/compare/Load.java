@@ -36,14 +36,11 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
     /** The first backup needs this time to start, before the measurement begins. */
     private static final double BACKUP_LEAD_SECONDS = 2;
 
-    private static final int WARM_CONNECTIONS = 50;
-    private static final int WARM_PIPELINE = 16;
-
     /** Which requests the clients send. */
     enum Kind {
         SETS,
         GETS,
-        GETS_AND_SETS,
+        NINE_GETS_TO_ONE_SET,
         SETS_OF_10_KB,
         SETS_OF_500_KB,
         /** Set, replace, append and touch, with different times to live. */
@@ -56,7 +53,6 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
         TRANSACTIONS_IN_A_PARTITION,
         SESSION_GATS,
         SESSION_SETS,
-        SESSION_GATS_AND_SETS,
         SHORT_SESSIONS,
         RATE_LIMITER,
         POPULAR_PAGE,
@@ -67,7 +63,7 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
         /** Returns null if the clients send plain gets and writes. */
         Application application() {
             return switch (this) {
-                case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS -> Application.SLIDING_SESSIONS;
+                case SESSION_GATS, SESSION_SETS -> Application.SLIDING_SESSIONS;
                 case SHORT_SESSIONS -> Application.SHORT_SESSIONS;
                 case RATE_LIMITER -> Application.RATE_LIMITER;
                 case GETS_OF_MANY_KEYS -> Application.GETS_OF_MANY_KEYS;
@@ -87,8 +83,7 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
         /** Whether the keys of this load must be stored before its warm-up. */
         boolean needsOwnItems() {
             return switch (this) {
-                case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS, POPULAR_PAGE, GETS_OF_MANY_KEYS, FULL_CACHE ->
-                    true;
+                case SESSION_GATS, SESSION_SETS, POPULAR_PAGE, GETS_OF_MANY_KEYS, FULL_CACHE -> true;
                 default -> false;
             };
         }
@@ -165,43 +160,39 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
         if (candidate instanceof Ringleader cluster && cluster.isCache()) {
             return kind == Kind.FULL_CACHE && cluster.isAtLeast040();
         }
+        if (candidate instanceof Ringleader cluster && cluster.hasReadLeases()) {
+            return kind == Kind.NINE_GETS_TO_ONE_SET;
+        }
         return !hasAllThreads
                 && switch (kind) {
-                    case SETS -> true;
+                    case SETS, NINE_GETS_TO_ONE_SET -> true;
                     case SETS_OF_10_KB, SETS_OF_500_KB -> !(candidate instanceof Etcd); // it keeps all old versions
-                    case GETS, GETS_AND_SETS -> !candidate.hasOnlyWrites();
+                    case GETS -> !candidate.hasOnlyWrites();
                     case MIXED_WRITES -> candidate.protocol == Protocol.MEMCACHED;
                     case TRANSACTIONS, HOT_TRANSACTIONS ->
                         !candidate.hasOnlyWrites() && !(candidate instanceof Memcached);
                     case TRANSACTIONS_IN_A_PARTITION -> !candidate.hasOnlyWrites() && candidate instanceof Ringleader;
-                    case SESSION_GATS,
-                            SESSION_SETS,
-                            SESSION_GATS_AND_SETS,
-                            SHORT_SESSIONS,
-                            RATE_LIMITER,
-                            POPULAR_PAGE,
-                            GETS_OF_MANY_KEYS -> candidate instanceof Ringleader cluster && cluster.isSpread();
+                    case SESSION_GATS, SESSION_SETS, SHORT_SESSIONS, RATE_LIMITER, POPULAR_PAGE, GETS_OF_MANY_KEYS ->
+                        candidate instanceof Ringleader cluster && cluster.isSpread();
                     case FULL_CACHE -> false;
                 };
     }
 
-    /** The load that prepares a system for this load. Similar loads share it. */
-    Load warmUp() {
-        Kind warm = switch (kind) {
-            case SETS, GETS, GETS_AND_SETS -> Kind.GETS_AND_SETS;
-            case TRANSACTIONS, HOT_TRANSACTIONS, TRANSACTIONS_IN_A_PARTITION -> Kind.TRANSACTIONS;
-            case SESSION_GATS, SESSION_SETS -> Kind.SESSION_GATS_AND_SETS;
+    /** Loads of the same family use the same items, and share a warm-up. */
+    Kind family() {
+        return switch (kind) {
+            case GETS, NINE_GETS_TO_ONE_SET -> Kind.SETS;
+            case HOT_TRANSACTIONS, TRANSACTIONS_IN_A_PARTITION -> Kind.TRANSACTIONS;
+            case SESSION_GATS -> Kind.SESSION_SETS;
             default -> kind;
         };
-        int clients = valueBytes() > VALUE_BYTES ? connections : Math.max(connections, WARM_CONNECTIONS);
-        return of("warm-up", warm, clients, Math.min(pipeline, WARM_PIPELINE));
     }
 
     int valueBytes() {
         return switch (kind) {
             case SETS_OF_10_KB -> 10_000;
             case SETS_OF_500_KB -> 500_000;
-            case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS, SHORT_SESSIONS -> SESSION_BYTES;
+            case SESSION_GATS, SESSION_SETS, SHORT_SESSIONS -> SESSION_BYTES;
             case POPULAR_PAGE -> POPULAR_PAGE_BYTES;
             case FULL_CACHE -> CACHED_PAGE_BYTES;
             default -> VALUE_BYTES;
@@ -211,7 +202,7 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
     long keys() {
         return switch (kind) {
             case HOT_TRANSACTIONS -> HOT_KEYS;
-            case SESSION_GATS, SESSION_SETS, SESSION_GATS_AND_SETS, RATE_LIMITER, GETS_OF_MANY_KEYS -> USERS;
+            case SESSION_GATS, SESSION_SETS, RATE_LIMITER, GETS_OF_MANY_KEYS -> USERS;
             case SHORT_SESSIONS -> SESSION_IDS;
             case POPULAR_PAGE -> 1;
             // the pages are as large as the whole heap, so they cannot all fit
@@ -223,7 +214,7 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
     private double getRatio() {
         return switch (kind) {
             case GETS, SESSION_GATS, POPULAR_PAGE, GETS_OF_MANY_KEYS -> 1;
-            case GETS_AND_SETS, SESSION_GATS_AND_SETS -> 0.5;
+            case NINE_GETS_TO_ONE_SET -> 0.9;
             default -> 0;
         };
     }
@@ -235,7 +226,7 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
                 .keys(keys())
                 .valueBytes(valueBytes(), valueBytes())
                 .getRatio(getRatio())
-                .seconds(Math.max(0.5, seconds / 5), seconds);
+                .seconds(Turns.LEAD_IN_SECONDS, seconds);
         return switch (kind) {
             case MIXED_WRITES -> options.mixedWrites(true);
             case TRANSACTIONS, HOT_TRANSACTIONS -> options.transactions(2, 0);

@@ -68,8 +68,7 @@ record Page(
                 `%s` writes this page. The machine:
 
                 %s
-                One system runs at a time, and begins each round with an empty directory. Systems in Java warm up for
-                %d seconds, and for %d before each further kind of load; other systems for an eighth of this time.
+                The systems get each load in turn. Systems in Java warm up until their compilers take less than %d %% of their time.
                 There are 100,000 keys of 20 bytes, chosen evenly, and values of 100 bytes, which are checked when they are
                 read. Large values have 100 MB together. docs/performance.md describes the loads of the "app" rows.
                 A cluster has spread leaders unless its name says otherwise; "all
@@ -77,7 +76,7 @@ record Page(
                 counts from when a request was due. etcd is asked by gRPC, with a stream for each request of a pipeline. It
                 also keeps old versions, leases and watches.
 
-                """.formatted(command, machine(), Math.round(Rounds.WARM_SECONDS), Math.round(Rounds.WARM_MORE_SECONDS));
+                """.formatted(command, machine(), Turns.QUIET_PERCENT);
     }
 
     /** How the systems were started. Of several processes, the last is shown, because replicas have more options. */
@@ -133,6 +132,29 @@ record Page(
             }
         }
         return Table.render(figures.rows(), columns) + (comparesBuilds() ? "\n" + howToCompare(rounds) + "\n" : "");
+    }
+
+    /** How many times better each cluster is than each other product; empty if no other product was measured. */
+    String ratios() {
+        StringBuilder tables = new StringBuilder();
+        List<Candidate> others = candidates.stream()
+                .filter(each -> !(each instanceof Ringleader || each instanceof ScaledCluster))
+                .toList();
+        for (Candidate system : candidates) {
+            if (system instanceof Ringleader && !others.isEmpty()) {
+                List<Column> columns =
+                        new ArrayList<>(List.of(new Column(system.name + ": times better than", false, Row::title)));
+                others.forEach(other ->
+                        columns.add(new Column(other.name, true, row -> figures.better(row, system.name, other.name))));
+                tables.append("\n")
+                        .append(Table.render(
+                                figures.rows().stream()
+                                        .filter(row -> figures.has(row, system.name))
+                                        .toList(),
+                                columns));
+            }
+        }
+        return tables.toString();
     }
 
     private static String howToCompare(int rounds) {

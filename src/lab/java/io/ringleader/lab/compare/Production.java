@@ -6,18 +6,19 @@ import io.ringleader.bench.Latencies;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.LatencySvg.Tails;
+import io.ringleader.lab.compare.Table.Column;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Sends the load of each {@link ProductionCache} once to each system, and draws a chart. */
+/** Sends the load of each {@link ProductionCache} to the systems in turn, and draws a chart. */
 final class Production {
     static final List<Row> ROWS =
             ProductionCache.ALL.stream().map(ProductionCache::row).toList();
@@ -26,108 +27,166 @@ final class Production {
     private static final long READ_P99_MAX_NANOS = 10_000_000;
     private static final long WRITE_P99_MAX_NANOS = 25_000_000;
 
-    /** Java compiles the code for all commands during this load. It is repeated, so that clients also come and go. */
+    /** Java compiles the code for all commands during this load. It has no fixed rate, so cold nodes keep up. */
     private static final ProductionCache WARM_UP = ProductionCache.parse(
-            "0 30 300 12000 1 0.99 get:0.6 set:0.2 add:0.05 gets:0.05 cas:0.03 incr:0.04 delete:0.03");
+            "0 30 300 0 1 0.99 get:0.6 set:0.2 add:0.05 gets:0.05 cas:0.03 incr:0.04 delete:0.03");
 
-    private static final int WARM_UPS_OF_GENERATOR = 4;
-    private static final int WARM_UPS_PER_NODE = 4;
-    private static final int WARM_UP_SECONDS = 4;
+    private static final Row SERVED = new Row("loads served", Figures.COUNT, true);
+    private static final Row READS = new Row("median p99 of reads, ms", "ms", false);
+    private static final Row WRITES = new Row("median p99 of writes, ms", "ms", false);
+    private static final Row PAUSES = new Row("% of the time in collections (worst turn)", "%", false);
 
-    /** @param build empty for the present build */
-    private record Setup(String arrangement, String build, Candidate system, List<BenchResult> results) {
+    /**
+     * @param build empty for the present build
+     * @param results for each cache, the results of all rounds
+     */
+    private record Setup(
+            String arrangement, String build, Candidate system, Map<ProductionCache, List<BenchResult>> results) {
         Setup(String arrangement, String build, Candidate system) {
-            this(arrangement, build, system, new ArrayList<>());
+            this(arrangement, build, system, new HashMap<>());
         }
 
         String name() {
             return arrangement + build;
         }
+
+        /** Returns the median p99 of each load that has such commands, in rising order. */
+        List<Double> tails(Function<BenchResult, Latencies> commands) {
+            return results.values().stream()
+                    .map(rounds -> p99Millis(rounds, commands))
+                    .filter(millis -> !millis.isEmpty())
+                    .map(Figures::median)
+                    .sorted()
+                    .toList();
+        }
     }
 
     private final List<ProductionCache> caches;
     private final List<Setup> setups = new ArrayList<>();
-    private final double seconds;
+    private final Figures figures = new Figures();
+    private final Turns turns;
 
     /** @param isWanted chooses systems by their names */
-    Production(List<Row> rows, List<String> oldPrograms, Predicate<String> isWanted, double seconds) {
-        this.seconds = seconds;
-        caches = ProductionCache.ALL.stream()
-                .filter(cache -> rows.contains(cache.row()))
-                .toList();
+    Production(List<ProductionCache> caches, List<String> oldPrograms, Predicate<String> isWanted, Turns turns) {
+        this.caches = caches;
+        this.turns = turns;
         setups.add(new Setup("memcached", "", new Memcached(1500)));
+        setups.add(new Setup("durable Valkey", "", Redis.singleValkey()));
         add("one node", new Ringleader(1), oldPrograms);
-        for (String reads : List.of("local", "index")) {
-            add("3 nodes, " + reads, new Ringleader(3, Map.of("cluster.reads", '"' + reads + '"')), oldPrograms);
+        add("3 nodes, local", Ringleader.withReadLeases(3), oldPrograms);
+        add("3 nodes, index", new Ringleader(3), oldPrograms);
+        List<String> names = setups.stream().map(Setup::name).toList();
+        setups.removeIf(setup -> !isWanted.test(setup.name()) || !setup.system.isInstalled());
+        if (setups.isEmpty()) {
+            Rounds.say("No system is left for the production loads. --only chooses among: " + String.join("; ", names));
         }
-        setups.removeIf(setup -> !isWanted.test(setup.name()) || setup.system.version() == null);
     }
 
     private void add(String arrangement, Ringleader cluster, List<String> oldPrograms) {
         setups.add(new Setup(arrangement, "", cluster));
         for (int i = 0; i < oldPrograms.size(); i++) {
-            setups.add(new Setup(arrangement, ", old " + (i + 1), cluster.of("old", oldPrograms.get(i), i + 1)));
+            String build = "old " + (i + 1);
+            setups.add(new Setup(arrangement, ", " + build, cluster.of(build, oldPrograms.get(i))));
         }
     }
 
-    void run(Path work) throws IOException, InterruptedException {
-        List<Tails> all = new ArrayList<>();
-        StringBuilder table = new StringBuilder(
-                "| | loads served | median p99 of reads, ms | of writes |\n| --- | ---: | ---: | ---: |\n");
-        for (String arrangement :
-                setups.stream().map(Setup::arrangement).distinct().toList()) {
-            measure(
-                    setups.stream()
-                            .filter(setup -> setup.arrangement.equals(arrangement))
-                            .toList(),
-                    work);
-        }
-        for (Setup setup : setups) {
-            List<BenchResult> results = setup.results;
-            List<Double> reads = p99Millis(results, BenchResult::gets);
-            List<Double> writes = p99Millis(results, BenchResult::sets);
-            all.add(new Tails(setup.arrangement, !setup.build.isEmpty(), reads, writes));
-            long served = results.stream().filter(Production::isServed).count();
-            table.append("| %s | %s | %s | %s |\n".formatted(setup.name(), served, median(reads), median(writes)));
-        }
-        String method = "Generated from statistics of Twitter's caches (Yang et al., CC BY 4.0). All on one machine: "
-                + ManualPage.machine() + ".";
-        Path chart = Files.createDirectories(work).resolve("production.svg");
-        Files.writeString(chart, LatencySvg.renderTails(all, method));
-        Rounds.say("\n" + table + "Written: " + chart);
+    private List<Candidate> systems() {
+        return setups.stream().map(Setup::system).toList();
     }
 
-    /** The builds of one arrangement get each load in turn, because the speed of a machine changes within minutes. */
-    private void measure(List<Setup> builds, Path work) throws IOException, InterruptedException {
-        List<Setup> turn = new ArrayList<>(builds);
+    void run(int rounds, double seconds) throws IOException, InterruptedException {
         try {
-            for (int i = 0; i < builds.size(); i++) {
-                start(builds.get(i).system, work.resolve("production" + i));
+            for (Candidate system : systems()) {
+                turns.start(system);
+                warmUp(system);
             }
             for (ProductionCache cache : caches) {
-                for (Setup setup : turn) {
-                    BenchResult result = cache.run(setup.system.servers, seconds, true);
-                    setup.results.add(result);
-                    Rounds.say(setup.name() + ", cache " + cache.number() + ": " + describe(result));
+                for (int round = 1; round <= rounds; round++) {
+                    for (Setup setup : Turns.order(setups, round)) {
+                        measure(setup, cache, round, seconds);
+                    }
                 }
-                Collections.reverse(turn);
             }
         } catch (BenchException e) {
-            throw new IOException(builds.get(0).arrangement + " could not be measured: " + e.getMessage(), e);
+            throw new IOException("The production loads could not be measured: " + e.getMessage(), e);
         } finally {
-            for (Setup setup : builds) {
-                setup.system.stop();
+            turns.stop(systems());
+        }
+        for (int round = 1; round <= rounds; round++) {
+            for (Setup setup : setups) {
+                summarize(setup, round);
             }
         }
+        turns.report("production.md", table());
     }
 
-    private static void start(Candidate system, Path directory)
+    private void warmUp(Candidate system) throws IOException, InterruptedException, BenchException {
+        WARM_UP.run(system, 1, 0);
+        turns.warmUp(system, caches, cache -> {
+            WARM_UP.run(system, Turns.WARM_LOAD_SECONDS, cache.number());
+            cache.storeAllKeys(system);
+            cache.run(system, 0.1, 0);
+        });
+    }
+
+    private void measure(Setup setup, ProductionCache cache, int round, double seconds)
             throws IOException, InterruptedException, BenchException {
-        system.start(Candidate.emptied(directory).toAbsolutePath());
-        int nodes = system instanceof Ringleader ? system.servers.size() : 0;
-        for (int i = 0; i < WARM_UPS_OF_GENERATOR + WARM_UPS_PER_NODE * nodes; i++) {
-            WARM_UP.run(system.servers, WARM_UP_SECONDS, i > 1); // a preload can overload cold nodes
+        turns.giveTo(setup.system);
+        if (round == 1 || cache.expiresWithinATurn()) {
+            cache.storeAllKeys(setup.system);
         }
+        BenchResult result = turns.measure(setup.system, () -> cache.run(setup.system, seconds, round));
+        setup.results.computeIfAbsent(cache, same -> new ArrayList<>()).add(result);
+        Rounds.say(setup.name() + ", cache " + cache.number() + ": " + describe(result));
+    }
+
+    private void summarize(Setup setup, int round) {
+        List<BenchResult> results = setup.results.values().stream()
+                .map(rounds -> rounds.get(round - 1))
+                .toList();
+        figures.add(SERVED, setup.name(), round, (double)
+                results.stream().filter(Production::isServed).count());
+        Map.of(READS, p99Millis(results, BenchResult::gets), WRITES, p99Millis(results, BenchResult::sets))
+                .forEach((row, millis) -> {
+                    if (!millis.isEmpty()) {
+                        figures.add(row, setup.name(), round, Figures.median(millis));
+                    }
+                });
+    }
+
+    private String table() {
+        List<Column> columns = new ArrayList<>(List.of(new Column("loads: " + caches.size(), false, Row::title)));
+        for (Setup setup : setups) {
+            columns.add(new Column(
+                    setup.name(),
+                    true,
+                    row -> row.equals(PAUSES)
+                            ? turns.conditions.pauses(setup.system)
+                            : figures.cell(row, setup.name())));
+            if (!setup.build.isEmpty()) {
+                columns.add(new Column(
+                        "new is times better", true, row -> figures.better(row, setup.arrangement, setup.name())));
+            }
+        }
+        return Table.render(List.of(SERVED, READS, WRITES, PAUSES), columns);
+    }
+
+    /** Returns the table of the manual, and the lines below it. */
+    String summary(String command) throws IOException {
+        return table() + Summary.origin(systems(), command) + turns.remarks();
+    }
+
+    void draw(Path chart) throws IOException {
+        List<Tails> all = setups.stream()
+                .map(setup -> new Tails(
+                        setup.arrangement,
+                        !setup.build.isEmpty(),
+                        setup.tails(BenchResult::gets),
+                        setup.tails(BenchResult::sets)))
+                .toList();
+        String method = "Generated from statistics of Twitter's caches (Yang et al., CC BY 4.0). All on one machine: "
+                + ManualPage.machine() + ".";
+        Rounds.say("Written: " + Files.writeString(chart, LatencySvg.renderTails(all, method)));
     }
 
     private static String describe(BenchResult result) {
@@ -148,17 +207,12 @@ final class Production {
                 && result.sets().p99Nanos() < WRITE_P99_MAX_NANOS;
     }
 
-    /** Returns the p99 of each load that has such commands, in rising order. */
+    /** Returns the p99 of each result that has such commands. */
     private static List<Double> p99Millis(List<BenchResult> results, Function<BenchResult, Latencies> commands) {
         return results.stream()
                 .map(commands)
                 .filter(latencies -> latencies.count() > 0)
                 .map(latencies -> latencies.p99Nanos() / 1e6)
-                .sorted()
                 .toList();
-    }
-
-    private static String median(List<Double> sorted) {
-        return sorted.isEmpty() ? Figures.NONE : Figures.number(sorted.get(sorted.size() / 2));
     }
 }

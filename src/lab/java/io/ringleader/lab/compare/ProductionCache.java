@@ -9,10 +9,10 @@ import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /** A line of {@code twitter-2020.tsv}: the statistics of one server of a cache, from which a load is generated. */
@@ -25,10 +25,10 @@ record ProductionCache(int number, int valueBytes, int perSecond, CommandMix mix
     private static final int TTL_MAX_SECONDS = 30 * 86_400;
 
     private static final int CONNECTIONS = 150;
+    private static final int STORING_CONNECTIONS = 30;
     private static final int KEYS_MAX = 20_000;
     private static final int DATA_MAX_BYTES = 30_000_000;
-    /** The clients connect during this time, which does not count. */
-    private static final double LEAD_IN_SECONDS = 0.3;
+    private static final int SAMPLE_STEP = 6;
 
     private static List<ProductionCache> read() {
         try (InputStream in = ProductionCache.class.getResourceAsStream("twitter-2020.tsv")) {
@@ -67,18 +67,39 @@ record ProductionCache(int number, int valueBytes, int perSecond, CommandMix mix
         return new Row("production, cache " + number, "ms", false);
     }
 
-    /** @param preload whether all keys are stored first */
-    BenchResult run(List<InetSocketAddress> servers, double seconds, boolean preload)
-            throws BenchException, InterruptedException {
-        BenchOptions options = new BenchOptions.Builder(BenchOptions.Protocol.MEMCACHED, servers)
+    /** Returns every sixth cache in the order of their rates. */
+    static List<ProductionCache> sample() {
+        List<ProductionCache> byRate = ALL.stream()
+                .sorted(Comparator.comparingInt(ProductionCache::perSecond))
+                .toList();
+        return ALL.stream()
+                .filter(cache -> byRate.indexOf(cache) % SAMPLE_STEP == SAMPLE_STEP / 2)
+                .toList();
+    }
+
+    boolean expiresWithinATurn() {
+        return mix.ttlSeconds() == 1;
+    }
+
+    void storeAllKeys(Candidate system) throws BenchException, InterruptedException {
+        run(options(system).connections(STORING_CONNECTIONS, 1).preload(true).seconds(0, 0.001));
+    }
+
+    /** All systems get the same commands in the same round. */
+    BenchResult run(Candidate system, double seconds, int round) throws BenchException, InterruptedException {
+        return run(options(system).seconds(Turns.LEAD_IN_SECONDS, seconds).seed((long) round * CONNECTIONS));
+    }
+
+    private BenchResult run(BenchOptions.Builder options) throws BenchException, InterruptedException {
+        return new LoadGenerator(options.build(), mix, new LoadGenerator.Observer() {}).run();
+    }
+
+    private BenchOptions.Builder options(Candidate system) {
+        return new BenchOptions.Builder(system.protocol, system.servers)
                 .connections(CONNECTIONS, 1)
                 .keys(Math.min(KEYS_MAX, DATA_MAX_BYTES / valueBytes))
                 .valueBytes(valueBytes, valueBytes)
                 .getRatio(mix.getRatio())
-                .ratePerSecond(perSecond)
-                .preload(preload)
-                .seconds(LEAD_IN_SECONDS, seconds)
-                .build();
-        return new LoadGenerator(options, mix, new LoadGenerator.Observer() {}).run();
+                .ratePerSecond(perSecond);
     }
 }

@@ -12,8 +12,6 @@ import io.ringleader.ring.Ring;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +27,7 @@ import java.util.stream.IntStream;
 
 /**
  * Measures the values {@code index} and {@code local} of {@code cluster.reads} beside a memcached on the machine of the
- * clients. The systems run at the same time, and get each load in turn. These rows have a table of their own.
+ * clients. The systems get each load in turn. These rows have a table of their own.
  */
 final class ReadModes {
     private static final String ZONES = "reads, 1 ms each way: ";
@@ -47,7 +45,6 @@ final class ReadModes {
     private static final int MEMCACHED_PORT = 21_499;
     private static final int CLIENTS = 50;
     private static final double GET_RATIO = 0.9;
-    private static final double WARM_SECONDS = 12;
     /** So few that many gets find an item, although each item lives for a second or two. */
     private static final int EXPIRING_KEYS = 2_000;
 
@@ -60,15 +57,15 @@ final class ReadModes {
     private final List<Row> rows;
     private final int rounds;
     private final double seconds;
-    private final Path work;
+    private final Turns turns;
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** @param selected the rows that the user wants, of which this class measures its own */
-    ReadModes(List<Row> selected, int rounds, double seconds, Path work) {
+    ReadModes(List<Row> selected, int rounds, double seconds, Turns turns) {
         this.rows = ROWS.stream().filter(selected::contains).toList();
         this.rounds = rounds;
         this.seconds = seconds;
-        this.work = work;
+        this.turns = turns;
     }
 
     /** Measures the rows, prints their table, and writes it to a file. */
@@ -85,9 +82,7 @@ final class ReadModes {
         } finally {
             threads.shutdownNow();
         }
-        if (!rows.isEmpty()) {
-            Rounds.say("\n" + table() + "Written: " + Files.writeString(work.resolve("reads.md"), table()));
-        }
+        turns.report("reads.md", table());
     }
 
     private String table() {
@@ -111,45 +106,37 @@ final class ReadModes {
         systems.removeIf(system -> system.version() == null);
         try {
             for (Candidate system : systems) {
-                system.start(
-                        Candidate.emptied(work.resolve("reads-" + system.name)).toAbsolutePath());
-            }
-            for (ZonedCluster cluster : clusters) {
-                cluster.awaitLeaders();
-            }
-            for (Candidate system : systems) {
+                turns.start(system);
                 load(system.storing(Load.KEYS, Load.VALUE_BYTES, true));
-                load(options(system, system.servers, CLIENTS, GET_RATIO)
-                        .seconds(0, system instanceof ZonedCluster ? WARM_SECONDS : 1)
-                        .build());
-            }
-            if (delayNanos > 0) { // with one client, Java compiles other code
-                load(options(clusters.get(1), clusters.get(1).servers.subList(0, 1), 1, 1)
-                        .seconds(0, WARM_SECONDS / 3)
-                        .build());
+                // with one client, Java compiles other code
+                turns.warmUp(
+                        system,
+                        delayNanos > 0 ? List.of(CLIENTS, CLIENTS, 1) : List.of(CLIENTS),
+                        clients -> load(options(system, system.servers, clients, GET_RATIO)
+                                .seconds(0, 1)
+                                .build()));
             }
             for (int round = 1; round <= rounds; round++) {
-                for (Candidate system : Rounds.inTurn(systems, round)) {
+                for (Candidate system : Turns.order(systems, round)) {
+                    turns.giveTo(system);
                     measureRound(system, round, delayNanos > 0);
                 }
             }
             if (delayNanos > 0 && (rows.contains(HOLDER_DIES) || rows.contains(LEADER_DIES))) {
                 for (ZonedCluster cluster : clusters) {
+                    turns.giveTo(cluster);
                     measureKill(cluster);
                 }
             }
         } finally {
-            for (Candidate system : systems) {
-                system.stop();
-            }
+            turns.stop(systems);
         }
     }
 
     private void measureRound(Candidate system, int round, boolean isDelayed)
             throws IOException, InterruptedException, BenchException, ExecutionException {
         if (!isDelayed) {
-            BenchResult result =
-                    load(options(system, system.servers, CLIENTS, GET_RATIO).build());
+            BenchResult result = measured(system, options(system, system.servers, CLIENTS, GET_RATIO));
             add(RATE, system, round, result.perSecond());
             return;
         }
@@ -159,7 +146,7 @@ final class ReadModes {
                     GET,
                     system,
                     round,
-                    load(options(system, first, 1, 1).build()).gets().p50Nanos() / 1e3);
+                    measured(system, options(system, first, 1, 1)).gets().p50Nanos() / 1e3);
         }
         if (rows.contains(SET) && system instanceof ZonedCluster cluster) {
             Future<?> readers = readEverywhere(cluster);
@@ -167,12 +154,17 @@ final class ReadModes {
                     SET,
                     system,
                     round,
-                    load(options(system, first, 1, 0).build()).sets().p50Nanos() / 1e3);
+                    measured(system, options(system, first, 1, 0)).sets().p50Nanos() / 1e3);
             readers.cancel(true);
         }
         if (rows.contains(LOCAL) && system instanceof ZonedCluster cluster && system.name.equals(Mode.LOCAL.word())) {
             add(LOCAL, system, round, localPercent(cluster));
         }
+    }
+
+    private BenchResult measured(Candidate system, BenchOptions.Builder options)
+            throws IOException, InterruptedException, BenchException {
+        return turns.measure(system, () -> load(options.build()));
     }
 
     private void add(Row row, Candidate system, int round, double figure) {

@@ -27,6 +27,8 @@ final class Redis extends Candidate {
     /** The limit of a Redis without a disk and without replicas; 0 for the usual setup. */
     private int memoryMiB;
 
+    private int replicas = REPLICAS;
+
     /** @param waits whether clients wait for a replica after each pipeline */
     Redis(boolean waits) {
         this("Redis", waits, 0);
@@ -41,6 +43,13 @@ final class Redis extends Candidate {
 
     static Redis valkey(boolean waits) {
         return new Redis("Valkey", waits, 2);
+    }
+
+    /** A Valkey without replicas that syncs its log before it answers. */
+    static Redis singleValkey() {
+        Redis made = valkey(false);
+        made.replicas = 0;
+        return made;
     }
 
     /** A single Redis that writes nothing to its disk, and refuses writes when its memory is full. */
@@ -89,7 +98,7 @@ final class Redis extends Candidate {
         if (primary.getPort() != port) {
             servers.addAll(Collections.nCopies(REPLICAS, primary)); // for the clients in the zones of the replicas
         }
-        for (int i = 0; i <= REPLICAS; i++) {
+        for (int i = 0; i <= replicas; i++) {
             Path data = Files.createDirectories(directory.resolve("redis" + i));
             List<String> command = new ArrayList<>(List.of(
                     program,
@@ -105,6 +114,8 @@ final class Redis extends Candidate {
                     "always",
                     "--save",
                     ""));
+            // Replicas get their first copy at once, and stay connected while the system is frozen.
+            command.addAll(List.of("--repl-diskless-sync-delay", "0", "--repl-timeout", "86400"));
             if (i > 0) {
                 command.addAll(List.of("--replicaof", "127.0.0.1 " + primary.getPort()));
             }
@@ -117,6 +128,6 @@ final class Redis extends Candidate {
                 () -> ask(servers.get(0), "INFO replication", "repl_backlog_histlen").stream()
                                 .filter(line -> line.contains("state=online"))
                                 .count()
-                        == REPLICAS);
+                        == replicas);
     }
 }

@@ -11,9 +11,9 @@ import java.util.Map;
 
 /** A cluster with as many nodes as replicas and otherwise default settings. */
 final class Ringleader extends Candidate implements FailOver.Elects {
-    private static final int CLIENT_PORT = 21_211;
-    private static final int PEER_PORT = 22_211;
-    private static final int OTHER_BUILD_PORT_SHIFT = 100;
+    private static final int CLIENT_PORT = 25_000;
+    private static final int PEER_PORT = 26_000;
+    private static final int PORTS_PER_PLACE = 10;
     /**
      * The measurement begins when the leaders have stayed the same for this long. Five seconds after a start, nodes
      * still transfer leaderships to the preferred leaders.
@@ -36,6 +36,8 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     private enum Arrangement {
         /** As in production: each node has an address of its own, so the ring spreads the leaders. */
         SPREAD(""),
+        /** Spread leaders, and each replica answers gets by itself. */
+        READ_LEASES(", read leases"),
         /** All nodes have the same address, so one node leads all partitions. */
         ONE_LEADER(", one leader"),
         /** All clients use the node that leads, as clients of Redis use the primary. */
@@ -59,8 +61,6 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     private final List<InetSocketAddress> all = new ArrayList<>();
     /** Flags for the Java of each node. */
     private String javaOptions = "";
-    /** Is added to all ports, so that two builds can run at the same time. */
-    private int portShift;
     /** The configuration file of the last start. */
     private Path config;
 
@@ -86,11 +86,9 @@ final class Ringleader extends Candidate implements FailOver.Elects {
      *
      * @param build a name for the build
      * @param startedBy the script that starts the build
-     * @param place builds that run at the same time need different places, so that they get different ports
      */
-    Ringleader of(String build, String startedBy, int place) {
+    Ringleader of(String build, String startedBy) {
         Ringleader made = new Ringleader(nodes, arrangement, settings, ", " + build, startedBy);
-        made.portShift = place * OTHER_BUILD_PORT_SHIFT;
         made.javaOptions = javaOptions;
         return made;
     }
@@ -100,6 +98,10 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         Ringleader made = new Ringleader(nodes);
         made.javaOptions = "-Xmx" + heapMiB + "m";
         return made;
+    }
+
+    static Ringleader withReadLeases(int nodes) {
+        return new Ringleader(nodes, Arrangement.READ_LEASES, Map.of("cluster.reads", "\"local\""), "", PROGRAM);
     }
 
     static Ringleader withOneLeader(int nodes) {
@@ -122,6 +124,14 @@ final class Ringleader extends Candidate implements FailOver.Elects {
 
     boolean isCache() {
         return arrangement == Arrangement.CACHE;
+    }
+
+    boolean hasReadLeases() {
+        return arrangement == Arrangement.READ_LEASES;
+    }
+
+    private boolean hasOneLeader() {
+        return arrangement == Arrangement.ONE_LEADER || arrangement == Arrangement.AT_LEADER;
     }
 
     boolean isSpread() {
@@ -167,8 +177,8 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         return firstLine(output(program, "version"));
     }
 
-    @Override
-    void start(Path directory) throws IOException {
+    /** Configures and starts the processes, and does not wait for them. */
+    void create(Path directory) throws IOException {
         ClusterSetup setup = new ClusterSetup(USUAL).with("cluster.replicas", nodes);
         settings.forEach(setup::with);
         if (hasAllThreads()) {
@@ -179,13 +189,19 @@ final class Ringleader extends Candidate implements FailOver.Elects {
         }
         all.clear();
         for (int id = 1; id <= nodes; id++) {
-            int host = isSpread() || isCache() || hasAllThreads() ? id : 1;
-            all.add(local(host, CLIENT_PORT + portShift + id));
-            setup.node(id, all.get(id - 1), local(host, PEER_PORT + portShift + id), Path.of("node" + id));
+            int host = hasOneLeader() ? 1 : id;
+            all.add(local(host, CLIENT_PORT + place * PORTS_PER_PLACE + id));
+            setup.node(
+                    id, all.get(id - 1), local(host, PEER_PORT + place * PORTS_PER_PLACE + id), Path.of("node" + id));
         }
         servers.addAll(all);
         config = setup.write(directory.resolve("cluster.toml"));
         launchNodes(directory);
+    }
+
+    @Override
+    void start(Path directory) throws IOException {
+        create(directory);
         List<Integer> leaders = awaitRest();
         if (arrangement == Arrangement.AT_LEADER && leaders.size() != 1) {
             throw new IOException("The nodes " + leaders + " lead partitions, but it should be one node.");
@@ -202,15 +218,32 @@ final class Ringleader extends Candidate implements FailOver.Elects {
     }
 
     void launchNode(Path directory, int id) throws IOException {
-        List<String> command = new ArrayList<>(
-                javaOptions.isEmpty() ? List.of() : List.of("env", "RINGLEADER_JAVA_OPTS=" + javaOptions));
+        List<String> command = new ArrayList<>();
         if (hasAllThreads()) {
             // A node at its limit has large bursts. Here it has fewer processors than threads, so each thread that is
             // woken would interrupt the thread that makes its work. This policy of Linux lets that thread finish first.
             command.addAll(List.of("chrt", "--batch", "0"));
         }
         command.add(program);
-        launchNode(command, config, id);
+        launchNode(command, javaOptions, config, id);
+    }
+
+    /** Restarts each node as soon as the previous node has caught up. */
+    void restartNodeByNode() throws IOException {
+        for (int id = 1; id <= nodes; id++) {
+            stopOldest();
+            launchNode(config.getParent(), id);
+            awaitCaughtUp(all.get(id - 1));
+        }
+    }
+
+    void awaitCaughtUp(InetSocketAddress node) throws IOException {
+        await(node + " has caught up", () -> {
+            List<String> lines = ask(node, "stats raft", "END");
+            return lines.stream().anyMatch(line -> line.contains(":leader "))
+                    && lines.stream()
+                            .noneMatch(line -> line.endsWith(":leader 0") || line.endsWith(":caught_up false"));
+        });
     }
 
     /** Only for a cluster {@link #withOneLeader}. */

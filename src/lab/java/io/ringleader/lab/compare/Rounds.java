@@ -11,7 +11,6 @@ import io.ringleader.lab.compare.Load.Quantity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +20,6 @@ import java.util.stream.Collectors;
 final class Rounds {
     private static final int SYNCS = 1000;
     private static final double SHOWN_MICROS_MIN = 0.05;
-
-    /**
-     * How long a new cluster runs before its first measurement. In this time, three Java virtual machines on two cores
-     * compile the busiest code.
-     */
-    static final double WARM_SECONDS = 16;
-    /** The same before loads of another kind. Most of their code is compiled already. */
-    static final double WARM_MORE_SECONDS = 8;
 
     /** With large values, the warm-up writes this much. Then the log has its usual length, and reuses its files. */
     private static final double WARM_BYTES = 2e9;
@@ -42,142 +33,129 @@ final class Rounds {
     private final List<Row> rows;
     private final double seconds;
     private final Path work;
-    private final long begunNanos = System.nanoTime();
+    private final Turns turns;
 
     /**
      * @param seconds length of each measurement
      * @param work for data, on the disk to be measured
      */
-    Rounds(List<Candidate> candidates, List<Row> rows, double seconds, Path work) {
+    Rounds(List<Candidate> candidates, List<Row> rows, double seconds, Path work, Turns turns) {
+        this.turns = turns;
         this.candidates = candidates;
         this.rows = rows;
         this.seconds = seconds;
         this.work = work;
     }
 
-    /** Measures each system once. Only one system runs at a time. */
-    void run(int round) throws InterruptedException {
-        for (Candidate candidate : inTurn(candidates, round)) {
-            run(List.of(candidate), round, round);
-        }
-    }
-
     /**
-     * Measures the builds of a cluster and the other systems, which run at the same time and get each load in turn. The
-     * speed of a machine can change by a fifth within a minute, so small differences show only if the turns are short.
+     * The other products take turns with the first kind of cluster, and with the cluster that has read leases. Each further
+     * kind of cluster is measured afterwards, because all clusters together would need too much memory.
      */
-    void runSideBySide(int rounds) throws InterruptedException {
-        List<String> shapes = candidates.stream()
-                .filter(Ringleader.class::isInstance)
-                .map(Candidate::shape)
-                .distinct()
-                .toList();
-        for (String shape : shapes.isEmpty() ? List.of("") : shapes) {
-            run(
-                    candidates.stream()
-                            .filter(each -> each.shape().equals(shape) || !(each instanceof Ringleader))
-                            .toList(),
+    void run(int rounds) throws InterruptedException {
+        Map<String, List<Candidate>> groups = new LinkedHashMap<>();
+        for (Candidate each : candidates) {
+            Candidate first = each instanceof Ringleader cluster && !cluster.hasReadLeases() ? each : candidates.get(0);
+            groups.computeIfAbsent(first.shape(), shape -> new ArrayList<>()).add(each);
+        }
+        for (List<Candidate> together : groups.values()) {
+            try {
+                measureInTurn(new ArrayList<>(together), rounds);
+            } finally {
+                turns.stop(together);
+            }
+        }
+    }
+
+    private void measureInTurn(List<Candidate> systems, int rounds) throws InterruptedException {
+        forEach(systems, 1, system -> {
+            Path directory = turns.admit(system);
+            measureDisk(system, directory);
+            if (!Rows.loads(rows, system).isEmpty()) {
+                system.start(directory);
+                run(system, "store all keys", system.storing(Load.KEYS, Load.VALUE_BYTES, true));
+            }
+        });
+        for (List<Load> family : Rows.families(rows)) {
+            forEach(
+                    systems,
                     1,
-                    rounds);
+                    system -> warmUp(
+                            system,
+                            family.stream().filter(load -> load.suits(system)).toList()));
+            for (int round = 1; round <= rounds; round++) {
+                int number = round;
+                for (Load load : family) {
+                    forEach(systems, round, system -> measure(system, number, load));
+                }
+            }
         }
     }
 
-    /** Suppose the machine becomes slower and slower. In a fixed order, the last system would always seem slower. */
-    static <S extends Candidate> List<S> inTurn(List<S> systems, int round) {
-        List<S> turn = new ArrayList<>(systems);
-        if (round % 2 == 0) {
-            Collections.reverse(turn);
+    /** If a system fails, it is stopped and removed from the list, and the other systems go on. */
+    private void forEach(List<Candidate> systems, int round, Turns.Step<Candidate> step) throws InterruptedException {
+        for (Candidate system : Turns.order(systems, round)) {
+            try {
+                step.run(system);
+            } catch (BenchException | IOException e) {
+                problem(system.name + ": " + e.getMessage());
+                turns.stop(List.of(system));
+                systems.remove(system);
+            }
         }
-        return turn;
     }
 
-    private void run(List<Candidate> together, int firstRound, int lastRound) throws InterruptedException {
-        if (together.isEmpty()) {
+    private void warmUp(Candidate system, List<Load> loads) throws BenchException, IOException, InterruptedException {
+        if (loads.isEmpty()) {
             return;
         }
-        String what = together.stream().map(each -> each.name).collect(Collectors.joining(" and ")) + " in round "
-                + firstRound + (lastRound > firstRound ? " to " + lastRound : "");
-        say("\n== " + what + ", after " + (System.nanoTime() - begunNanos) / 1_000_000_000 + " s");
-        try {
-            measure(together, firstRound, lastRound);
-        } catch (BenchException | IOException e) {
-            problem(what + ": " + e.getMessage());
-        } finally {
-            for (Candidate candidate : together) {
-                candidate.stop();
-            }
+        turns.giveTo(system);
+        Load first = loads.get(0);
+        if (first.kind().needsOwnItems()) {
+            run(system, "store the items of the next load", system.storing(first.keys(), first.valueBytes(), true));
         }
+        if (first.kind().hasLargeSets() && system.runsJava()) {
+            BenchOptions options = first.options(system, 1).seconds(0, 2).build();
+            double bytes = 0;
+            BenchResult result;
+            do {
+                result = run(system, "fill the log", options);
+                bytes += result.perSecond() * options.seconds() * options.valueMaxBytes();
+            } while (bytes < WARM_BYTES && result.errors() == 0 && bytes > 0);
+        }
+        turns.warmUp(
+                system,
+                loads,
+                load -> run(
+                        system,
+                        "warm-up with " + load.name(),
+                        load.options(system, Turns.WARM_LOAD_SECONDS).build(),
+                        load.kind().application(),
+                        new LoadGenerator.Observer() {}));
     }
 
-    private void measure(List<Candidate> together, int firstRound, int lastRound)
-            throws BenchException, IOException, InterruptedException {
-        Map<Kind, List<Load>> groups = Rows.loads(rows, together.get(0)).stream()
-                .collect(Collectors.groupingBy(load -> load.warmUp().kind(), LinkedHashMap::new, Collectors.toList()));
-        for (Candidate candidate : together) {
-            Path directory = Candidate.emptied(work.resolve("data" + together.indexOf(candidate)))
-                    .toAbsolutePath();
-            measureDisk(candidate, firstRound, directory);
-            if (!groups.isEmpty()) {
-                candidate.start(directory);
-                run(candidate, "store all keys", candidate.storing(Load.KEYS, Load.VALUE_BYTES, true));
-            }
-        }
-        double warmSeconds = WARM_SECONDS;
-        for (List<Load> group : groups.values()) {
-            for (Load warmUp : group.stream().map(Load::warmUp).distinct().toList()) {
-                for (Candidate candidate : together) {
-                    if (group.stream().anyMatch(load -> load.suits(candidate))) {
-                        warmUp(candidate, warmUp, warmSeconds);
-                    }
-                }
-                warmSeconds = WARM_MORE_SECONDS;
-            }
-            for (Load load : group) {
-                for (int round = firstRound; round <= lastRound; round++) {
-                    for (Candidate candidate : inTurn(together, round)) {
-                        if (load.suits(candidate)) {
-                            measure(candidate, round, load);
-                        }
-                    }
-                }
-            }
-        }
-    }
-
-    /** The code of other systems is compiled already, so they need only a moment. */
-    private void warmUp(Candidate candidate, Load load, double javaSeconds)
-            throws BenchException, InterruptedException {
-        if (load.kind().needsOwnItems()) {
-            run(candidate, "store the items of the next load", candidate.storing(load.keys(), load.valueBytes(), true));
-        }
-        boolean isJava = candidate instanceof Ringleader;
-        BenchOptions options =
-                load.options(candidate, isJava ? javaSeconds : javaSeconds / 8).build();
-        double bytes = 0;
-        BenchResult result;
-        do {
-            result = run(candidate, load.name(), options, load.kind().application(), new LoadGenerator.Observer() {});
-            bytes += result.perSecond() * options.seconds() * options.valueMaxBytes();
-        } while (isJava && load.kind().hasLargeSets() && bytes < WARM_BYTES && result.errors() == 0 && bytes > 0);
-    }
-
-    private void measureDisk(Candidate candidate, int round, Path directory) throws IOException, InterruptedException {
+    private void measureDisk(Candidate candidate, Path directory) throws IOException, InterruptedException {
         for (Row sync : List.of(Rows.SYNC, Rows.SYNC_OF_THREE)) {
             if (rows.contains(sync)) {
                 int files = sync.equals(Rows.SYNC) ? 1 : 3;
-                figures.add(sync, candidate.name, round, DiskSync.medianNanos(directory, SYNCS, files) / 1e3);
+                figures.add(sync, candidate.name, 1, DiskSync.medianNanos(directory, SYNCS, files) / 1e3);
             }
         }
     }
 
     private void measure(Candidate candidate, int round, Load load)
             throws BenchException, IOException, InterruptedException {
+        if (!load.suits(candidate)) {
+            return;
+        }
+        turns.giveTo(candidate);
         BenchOptions options = load.options(candidate, seconds).build();
         Meter meter = new Meter(candidate, work);
         Application application = load.kind().application();
         Backups backups = load.kind() == Kind.FULL_CACHE ? Backups.begin((Ringleader) candidate, work) : null;
         try {
-            meter.finish(run(candidate, load.name(), options, application, meter));
+            meter.finish(turns.measure(candidate, () -> run(candidate, load.name(), options, application, meter)));
+            say(candidate.name + ", round " + round + ": " + load.name() + "\n"
+                    + meter.result().asText(Double.NaN));
         } finally {
             for (String failure : backups == null ? List.<String>of() : backups.finish()) {
                 meter.backupFailed();
@@ -216,9 +194,6 @@ final class Rounds {
             LoadGenerator.Observer observer)
             throws BenchException, InterruptedException {
         BenchResult result = new LoadGenerator(options, application, observer).run();
-        say(candidate.name + ": " + name
-                + (options.ratePerSecond() > 0 ? " at " + Math.round(options.ratePerSecond()) + "/s" : ""));
-        say(result.asText(Double.NaN));
         if (result.errors() > 0) {
             problem(candidate.name + ", " + name + ": " + result.errors() + " errors, such as " + result.texts());
         }

@@ -17,6 +17,7 @@ import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.Load.Kind;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -37,10 +38,11 @@ final class Rows {
 
     private static final List<Load> LOADS = List.of(
             Load.of("set, 1 connection", Kind.SETS, 1, 1, P50),
-            Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P50, P99, CPU, MESSAGES, SYNCS, WAKE_UPS),
-            Load.of("set, 50 connections, pipeline 16", Kind.SETS, 50, 16, RATE, P50, P99, CPU),
-            Load.of("get, 50 connections", Kind.GETS, 50, 1, RATE, P50, P99, CPU),
-            Load.of("get, 50 connections, pipeline 16", Kind.GETS, 50, 16, RATE, P50, P99, CPU),
+            Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P99, CPU, MESSAGES, SYNCS, WAKE_UPS),
+            Load.of("set, 50 connections, pipeline 16", Kind.SETS, 50, 16, RATE, CPU),
+            Load.of("get, 50 connections", Kind.GETS, 50, 1, RATE, P99, CPU),
+            Load.of("get, 50 connections, pipeline 16", Kind.GETS, 50, 16, RATE, CPU),
+            Load.of("9:1, 50 connections", Kind.NINE_GETS_TO_ONE_SET, 50, 1, RATE, CPU),
             Load.of("set, 1 connection, pipeline 400", Kind.SETS, 1, 400, RATE),
             Load.of("mixed writes, 1 connection, pipeline 400", Kind.MIXED_WRITES, 1, 400, RATE),
             Load.of("mixed writes, 50 connections, pipeline 16", Kind.MIXED_WRITES, 50, 16, RATE),
@@ -64,7 +66,7 @@ final class Rows {
             application("full cache during a backup", Kind.FULL_CACHE, 50));
 
     static final List<Row> WITH_OWN_TABLES = Stream.of(
-                    ReadModes.ROWS, Zones.ROWS, Production.ROWS, List.of(SimulatedScale.ROW))
+                    ReadModes.ROWS, Zones.ROWS, Production.ROWS, ColdStart.ROWS, List.of(SimulatedScale.ROW))
             .flatMap(List::stream)
             .toList();
 
@@ -79,7 +81,7 @@ final class Rows {
     private Rows() {}
 
     private static Load transactions(String what, Kind kind, int connections, int pipeline) {
-        return Load.of("transaction of " + what, kind, connections, pipeline, RATE, P50, LOCKED);
+        return Load.of("transaction of " + what, kind, connections, pipeline, RATE, LOCKED);
     }
 
     private static Load application(String what, Kind kind, int connections) {
@@ -122,7 +124,15 @@ final class Rows {
                 || !loads(rows, system).isEmpty();
     }
 
-    /** The loads that a system needs for these rows, in the order in which they run. */
+    /** The loads of these rows, grouped by their {@link Load#family}. */
+    static Collection<List<Load>> families(Collection<Row> rows) {
+        return LOADS.stream()
+                .filter(load -> !Collections.disjoint(load.rows(), rows))
+                .collect(Collectors.groupingBy(Load::family, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    /** The loads that a system needs for these rows. */
     static List<Load> loads(Collection<Row> rows, Candidate candidate) {
         return LOADS.stream()
                 .filter(load -> load.suits(candidate) && !Collections.disjoint(load.rows(), rows))

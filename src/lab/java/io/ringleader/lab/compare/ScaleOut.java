@@ -7,7 +7,6 @@ import io.ringleader.bench.LoadGenerator;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -16,16 +15,12 @@ import java.util.stream.Stream;
 
 /**
  * Measures what a command costs in larger clusters. Each node has as many clients and as many items as in a cluster of
- * three. The three nodes run all the time, and get each load in turn with the larger cluster, because the speed of a
+ * three. The three nodes get each load in turn with each larger cluster, because the speed of a
  * machine changes.
  */
 final class ScaleOut {
     private static final int CONNECTIONS_PER_NODE = 48;
     private static final int PIPELINE = 16;
-    /** All processes compile their code on the same processors, so the warm-up grows with their number. */
-    private static final double WARM_SECONDS_PER_NODE = 8;
-
-    private static final double LEAD_IN_SECONDS = 0.3;
     /** A turn takes this part of the time of other measurements. */
     private static final double TURN_SHARE = 0.2;
 
@@ -82,19 +77,19 @@ final class ScaleOut {
     private final List<Row> rows;
     private final int rounds;
     private final double turnSeconds;
-    private final Path work;
+    private final Turns turns;
     /** The reference is measured beside each larger cluster, so its rounds are numbered through. */
     private int roundsBefore;
 
-    ScaleOut(Rounds results, List<Row> rows, int rounds, double seconds, Path work) {
+    ScaleOut(Rounds results, List<Row> rows, int rounds, double seconds, Turns turns) {
         this.results = results;
         this.rows = rows;
         this.rounds = rounds;
         turnSeconds = seconds * TURN_SHARE;
-        this.work = work;
+        this.turns = turns;
     }
 
-    /** Adds the figures of these clusters to the results. Builds of the same shape run at the same time. */
+    /** Adds the figures of these clusters to the results. Builds of the same shape take turns. */
     void run(List<ScaledCluster> clusters) throws InterruptedException {
         List<ScaledCluster> references =
                 clusters.stream().filter(ScaledCluster::isReference).toList();
@@ -104,7 +99,7 @@ final class ScaleOut {
                 .distinct()
                 .toList();
         try {
-            start(references, 0);
+            start(references);
             if (shapes.isEmpty()) {
                 measure(references);
             }
@@ -112,31 +107,20 @@ final class ScaleOut {
                 List<ScaledCluster> larger = clusters.stream()
                         .filter(cluster -> cluster.shape().equals(shape))
                         .toList();
-                start(larger, references.size());
+                start(larger);
                 measure(Stream.concat(references.stream(), larger.stream()).toList());
-                stop(larger);
+                turns.stop(larger);
             }
         } catch (BenchException | IOException e) {
             results.problem("Scale-out: " + e.getMessage());
         } finally {
-            stop(clusters);
+            turns.stop(clusters);
         }
     }
 
-    private static void stop(List<ScaledCluster> clusters) throws InterruptedException {
+    private void start(List<ScaledCluster> clusters) throws BenchException, IOException, InterruptedException {
         for (ScaledCluster cluster : clusters) {
-            cluster.kill();
-        }
-    }
-
-    private void start(List<ScaledCluster> clusters, int firstPlace)
-            throws BenchException, IOException, InterruptedException {
-        for (ScaledCluster cluster : clusters) {
-            Rounds.say("\n== " + cluster.name);
-            cluster.place = firstPlace + clusters.indexOf(cluster);
-            cluster.start(
-                    Candidate.emptied(work.resolve("data" + cluster.place)).toAbsolutePath());
-            long endNanos = System.nanoTime() + (long) (WARM_SECONDS_PER_NODE * cluster.servers.size() * 1e9);
+            turns.start(cluster);
             for (int first = 0; first < cluster.servers.size(); first += cluster.nodesPerCluster) {
                 List<InetSocketAddress> own = cluster.servers.subList(first, first + cluster.nodesPerCluster);
                 // few connections, because nodes whose code is not compiled yet would refuse some of the writes
@@ -144,11 +128,9 @@ final class ScaleOut {
                         options(cluster, own, LOADS.get(0))
                                 .connections(2 * own.size(), 1)
                                 .preload(true),
-                        LEAD_IN_SECONDS);
+                        Turns.LEAD_IN_SECONDS);
             }
-            for (int turn = 0; turn < LOADS.size() || System.nanoTime() < endNanos; turn++) {
-                run(options(cluster, cluster.servers, LOADS.get(turn % LOADS.size())), 1);
-            }
+            turns.warmUp(cluster, LOADS, load -> run(options(cluster, cluster.servers, load), 1));
         }
     }
 
@@ -178,8 +160,8 @@ final class ScaleOut {
     private void measure(List<ScaledCluster> together, Commands load, int round)
             throws BenchException, IOException, InterruptedException {
         Map<ScaledCluster, Cost> costs = new HashMap<>();
-        for (ScaledCluster cluster : Rounds.inTurn(together, round)) {
-            costs.put(cluster, cost(cluster, load));
+        for (ScaledCluster cluster : Turns.order(together, round)) {
+            costs.put(cluster, turns.measure(cluster, () -> cost(cluster, load)));
             Rounds.say(cluster.name + ", " + load.name + ": " + costs.get(cluster));
         }
         double referenceMicros = together.get(0).isReference() ? costs.get(together.get(0)).micros : Double.NaN;
@@ -196,7 +178,7 @@ final class ScaleOut {
     private Cost cost(ScaledCluster cluster, Commands load) throws BenchException, IOException, InterruptedException {
         ThreadTimes times = new ThreadTimes(cluster.pids());
         BenchOptions options = options(cluster, cluster.servers, load)
-                .seconds(LEAD_IN_SECONDS, turnSeconds)
+                .seconds(Turns.LEAD_IN_SECONDS, turnSeconds)
                 .build();
         // Busy nodes answer "stats" late, so read the counters before and after the load, including its lead-in.
         String stat = load.getRatio == 1 ? "cmd_get" : "cmd_set";

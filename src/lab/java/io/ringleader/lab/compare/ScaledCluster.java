@@ -41,8 +41,6 @@ final class ScaledCluster extends Candidate {
     final Layout layout;
     private final String shape;
     private final String program;
-    /** Candidates that run at the same time need different places, so that they get different ports. */
-    int place;
 
     private ScaledCluster(String shape, String build, int clusters, int nodes, Layout layout, String program) {
         super(shape + build, Protocol.MEMCACHED);
@@ -89,7 +87,7 @@ final class ScaledCluster extends Candidate {
             setup(first).write(file);
             for (int id = first; id < first + nodesPerCluster; id++) {
                 servers.add(local(port(CLIENT_PORT, id)));
-                launchNode(List.of("nice", "-n", NICENESS, "env", "RINGLEADER_JAVA_OPTS=-Xmx400m", program), file, id);
+                launchNode(List.of("nice", "-n", NICENESS, program), "-Xmx400m", file, id);
             }
         }
         for (InetSocketAddress server : servers) {

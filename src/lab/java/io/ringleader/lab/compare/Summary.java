@@ -1,7 +1,9 @@
 package io.ringleader.lab.compare;
 
+import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.Table.Column;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +26,7 @@ final class Summary {
             new Line("sets/s, pipelines of 16", "set, 50 connections, pipeline 16"),
             new Line("gets/s, 50 clients that wait", "get, 50 connections"),
             new Line("gets/s, pipelines of 16", "get, 50 connections, pipeline 16"),
+            new Line("9:1 per s, 50 clients that wait", "9:1, 50 connections"),
             new Line("median µs of a set, 1 client", "set, 1 connection, p50"));
 
     /** The rows that must be measured. */
@@ -40,6 +43,7 @@ final class Summary {
         Redis valkey = Redis.valkey(false);
         return List.of(
                 new Ringleader(3),
+                Ringleader.withReadLeases(3),
                 new Etcd(),
                 Redis.valkey(true),
                 new Redis(true),
@@ -62,7 +66,7 @@ final class Summary {
                 columns.add(new Column(
                         system.name,
                         true,
-                        row -> row.equals(PROMISE) ? system.promise() : figures.median(row, system.name)));
+                        row -> row.equals(PROMISE) ? system.promise() : figures.cell(row, system.name)));
             }
         }
         return Table.render(rows, columns);
@@ -73,11 +77,16 @@ final class Summary {
         String versions = versions(systems.stream()
                 .filter(system -> figures.has(Rows.SYNC, system.name))
                 .toList());
-        return "R=3 is three nodes with spread leaders. `%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
+        return "R=3 is three nodes with spread leaders, and 9:1 is nine gets to one set.\n`%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
                 .formatted(command, machine, figures.median(Rows.SYNC, systems.get(0).name), versions);
     }
 
-    static String versions(List<Candidate> systems) {
+    /** Returns these lines for another table. */
+    static String origin(List<? extends Candidate> systems, String command) throws IOException {
+        return "\n`%s` measured this on %s:\n%s.\n".formatted(command, ManualPage.machine(), versions(systems));
+    }
+
+    private static String versions(List<? extends Candidate> systems) {
         return systems.stream()
                 .map(system -> system.name.split("[ ,]", -1)[0] + " " + number(system.version()))
                 .distinct()

@@ -1,6 +1,7 @@
 package io.ringleader.lab.compare;
 
 import io.ringleader.lab.compare.Figures.Row;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -21,6 +22,22 @@ final class Table {
     }
 
     private Table() {}
+
+    /** Returns the figures of the systems, and how many times better the first system is than each other system. */
+    static String ofFirstBesideOthers(
+            List<Row> rows, Function<Row, String> title, Figures figures, List<? extends Candidate> systems) {
+        List<Column> columns = new ArrayList<>(List.of(new Column("", false, title)));
+        for (Candidate system : systems) {
+            columns.add(new Column(system.name, true, row -> figures.cell(row, system.name)));
+        }
+        for (Candidate other : systems.subList(1, systems.size())) {
+            columns.add(new Column(
+                    "times better than " + other.name,
+                    true,
+                    row -> figures.better(row, systems.get(0).name, other.name)));
+        }
+        return render(rows, columns);
+    }
 
     static String render(List<Row> rows, List<Column> columns) {
         StringBuilder head = new StringBuilder();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the processor time of processes during a load, without the threads of Java's compilers. With nine
- * processes on a small machine, the compilers are busy for minutes, but a cluster in use pays for them only once.
+ * Measures the processor time of processes during a load, and counts Java's compilers separately, because a
+ * cluster in use pays for them only once.
  */
 final class ThreadTimes implements LoadGenerator.Observer {
     /** @param wakeUps how often the thread has got a processor */
@@ -21,6 +21,7 @@ final class ThreadTimes implements LoadGenerator.Observer {
     private Map<Path, Sample> before = Map.of();
     private final Map<String, Double> micros = new HashMap<>();
     private long wakeUps;
+    private double compilerMicros;
 
     ThreadTimes(List<Long> pids) {
         this.pids = pids;
@@ -35,6 +36,10 @@ final class ThreadTimes implements LoadGenerator.Observer {
     public void counted() {
         read().forEach((thread, now) -> {
             Sample then = before.getOrDefault(thread, new Sample(now.name, 0, 0));
+            if (now.name.contains("Compiler")) {
+                compilerMicros += (now.nanos - then.nanos) / 1e3;
+                return;
+            }
             String name = micros.containsKey(now.name) ? now.name + " " + thread.getFileName() : now.name;
             micros.put(name, (now.nanos - then.nanos) / 1e3);
             wakeUps += now.wakeUps - then.wakeUps;
@@ -43,6 +48,11 @@ final class ThreadTimes implements LoadGenerator.Observer {
 
     double micros() {
         return micros.values().stream().mapToDouble(Double::doubleValue).sum();
+    }
+
+    /** Returns the compilers' share of the processor time of all threads. */
+    double compilerPercent() {
+        return 100 * compilerMicros / (compilerMicros + micros());
     }
 
     /** If several threads have the same name, their ids are added to the name. */
@@ -64,9 +74,7 @@ final class ThreadTimes implements LoadGenerator.Observer {
                     String name = Files.readString(path.resolve("comm")).strip();
                     String[] fields =
                             Files.readString(path.resolve("schedstat")).strip().split(" ", -1);
-                    if (!name.contains("Compiler")) {
-                        samples.put(path, new Sample(name, Long.parseLong(fields[0]), Long.parseLong(fields[2])));
-                    }
+                    samples.put(path, new Sample(name, Long.parseLong(fields[0]), Long.parseLong(fields[2])));
                 } catch (IOException e) {
                     // the thread has just ended
                 }

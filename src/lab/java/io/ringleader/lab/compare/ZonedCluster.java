@@ -23,18 +23,15 @@ final class ZonedCluster extends Candidate {
 
     private final ReadPolicy.Mode reads;
     private final String program;
-    private final int clientPort;
 
     ZonedCluster(ReadPolicy.Mode reads) {
-        this(reads.word(), reads, Ringleader.PROGRAM, reads.ordinal());
+        this(reads.word(), reads, Ringleader.PROGRAM);
     }
 
-    /** @param place clusters that run at the same time need different places, so that they get different ports */
-    ZonedCluster(String name, ReadPolicy.Mode reads, String program, int place) {
+    ZonedCluster(String name, ReadPolicy.Mode reads, String program) {
         super(name, Protocol.MEMCACHED);
         this.reads = reads;
         this.program = program;
-        clientPort = FIRST_PORT + PORTS_PER_CLUSTER * place;
     }
 
     @Override
@@ -47,9 +44,9 @@ final class ZonedCluster extends Candidate {
         return firstLine(output(program, "version"));
     }
 
-    /** Starts the processes. They serve after {@link #awaitLeaders}. */
     @Override
     void start(Path directory) throws IOException {
+        int clientPort = FIRST_PORT + PORTS_PER_CLUSTER * place;
         ClusterSetup setup = new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
         for (int id = 1; id <= NODES; id++) {
             InetSocketAddress peer = local(id, clientPort + 1);
@@ -59,12 +56,13 @@ final class ZonedCluster extends Candidate {
         }
         Path file = setup.write(directory.resolve("cluster.toml"));
         for (int id = 1; id <= NODES; id++) {
-            launchNode(List.of(program), file, id);
+            launchNode(List.of(program), "", file, id);
         }
+        awaitLeaders();
     }
 
     /** Waits until each node leads its share of the partitions. */
-    void awaitLeaders() throws IOException {
+    private void awaitLeaders() throws IOException {
         await("the leaders are spread", () -> {
             int all = 0;
             int most = 0;

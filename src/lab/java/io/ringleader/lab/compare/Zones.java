@@ -4,18 +4,16 @@ import io.ringleader.bench.BenchException;
 import io.ringleader.bench.BenchOptions;
 import io.ringleader.bench.BenchResult;
 import io.ringleader.config.ReadPolicy.Mode;
-import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Measures Ringleader beside etcd and Valkey, or beside earlier builds, as they run in a cloud: with a server and a third
- * of the clients in each of three zones. The systems run at the same time, and get each load in turn. These rows have a
+ * of the clients in each of three zones. The systems get each load in turn. These rows have a
  * table of their own.
  */
 final class Zones {
@@ -32,7 +30,6 @@ final class Zones {
 
     private static final int KEYS = 10_000;
     private static final double GET_RATIO = 0.9;
-    private static final double WARM_SECONDS = 6;
 
     /** @param rate 0 if each client sends its next command when it has its answer */
     private record Traffic(double getRatio, int rate) {}
@@ -60,21 +57,23 @@ final class Zones {
     private final List<Line> lines;
     private final boolean comparesBuilds;
     private final double seconds;
+    private final Turns turns;
 
     /**
      * @param selected the rows that the user wants, of which this class measures its own
      * @param oldPrograms the scripts that start earlier builds, which take the place of the other systems
      */
-    Zones(List<Row> selected, List<String> oldPrograms, double seconds) {
+    Zones(List<Row> selected, List<String> oldPrograms, double seconds, Turns turns) {
+        this.turns = turns;
         this.seconds = seconds;
         lines = LINES.stream().filter(line -> selected.contains(line.row)).toList();
         comparesBuilds = !oldPrograms.isEmpty();
-        systems.add(new ZonedCluster("Ringleader", Mode.INDEX, Ringleader.PROGRAM, 0));
+        systems.add(new ZonedCluster("Ringleader", Mode.INDEX, Ringleader.PROGRAM));
         for (String program : oldPrograms) {
-            systems.add(new ZonedCluster("old " + systems.size(), Mode.INDEX, program, systems.size()));
+            systems.add(new ZonedCluster("old " + systems.size(), Mode.INDEX, program));
         }
         if (!comparesBuilds) {
-            systems.add(new ZonedCluster("Ringleader, read leases", Mode.LOCAL, Ringleader.PROGRAM, 1));
+            systems.add(new ZonedCluster("Ringleader, read leases", Mode.LOCAL, Ringleader.PROGRAM));
             systems.addAll(List.of(new Etcd(), Redis.valkey(true)));
         }
     }
@@ -84,20 +83,17 @@ final class Zones {
     }
 
     /** Measures the rows, prints their table, and writes it to a file. Returns whether all systems were installed. */
-    boolean run(int rounds, Path work) throws IOException, InterruptedException {
+    boolean run(int rounds) throws IOException, InterruptedException {
         if (Candidate.output("strace", "-V") == null) {
             throw new IOException("The rows of zones need strace, which delays the syncs. Please install it.");
         }
-        List<Candidate> missing =
-                systems.stream().filter(system -> system.version() == null).toList();
-        missing.forEach(system -> Rounds.say(system.name + ": not on the PATH, so it is left out."));
-        systems.removeAll(missing);
+        boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
         try {
-            start(work);
+            List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
+            start(loads);
             for (int round = 1; round <= rounds; round++) {
-                for (Traffic traffic :
-                        lines.stream().map(Line::traffic).distinct().toList()) {
-                    for (Candidate system : Rounds.inTurn(systems, round)) {
+                for (Traffic traffic : loads) {
+                    for (Candidate system : Turns.order(systems, round)) {
                         measure(system, traffic, round);
                     }
                 }
@@ -105,35 +101,29 @@ final class Zones {
         } catch (BenchException e) {
             throw new IOException("The rows of zones could not be measured: " + e.getMessage(), e);
         } finally {
-            for (Candidate system : systems) {
-                system.stop();
-            }
+            turns.stop(systems);
         }
-        Rounds.say("\n" + table(true) + "Written: " + Files.writeString(work.resolve("zones.md"), table(true)));
-        return missing.isEmpty();
+        turns.report("zones.md", table());
+        return !isAnyMissing;
     }
 
-    private void start(Path work) throws IOException, InterruptedException, BenchException {
+    private void start(List<Traffic> loads) throws IOException, InterruptedException, BenchException {
         for (Candidate system : systems) {
             system.delay(LINK_NANOS, SYNC_NANOS);
-            system.start(Candidate.emptied(work.resolve("zones" + systems.indexOf(system)))
-                    .toAbsolutePath());
-        }
-        for (Candidate system : systems) {
-            Rounds.say(system.name + ": warming up");
-            double warmSeconds = system instanceof ZonedCluster ? WARM_SECONDS : 1;
-            if (system instanceof ZonedCluster cluster) {
-                cluster.awaitLeaders();
-            }
+            turns.start(system);
             ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
-            ReadModes.load(options(system, new Traffic(0.5, 0), 2 * warmSeconds));
-            ReadModes.load(options(system, new Traffic(0.5, 2 * RATE), warmSeconds));
+            // At the low fixed rate alone, Java would need minutes to find the code that is worth compiling.
+            List<Traffic> warming = Stream.concat(
+                            Stream.of(new Traffic(0.5, 0), new Traffic(GET_RATIO, 0)), loads.stream())
+                    .toList();
+            turns.warmUp(
+                    system, warming, traffic -> ReadModes.load(options(system, traffic, traffic.rate == 0 ? 1 : 0.1)));
         }
     }
 
     private void measure(Candidate system, Traffic traffic, int round)
             throws IOException, InterruptedException, BenchException {
-        BenchResult result = ReadModes.load(options(system, traffic, seconds));
+        BenchResult result = turns.measure(system, () -> ReadModes.load(options(system, traffic, seconds)));
         for (Line line : lines) {
             if (line.traffic.equals(traffic)) {
                 double figure = line.figure.applyAsDouble(result);
@@ -151,18 +141,15 @@ final class Zones {
                 .valueBytes(Load.VALUE_BYTES, Load.VALUE_BYTES)
                 .getRatio(traffic.getRatio)
                 .ratePerSecond(traffic.rate)
-                .seconds(0.5, forSeconds)
+                .seconds(Turns.LEAD_IN_SECONDS, forSeconds)
                 .build();
     }
 
-    private String table(boolean hasSpread) {
+    private String table() {
         List<Table.Column> columns = new ArrayList<>();
         columns.add(new Table.Column("", false, row -> row.title().substring(PREFIX.length()) + ", " + row.unit()));
         for (Candidate system : systems) {
-            columns.add(new Table.Column(
-                    system.name,
-                    true,
-                    row -> hasSpread ? figures.cell(row, system.name) : figures.median(row, system.name)));
+            columns.add(new Table.Column(system.name, true, row -> figures.cell(row, system.name)));
         }
         for (Candidate old : comparesBuilds ? systems.subList(1, systems.size()) : List.<Candidate>of()) {
             columns.add(new Table.Column(
@@ -173,8 +160,6 @@ final class Zones {
 
     /** Returns the table of the README, and the lines below it. */
     String summary(String command) throws IOException {
-        return table(false)
-                + "\n`%s` measured this on %s:\n%s.\n"
-                        .formatted(command, ManualPage.machine(), Summary.versions(systems));
+        return table() + Summary.origin(systems, command) + turns.remarks();
     }
 }

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class PageTest {
     private static final Ringleader CLUSTER = new Ringleader(3);
-    private static final Candidate OLD = CLUSTER.of("old", "old/ringleader", 1);
-    private static final Candidate NEW = CLUSTER.of("new", "bin/ringleader", 0);
+    private static final Candidate OLD = CLUSTER.of("old", "old/ringleader");
+    private static final Candidate NEW = CLUSTER.of("new", "bin/ringleader");
     private static final Figures.Row RATE = new Figures.Row("set", "per second", true);
     private static final Figures.Row TIME = new Figures.Row("set, p50", "us", false);
 
@@ -61,7 +61,7 @@ class PageTest {
     void theHeadlineMeasuresEveryLineOfTheSummary() {
         Summary.ROWS.forEach(row -> figures.add(row, CLUSTER.name, 1, 7));
         assertThat(Summary.table(figures, List.of(CLUSTER)).lines().filter(line -> line.endsWith("7.00 |")))
-                .hasSize(5);
+                .hasSize(6);
     }
 
     @Test
@@ -91,8 +91,8 @@ class PageTest {
 
     @Test
     void theNewBuildIsComparedWithEachOldBuild() {
-        Candidate first = CLUSTER.of("old 1", "old1/ringleader", 2);
-        Candidate second = CLUSTER.of("old 2", "old2/ringleader", 1);
+        Candidate first = CLUSTER.of("old 1", "old1/ringleader");
+        Candidate second = CLUSTER.of("old 2", "old2/ringleader");
         figures.add(RATE, first.name, 1, 500);
         figures.add(RATE, second.name, 1, 2000);
         figures.add(RATE, NEW.name, 1, 1000);

@@ -18,6 +18,14 @@ class ProductionCacheTest {
     }
 
     @Test
+    void theSampleHasLightAndHeavyLoads() {
+        assertThat(ProductionCache.sample())
+                .hasSize(9)
+                .anyMatch(cache -> cache.perSecond() < 1_000)
+                .anyMatch(cache -> cache.perSecond() > 20_000);
+    }
+
+    @Test
     void commandsAreAsFrequentAsTheTableSays() {
         assertThat(cache(37).mix().getRatio()).isEqualTo(0.63);
         assertThat(cache(52).mix().writes()).containsExactly("add", "add", "add", "add", "cas", "cas");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.compare.Figures.Row;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RowsTest {
@@ -19,9 +18,9 @@ class RowsTest {
 
     @Test
     void rowsAreFoundByAPartOfTheirTitles() {
-        assertThat(Rows.matching("^set, 50 connections, p(50|99)$"))
+        assertThat(Rows.matching("^set, .*, p(50|99)$"))
                 .extracting(Row::title)
-                .containsExactly("set, 50 connections, p50", "set, 50 connections, p99");
+                .containsExactly("set, 1 connection, p50", "set, 50 connections, p99");
     }
 
     @Test
@@ -97,7 +96,8 @@ class RowsTest {
 
     @Test
     void similarLoadsShareAWarmUp() {
-        Stream<Load> loads = Rows.loads(Rows.matching("^[sg]et, 50 connections, p50"), CLUSTER).stream();
-        assertThat(loads.map(Load::warmUp).distinct()).hasSize(1);
+        assertThat(Rows.families(Rows.matching("^([sg]et|9:1), 50 connections$")))
+                .extracting(List::size)
+                .containsExactly(3);
     }
 }
