@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.store.SnapshotCapture;
 import java.util.ArrayDeque;
@@ -41,6 +43,7 @@ final class CaptureReaders {
      * @param end leads to {@link SnapshotCapture#release}
      */
     void add(SnapshotCapture capture, Runnable omit, Runnable end) {
+        require(!capture.isReleased(), "nobody reads a released capture");
         readers.add(new Reader(capture, capture.hasCache() ? omit : null, end));
     }
 

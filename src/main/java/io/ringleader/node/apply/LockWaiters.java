@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
@@ -57,6 +59,7 @@ final class LockWaiters {
      * because these entries may have ended transactions.
      */
     void look() {
+        expect(waiters.isEmpty() || ticking, "a timer ends each wait for a lock");
         if (!waiters.isEmpty()) {
             release(Long.MIN_VALUE);
         }

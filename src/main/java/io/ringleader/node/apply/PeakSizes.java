@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.audit;
+
 import io.ringleader.config.HeapLimits;
 import java.util.Comparator;
 import java.util.Map;
@@ -36,7 +38,19 @@ final class PeakSizes {
     }
 
     long sum() {
+        audit(this::areSumsRight, "the sums of the sizes equal a recount");
         return peakSum;
+    }
+
+    private boolean areSumsRight() {
+        return peakSum
+                        == sizes.values().stream()
+                                .mapToLong(size -> size.peakBytes)
+                                .sum()
+                && presentSum
+                        == sizes.values().stream()
+                                .mapToLong(size -> size.presentBytes)
+                                .sum();
     }
 
     /** Called when a snapshot of the partition begins, or when its store is removed. */

@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ final class ReadResults {
     }
 
     private void keep(Budget.Claim claim, int resultBytes) {
+        expect(claim.bytes() >= maxBytes(), "a read claims its room before it is served");
         claim.shrink(resultBytes <= SHORT_BYTES ? 0 : resultBytes);
         if (claim.bytes() > 0) {
             ofThisBurst.add(claim);
@@ -84,6 +87,7 @@ final class ReadResults {
 
     /** Called when the results of this burst were flushed. */
     void atEndOfBurst() {
+        expect(next.bytes() == 0, "each read that has begun is served");
         if (!ofThisBurst.isEmpty()) {
             List<Budget.Claim> delivered = ofThisBurst;
             ofThisBurst = new ArrayList<>();

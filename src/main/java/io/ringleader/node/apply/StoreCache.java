@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -129,6 +131,10 @@ public final class StoreCache {
         }
     }
 
+    boolean watches(List<PartitionStore> all) {
+        return all.equals(List.copyOf(stores.values()));
+    }
+
     void remove(int partition) {
         release(partition);
         waiters.remove(partition);
@@ -190,6 +196,7 @@ public final class StoreCache {
     }
 
     private Report reportOf(PartitionStore store) {
+        expect(store.cached().bytes() <= store.usedBytes(), "the cached items are a part of all items");
         long nowNanos = clock.monotonicNanos();
         Map<Integer, Waiter> sessions = waitersOf(store.partition());
         sessions.values().removeIf(waiter -> nowNanos - waiter.sinceNanos > WANTED_NANOS);
@@ -232,6 +239,7 @@ public final class StoreCache {
         waiter.release();
         waiter.bytes += store.lackingBytes();
         waiter.sinceNanos = clock.monotonicNanos();
+        expect(waiter.answer == null, "each delayed result is sent");
         waiter.answer = answer;
         loop.schedule(PATIENCE_NANOS, waiter::release);
         isReportDue = true;

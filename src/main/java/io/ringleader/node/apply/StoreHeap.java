@@ -1,5 +1,7 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.loop.Clock;
@@ -7,6 +9,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
 import io.ringleader.store.PartitionStore;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -97,6 +100,10 @@ public final class StoreHeap {
         onChanged(store);
     }
 
+    boolean watches(List<PartitionStore> all) {
+        return all.equals(List.copyOf(stores.values()));
+    }
+
     void remove(int partition) {
         stores.remove(partition);
         peaks.forget(partition);
@@ -135,6 +142,7 @@ public final class StoreHeap {
         stores.forEach((partition, store) -> sizes.put(partition, store.usedBytes()));
         HeapUse use = heapUse();
         reportedKeptBytes = use.keptBytes();
+        expect(use.presentBytes() >= 0 && use.keptBytes() >= 0, "no store frees more heap than it has taken");
         heap.onStored(sum(PartitionStore::itemHeapBytes), reportedSum);
         cache.report();
         whenUsed.accept(use.presentBytes() + Math.max(0, use.oldBytes() - itemHeapBytes / HeapLimits.LOG_SHARE));

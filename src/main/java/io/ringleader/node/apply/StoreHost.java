@@ -1,5 +1,9 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -32,6 +36,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -182,6 +187,7 @@ public final class StoreHost {
 
     /** Adds a partition with its state. Called on the store loop, or before the loop starts. */
     public void add(int partition, PartitionStore store, long appliedTerm) {
+        require(store.partition() == partition && !slots.containsKey(partition), "each replica has its own store");
         Slot slot = new Slot();
         slot.store = store;
         slot.appliedTerm = appliedTerm;
@@ -287,8 +293,7 @@ public final class StoreHost {
                             store.appliedIndex(), store.usedBytes(), outOfMemory, store.flushIndex(), store.lastCas()));
             lockedKeys += store.lockedKeys();
         }
-        Memory memory =
-                Memory.of(slots.values().stream().map(slot -> slot.store).toList());
+        Memory memory = Memory.of(stores());
         return new StoreFacts(states, counters(), lockedKeys, memory);
     }
 
@@ -383,6 +388,7 @@ public final class StoreHost {
 
     private void apply(int partition, Slot slot, Committed committed) {
         Entry entry = committed.entry();
+        expect(entry.term() >= slot.appliedTerm, "the terms of applied entries never fall");
         results.clear();
         long refusalsBefore = slot.store.counters().get(Counter.OUT_OF_MEMORY);
         CachedItems cached = slot.store.cached();
@@ -408,6 +414,7 @@ public final class StoreHost {
         if (proposal == null) {
             return;
         }
+        require(proposal.index == entry.index() && proposal.term == entry.term(), "a request gets its own results");
         if (!proposal.writes.isEmpty()) {
             int session = CommandBatch.sessionNode(entry.bytes(), entry.offset());
             byte[] bytes = results.toByteArray();
@@ -589,6 +596,10 @@ public final class StoreHost {
     }
 
     private void housekeeping() {
+        audit(() -> itemSum == sum(PartitionStore::itemCount), "the number of items equals a recount");
+        audit(() -> byteSum == sum(PartitionStore::usedBytes), "the size of the items equals a recount");
+        audit(() -> heap.watches(stores()) && cache.watches(stores()), "all parts know the same stores");
+        audit(() -> stores().stream().allMatch(this::hasReachedStamp), "no partition is behind its last stamp");
         times.look();
         heap.tick();
         slots.forEach((partition, slot) -> {
@@ -603,6 +614,18 @@ public final class StoreHost {
             }
         });
         loop.schedule(HOUSEKEEPING_NANOS, this::housekeeping);
+    }
+
+    private List<PartitionStore> stores() {
+        return slots.values().stream().map(slot -> slot.store).toList();
+    }
+
+    private long sum(ToLongFunction<PartitionStore> number) {
+        return stores().stream().mapToLong(number).sum();
+    }
+
+    private boolean hasReachedStamp(PartitionStore store) {
+        return times.millis(store.partition()) >= store.stateTimeMillis();
     }
 
     private void endOfBurst() {

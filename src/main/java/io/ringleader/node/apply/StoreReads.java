@@ -1,5 +1,8 @@
 package io.ringleader.node.apply;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchRequest;
@@ -166,6 +169,8 @@ public final class StoreReads {
     }
 
     private int send(PartitionStore store, BatchRequest request) {
+        require(store == stores.apply(request.partition()), "only the present store answers reads");
+        expect(store.answered() <= Math.max(0, request.commandCount()), "each read has at most one result");
         BatchResult result = BatchResult.ok(request.id(), store.answered(), results.toByteArray());
         sender.sendResult(
                 request.from(),

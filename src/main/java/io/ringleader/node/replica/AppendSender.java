@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Message.AppendEntries;
@@ -54,6 +56,7 @@ final class AppendSender {
     }
 
     private void read(Follower follower, AppendEntries message) {
+        expect(waiting.containsKey(follower), "later messages wait while a message is being read");
         Reading reading = new Reading(follower, message);
         if (reading.claim.grow(ApplyQueue.sizeBytes(message.entries()), Budget.ANY)) {
             reading.onGranted();
@@ -104,5 +107,6 @@ final class AppendSender {
             others.send(follower.partition, next);
         }
         waiting.remove(follower);
+        expect(!waiting.isEmpty() || budget.usedBytes() == 0, "only messages that are being read take memory");
     }
 }

@@ -1,5 +1,8 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.raft.Raft;
 
@@ -74,6 +77,7 @@ final class ApplyCursor {
     }
 
     void onReading(long last) {
+        require(!isReading() && last > passed, "a replica reads one piece at a time");
         applied = lastApplied();
         read = last;
     }
@@ -83,10 +87,12 @@ final class ApplyCursor {
     }
 
     void onApplied(long last) {
+        expect(last <= passed, "the store applies only what it has received");
         applied = Math.max(applied, last);
     }
 
     void restart(long index) {
+        require(index >= passed, "a snapshot takes no applied entry back");
         passed = index;
         read = 0;
         applied = 0;

@@ -1,5 +1,9 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -87,6 +91,9 @@ final class ApplyQueue {
 
     /** Called regularly. The store hangs if it has finished no work for this long. */
     void look(long timeoutNanos, long nowNanos) {
+        expect(latePieces >= 0 && latePieces <= PIECES_MAX, "few late pieces are in flight");
+        expect(latePieces == 0 || budget.usedBytes() > 0, "each late piece has a claim");
+        audit(() -> waiting.stream().allMatch(groups::has), "no deleted replica waits for the store");
         hangs = stall.nanos(nowNanos) >= timeoutNanos;
     }
 
@@ -171,6 +178,8 @@ final class ApplyQueue {
     private void pass(PartitionGroup group, List<Entry> piece, Budget.Claim claim, boolean isLate) {
         ApplyCursor cursor = group.cursor;
         long last = lastIndex(piece);
+        require(piece.get(0).index() == cursor.passed() + 1, "the store gets each entry once, and in order");
+        require(last <= group.raft.commitIndex(), "the store gets only committed entries");
         cursor.onPassed(last);
         int restarts = cursor.restarts();
         List<Committed> committed = withRequests(group, piece);

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
@@ -344,11 +346,14 @@ public final class Evictions implements StoreCache.Listener {
     }
 
     private void evict(Map<Integer, Victims.Eviction> victims) {
+        expect(isChoosing, "the store makes one choice of victims at a time");
         boolean any = false;
         for (Map.Entry<Integer, Victims.Eviction> each : victims.entrySet()) {
             PartitionGroup group = groups.get(each.getKey());
             if (group != null && group.proposals.evict(each.getValue())) {
                 Marks.reached("a leader evicts items");
+                expect(!inFlight.containsKey(group.partition), "a partition has at most one eviction in flight");
+                expect(!prefixes.isEmpty(), "a node without cache prefixes evicts nothing");
                 long itemBytes = each.getValue().itemBytes();
                 inFlight.put(group.partition, new InFlight(group.raft.term(), group.raft.lastIndex(), itemBytes));
                 groups.touch(group);

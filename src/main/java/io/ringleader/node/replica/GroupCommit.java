@@ -1,5 +1,8 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.persist.DiskSpace;
 import io.ringleader.node.persist.LogWriter;
@@ -44,6 +47,10 @@ final class GroupCommit {
 
     void onDiskSpace(DiskSpace found) {
         space = found;
+    }
+
+    boolean isDurable(long token) {
+        return token <= writes.done();
     }
 
     long lastToken() {
@@ -95,6 +102,7 @@ final class GroupCommit {
      * immediately.
      */
     void whenDurable(long token, Runnable action) {
+        expect(token <= token(), "an action waits only for a write that exists");
         if (token > writes.done()) {
             held.add(new Held(token, action));
         } else {
@@ -103,6 +111,7 @@ final class GroupCommit {
     }
 
     void onDurable(long token) {
+        require(token <= lastToken(), "the log reports only writes that it has received");
         writes.onDone(token);
         while (!held.isEmpty() && held.peek().token() <= token) {
             held.poll().action().run();

@@ -1,5 +1,8 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.ring.Ring;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -51,11 +54,13 @@ final class Groups {
     }
 
     void add(PartitionGroup group) {
+        require(get(group.partition) == null, "a node has at most one replica of a partition");
         group.proposals.useRules(rules);
         byPartition.put(group.partition, group);
     }
 
     void remove(PartitionGroup group) {
+        require(has(group), "a replica is deleted once");
         byPartition.remove(group.partition);
         isTouched.clear(group.partition);
     }
@@ -100,6 +105,7 @@ final class Groups {
                 return group;
             }
         }
+        expect(isTouched.isEmpty(), "each touched replica is flushed");
         return null;
     }
 }

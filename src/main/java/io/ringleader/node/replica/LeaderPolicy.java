@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.node.replica.LeaderRule.Fitness;
 import io.ringleader.node.replica.LeaderRule.Voter;
@@ -172,6 +174,7 @@ final class LeaderPolicy {
      */
     void onVoteWritten(long tookNanos, boolean othersAreFast, double share, long nowNanos) {
         unwrittenVotes--;
+        expect(unwrittenVotes >= 0, "each vote is written once");
         long mostNanos = (othersAreFast ? FAST_COMMIT_TIMEOUTS : USUAL_COMMIT_TIMEOUTS) * timeoutNanos;
         pauseEndNanos = nowNanos + (long) (share * Math.min(PAUSE_SYNCS * tookNanos, mostNanos));
     }

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.Servers;
@@ -46,6 +48,8 @@ final class Leadership {
         } else if (raft.untilElectionNanos(nowNanos) <= 0) {
             decision = policy.decide(election(nowNanos), nowNanos);
         }
+        expect(decision.action() != Action.CAMPAIGN || !group.isReverted(), "a reverted replica never campaigns");
+        expect(decision.action() != Action.TRANSFER || isOtherVoter(decision.successor()), "a successor votes");
         switch (decision.action()) {
             case WAIT -> {}
             case CAMPAIGN -> raft.tick(nowNanos);
@@ -106,6 +110,10 @@ final class Leadership {
     }
 
     // ---- facts
+
+    private boolean isOtherVoter(int node) {
+        return node != Servers.nodeOf(raft.id()) && group.voters().contains(node);
+    }
 
     /** Returns whether another voter could lead better than this replica. */
     boolean hasBetter(long nowNanos) {

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Clock;
 import io.ringleader.node.BatchRequest;
@@ -195,6 +197,7 @@ final class Proposals {
             }
         }
         if (read != null) {
+            expect(inFlight.peekLast().timeMillis >= timeMillis, "a read waits for a stamp that has its time");
             inFlight.peekLast().reads.add(read);
         }
         return Proposed.ACCEPTED;
@@ -244,6 +247,8 @@ final class Proposals {
         Proposed proposed = raft.propose(payload);
         if (proposed == Proposed.ACCEPTED) {
             orphanThoseOfOtherTerms();
+            expect(knowsTime(), "a leader stamps entries only when it knows the time");
+            expect(inFlight.isEmpty() || inFlight.peekLast().index < raft.lastIndex(), "proposals are in log order");
             inFlight.add(new Proposal(raft.lastIndex(), raft.term(), timeMillis, write, nowNanos));
         }
         countUncommitted();
@@ -290,6 +295,7 @@ final class Proposals {
      */
     Proposal take(Entry entry) {
         Proposal first = inFlight.peek();
+        expect(first == null || first.term != entry.term() || first.index >= entry.index(), "no proposal is skipped");
         return first != null && first.index == entry.index() && first.term == entry.term() ? inFlight.poll() : null;
     }
 
@@ -323,9 +329,13 @@ final class Proposals {
         }
     }
 
+    boolean isEmpty() {
+        return inFlight.isEmpty() && early.isEmpty();
+    }
+
     /** Describes requests without a result, for tests; empty if there are none. */
     String unfinished() {
-        return inFlight.isEmpty() && early.isEmpty()
+        return isEmpty()
                 ? ""
                 : " partition " + partition + ": " + inFlight.size() + " entries are awaited, and " + early.size()
                         + " requests are early;";

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.Leases;
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.Configuration;
@@ -86,6 +88,7 @@ final class ReadLeases {
     }
 
     private void send(long server, LeaseNote note, long nowNanos) {
+        require(note.isRequest() || raft.isLeader(), "only a leader grants leases");
         if (server == raft.id()) {
             onNote(note, nowNanos);
         } else {
@@ -104,6 +107,8 @@ final class ReadLeases {
     boolean onReads(long nowNanos) {
         readNanos = nowNanos;
         boolean isHeld = isHeld(nowNanos);
+        require(!isHeld || endNanos <= askedNanos + times.holderNanos(), "a lease counts from its request");
+        require(!isHeld || (raft.isVoter() && !raft.configuration().isJoint()), "a change of voters ends a lease");
         if (!isHeld) {
             askIfDue(nowNanos);
         }

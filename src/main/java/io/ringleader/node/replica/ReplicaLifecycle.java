@@ -1,5 +1,8 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
 import io.ringleader.node.BatchResult;
@@ -65,6 +68,7 @@ final class ReplicaLifecycle {
 
     /** Starts the Raft of a replica. The caller adds the store of the replica to the {@link StoreHost}. */
     PartitionGroup start(int partition, PersistentState found) {
+        require(!deleting.contains(partition), "a new replica begins when the files of the old replica are gone");
         PartitionGroup group = new PartitionGroup(
                 partition, rafts.start(partition, found, reads.leases()), uncommitted, links.times());
         groups.add(group);
@@ -113,6 +117,7 @@ final class ReplicaLifecycle {
     }
 
     private void recordDeletion(PartitionGroup group) {
+        expect(group.unfinished().isEmpty(), "no request waits at a deleted replica");
         Runnable record = () -> {
             groupCommit.add(LogWriter.Append.of(group.partition, new Deleted()));
             groupCommit.whenDurable(groupCommit.token(), () -> deleteData(group.partition));
@@ -126,6 +131,7 @@ final class ReplicaLifecycle {
      * on disk.
      */
     private void deleteData(int partition) {
+        require(groups.get(partition) == null && deleting.contains(partition), "no replica needs deleted files");
         Runnable forget = () -> links.log().run(writer -> {
             writer.forget(partition);
             loop.execute(() -> deleting.remove(partition));

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.Leases;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -87,6 +89,7 @@ public final class ReplicaReads {
     }
 
     void onRequest(BatchRequest request) {
+        require(!request.write(), "each write goes through the log");
         PartitionGroup group = groups.get(request.partition());
         if (group != null && !group.raft.isLeader() && health.own().syncs() == Health.Syncs.HANGING) {
             refuse(request, group.leader()); // otherwise the router would wait for this replica again and again
@@ -126,8 +129,11 @@ public final class ReplicaReads {
         }
         ReadWork read = new ReadWork(request, group.proposals.timeMillis());
         Runnable otherwise = () -> loop.execute(() -> askRaft(request));
-        applyQueue.add(store ->
-                store.reads.serveByLease(read, keys, stampMillis.getAsLong(), request.from() == self, otherwise));
+        long passed = group.cursor.passed();
+        applyQueue.add(store -> {
+            require(store.appliedIndex(group.partition) >= passed, "a read by a lease sees all unsearched entries");
+            store.reads.serveByLease(read, keys, stampMillis.getAsLong(), request.from() == self, otherwise);
+        });
         return true;
     }
 
@@ -202,7 +208,10 @@ public final class ReplicaReads {
     private void serve(PartitionGroup group, Effects.Read ready) {
         if (group.cursor.has(ready.readIndex())) {
             ReadWork read = group.takeServed(ready.readId());
-            applyQueue.add(store -> store.reads.serve(read));
+            applyQueue.add(store -> {
+                require(store.appliedIndex(group.partition) >= ready.readIndex(), "a read sees its read index");
+                store.reads.serve(read);
+            });
             return;
         }
         BatchRequest request = group.takeRead(ready.readId()).request();

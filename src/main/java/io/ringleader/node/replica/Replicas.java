@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.node.Servers;
 import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Step;
@@ -240,6 +242,7 @@ public final class Replicas {
         if (next.equals(voters) && !isChanging) {
             return false;
         }
+        expect(Set.copyOf(nodes(next)).size() == next.size(), "the voters of a group are on different nodes");
         Configuration wanted = new Configuration(0, next);
         boolean isSafe = next.equals(voters) || wanted.isMajority(server -> works(group.raft, server, nowNanos));
         boolean begun = isSafe && group.raft.changeVoters(wanted, nowNanos);

@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 /** Notices that another loop, such as the log or the store, has work from the raft loop and finishes none of it. */
 final class Stall {
     private long handed;
@@ -17,6 +19,7 @@ final class Stall {
     }
 
     void onDone(long piece) {
+        expect(piece >= done, "a loop finishes its work in order");
         done = piece;
     }
 

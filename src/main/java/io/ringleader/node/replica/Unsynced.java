@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.raft.Message.AppendEntries;
 import java.util.ArrayDeque;
@@ -50,6 +52,7 @@ final class Unsynced {
             written.add(ofThisBurst.poll());
         }
         onDurable(durableToken);
+        expect(written.isEmpty() == (budget.usedBytes() == 0), "received entries take memory until they are durable");
     }
 
     void onDurable(long token) {

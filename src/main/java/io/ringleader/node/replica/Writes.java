@@ -1,5 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchRequest;
@@ -48,8 +50,8 @@ final class Writes {
         return new Proposals.Header(shares.limitBytes(partition), itemMaxBytes, shares.mostFreeBytes(partition));
     }
 
-    /** Called if this node leads the partition. */
     void propose(PartitionGroup group, BatchRequest request) {
+        expect(group.raft.isLeader() && !group.isReverted(), "only a leader that is not reverted takes writes");
         if (refuseForFullDisks(group, request)) {
             return;
         }

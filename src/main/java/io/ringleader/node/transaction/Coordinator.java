@@ -1,5 +1,9 @@
 package io.ringleader.node.transaction;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
@@ -192,6 +196,10 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             }
         }
 
+        boolean isDead() {
+            return attempt == null || attempt.outcome() == Outcome.DEAD;
+        }
+
         boolean isLate(long nowNanos) {
             return nowNanos - beganNanos >= settings.timeoutNanos;
         }
@@ -336,6 +344,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         if (transaction.client == null) {
             return;
         }
+        require(transaction.attempt == null, "a transaction has one open attempt at a time");
+        expect(transaction.claim.bytes() > 0, "a transaction begins only when it has its memory");
         transaction.attempts++;
         TransactionId id = new TransactionId(settings.self, router.incarnation(), ++lastNumber);
         long takenBytes = transaction.plan.bytes() + OWN_BYTES;
@@ -416,10 +426,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     @Override
     public void onWaiting(TransactionAttempt attempt, int partition, boolean waits) {
         waitingBytes[partition] += waits ? attempt.bytes : -attempt.bytes;
+        expect(waitingBytes[partition] >= 0, "a partition stops waiting once for each attempt");
     }
 
     @Override
     public void onFinished(TransactionAttempt attempt) {
+        require(unfinished.get(attempt.id.number()) == attempt, "an attempt finishes once");
         unfinished.remove(attempt.id.number());
         Transaction transaction = ofAttempts.remove(attempt.id.number());
         transaction.unfinishedAttempts--;
@@ -448,6 +460,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             return;
         }
         byte verdict = attempt.verdict();
+        require((verdict == Vote.YES) == (attempt.outcome() == Outcome.COMMITTED), "only a commit is a success");
         switch (verdict) {
             case Vote.YES, Vote.DONE -> {
                 done += verdict == Vote.YES ? 1 : 0;
@@ -517,6 +530,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /** Begins another attempt after a short pause. */
     private void tryAgain(Transaction transaction) {
+        require(transaction.attempt.outcome() == Outcome.DEAD, "only a dead attempt is repeated");
         transaction.attempt.busy().forEach(transaction.contended::set);
         transaction.attempt = null;
         transaction.place.onBusy();
@@ -544,6 +558,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     private void answer(Transaction transaction, Consumer<Client> how) {
+        require(transaction.client != null, "a transaction is answered once");
         Client client = transaction.client;
         transaction.wasGivenUp = client.hasGivenUp();
         transaction.client = null;
@@ -583,6 +598,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private void fail(Transaction transaction, String reason, boolean uncertain) {
         failed++;
         boolean unknown = uncertain || !transaction.nameIsFree;
+        require(unknown || transaction.isDead(), "a transaction that is reported as not applied never commits");
         String outcome = unknown ? "outcome unknown, it may have been applied or be applied yet: " : "not applied: ";
         answer(transaction, client -> client.onFailure(outcome + reason, unknown));
     }
@@ -590,6 +606,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     // ---- time
 
     private boolean tick() {
+        audit(this::areAttemptsIndexed, "each partition knows exactly its unfinished attempts");
+        audit(() -> ofAttempts.values().stream().allMatch(each -> each.claim.bytes() > 0), "attempts keep a claim");
+        audit(queues::areCounted, "the counters of the queues equal a recount");
         long nowNanos = clock.monotonicNanos();
         for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
             attempt.loseInterest(nowNanos, settings.patienceNanos);
@@ -608,6 +627,19 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             forget();
         }
         return !isIdle() || !remembering.isEmpty();
+    }
+
+    private boolean areAttemptsIndexed() {
+        int parts = 0;
+        for (TransactionAttempt attempt : unfinished.values()) {
+            for (int partition : attempt.partitions()) {
+                if (!unfinishedIn.get(partition).contains(attempt.id.number())) {
+                    return false;
+                }
+                parts++;
+            }
+        }
+        return parts == unfinishedIn.stream().mapToInt(Set::size).sum();
     }
 
     private void expire(Transaction transaction) {
@@ -636,6 +668,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      * so no node will ask for an outcome any more.
      */
     private void forget() {
+        require(ofAttempts.isEmpty(), "partitions forget only finished transactions");
+        expect(Arrays.stream(waitingBytes).allMatch(bytes -> bytes == 0), "no partition waits for a finished attempt");
         TransactionId last = new TransactionId(settings.self, router.incarnation(), Math.max(1, lastNumber));
         for (int partition : remembering) {
             router.askTransaction(

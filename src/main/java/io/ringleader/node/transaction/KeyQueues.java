@@ -153,6 +153,20 @@ final class KeyQueues {
         return place;
     }
 
+    /** Returns whether all counters are right, and no queue is empty. */
+    boolean areCounted() {
+        int places = 0;
+        for (Queue queue : byKey.values()) {
+            long exclusives =
+                    queue.places.stream().filter(each -> each.isExclusive).count();
+            if (queue.places.isEmpty() || exclusives != queue.exclusives) {
+                return false;
+            }
+            places += queue.places.size();
+        }
+        return places == entries && entries <= ENTRIES_MAX;
+    }
+
     /** Returns whether a transaction or run of this node is about to change the key. */
     boolean has(long keyHash) {
         return !byKey.isEmpty() && byKey.containsKey(keyHash);

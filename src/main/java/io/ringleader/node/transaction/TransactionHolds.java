@@ -1,5 +1,7 @@
 package io.ringleader.node.transaction;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.routing.ResultHandler;
@@ -108,6 +110,7 @@ public final class TransactionHolds {
         } else if (makeRoomForHold(nowNanos)) {
             long beginNanos = earlier == null ? Math.max(nowNanos, nextHoldNanos) : nowNanos;
             ofClients.put(holder, new Span(beginNanos, beginNanos + Clock.NANOS_PER_MILLI * millis));
+            expect(ofClients.size() <= CLIENT_HOLDS_MAX, "the holds of clients are limited");
             coordinator.after(beginNanos - nowNanos, () -> {
                 if (ofClients.containsKey(holder)) {
                     askAll(command, onDone);
@@ -207,6 +210,7 @@ public final class TransactionHolds {
         }
 
         private void answered() {
+            expect(missing > 0, "each partition answers a hold once");
             missing--;
             if (missing == 0) {
                 onDone.accept(failure);
@@ -275,6 +279,7 @@ public final class TransactionHolds {
         }
 
         private void answered() {
+            expect(missing > 0, "each partition answers a flush once");
             missing--;
             if (missing == 0) {
                 Encodable release = out -> TransactionCommands.hold(out, holder, 0);

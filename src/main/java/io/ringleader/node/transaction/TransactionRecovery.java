@@ -1,5 +1,8 @@
 package io.ringleader.node.transaction;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.routing.ClusterListener;
@@ -124,6 +127,10 @@ public final class TransactionRecovery implements ClusterListener {
         }
 
         void sendToAll(byte op) {
+            boolean isCommitted = !transaction.holdsKeys() || ballot.outcome() == Outcome.COMMITTED;
+            require(op != Op.COMMIT || isCommitted, "a recovery commits only with the votes of all");
+            require(op != Op.ABORT || (ballot.outcome() == Outcome.DEAD && missing == 0), "an abort awaits all votes");
+            require(op != Op.FORGET || (told == Op.COMMIT && !failed), "a commit is kept until all know it");
             told = op;
             missing = transaction.participants().length;
             for (int i = 0; i < transaction.participants().length; i++) {
@@ -171,6 +178,7 @@ public final class TransactionRecovery implements ClusterListener {
 
         private void answered() {
             missing--;
+            expect(missing >= 0, "each participant answers a recovery once");
             if (missing > 0) {
                 return;
             }

@@ -24,6 +24,7 @@ import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.Command;
 import io.ringleader.store.PartitionStore;
+import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import java.io.IOException;
 import java.time.Duration;
@@ -528,7 +529,11 @@ class RaftHostTest extends RaftHostHarness {
     @Test
     void aNewerSnapshotOfTheLeaderReplacesTheOwnOne() {
         PartitionGroup other = addGroup(preferring1(1));
-        SnapshotKeeper.Loaded loaded = new SnapshotKeeper.Loaded(9_000, VOTERS, new PartitionStore(PARTITION));
+        PartitionStore newer = new PartitionStore(PARTITION);
+        for (long index = 1; index <= 10; index++) {
+            newer.apply(index, new byte[0], 0, 0, new ByteWriter());
+        }
+        SnapshotKeeper.Loaded loaded = new SnapshotKeeper.Loaded(9_000, VOTERS, newer);
         SnapshotKeeper.Received whole = new SnapshotKeeper.Received(0, Optional.of(loaded));
         storeLoop.hold();
         follow(group, 4);
