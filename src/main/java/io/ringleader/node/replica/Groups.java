@@ -5,21 +5,24 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.ring.Ring;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** The table of this node's replicas, with the ring in force. It also knows which replicas have effects to carry out. */
 final class Groups {
-    private final TreeMap<Integer, PartitionGroup> byPartition = new TreeMap<>();
+    /** By partition; null if this node has no replica. */
+    private final PartitionGroup[] byPartition;
+    /** In the order of the partitions. */
+    private final List<PartitionGroup> all = new ArrayList<>();
     /** The nodes with {@code leads = false}. */
     private final Set<Integer> reluctant;
     /** By partition, see {@link #assigned}. */
-    private final Map<Integer, List<Integer>> assigned = new HashMap<>();
+    private List<List<Integer>> assigned;
 
     private final ArrayDeque<PartitionGroup> touched = new ArrayDeque<>();
     /** The partitions of the replicas in {@link #touched}, unless they were removed. */
@@ -30,8 +33,9 @@ final class Groups {
     private byte rules;
 
     Groups(Ring ring, Set<Integer> reluctant) {
-        this.ring = ring;
         this.reluctant = reluctant;
+        byPartition = new PartitionGroup[ring.partitions()];
+        adopt(ring);
     }
 
     Ring ring() {
@@ -40,12 +44,18 @@ final class Groups {
 
     void adopt(Ring next) {
         ring = next;
-        assigned.clear();
+        assigned = IntStream.range(0, next.partitions())
+                .mapToObj(partition -> next.candidates(partition, reluctant))
+                .toList();
     }
 
     /** Returns the nodes that the ring assigns to the partition. The first is the preferred leader. */
     List<Integer> assigned(int partition) {
-        return assigned.computeIfAbsent(partition, missing -> ring.candidates(missing, reluctant));
+        return assigned.get(partition);
+    }
+
+    int preferredLeader(int partition) {
+        return assigned(partition).get(0);
     }
 
     void useRules(byte known) {
@@ -56,18 +66,21 @@ final class Groups {
     void add(PartitionGroup group) {
         require(get(group.partition) == null, "a node has at most one replica of a partition");
         group.proposals.useRules(rules);
-        byPartition.put(group.partition, group);
+        byPartition[group.partition] = group;
+        all.add(group);
+        all.sort(Comparator.comparingInt(each -> each.partition));
     }
 
     void remove(PartitionGroup group) {
         require(has(group), "a replica is deleted once");
-        byPartition.remove(group.partition);
+        byPartition[group.partition] = null;
+        all.remove(group);
         isTouched.clear(group.partition);
     }
 
     /** Returns the replica of the partition; null if there is none. */
     PartitionGroup get(int partition) {
-        return byPartition.get(partition);
+        return partition >= 0 && partition < byPartition.length ? byPartition[partition] : null;
     }
 
     /** Returns false if the replica was deleted. */
@@ -77,7 +90,7 @@ final class Groups {
 
     /** Returns a view of all replicas, in the order of their partitions. */
     Collection<PartitionGroup> all() {
-        return byPartition.values();
+        return all;
     }
 
     /** Returns the partitions that this node leads. */
@@ -95,6 +108,10 @@ final class Groups {
             isTouched.set(group.partition);
             touched.add(group);
         }
+    }
+
+    boolean isTouched(PartitionGroup group) {
+        return isTouched.get(group.partition);
     }
 
     /** Removes and returns the next replica that was touched; null if there is none. */

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.node.Servers.nodeOf;
 
 import io.ringleader.loop.Clock;
@@ -52,12 +53,22 @@ final class HealthReports {
     /** Sets the health of this node. Called at least once per heartbeat interval. */
     void look(boolean diskFull, Health.Syncs syncs, long nowNanos) {
         boolean behind = false;
+        boolean reachesRing = groups.ring().nodes().stream().allMatch(this::isConnected);
         for (PartitionGroup group : groups.all()) {
-            // Suppose this node reaches only the leader of five voters: a transfer would depose that leader in vain.
-            behind |= group.raft.isVoter()
-                    && (group.isBehind() || !group.raft.configuration().isMajority(v -> isConnected(nodeOf(v))));
+            boolean reachesAll = reachesRing && group.hasVotersOf(groups.ring());
+            if (reachesAll && !group.isBehind()) {
+                audit(() -> !isBehind(group), "a skipped replica is not behind");
+            } else {
+                behind |= isBehind(group);
+            }
         }
         set(new Health(own.stopping(), diskFull, behind, own.reluctant(), syncs), nowNanos);
+    }
+
+    /** Suppose this node reaches only the leader of five voters: a transfer would depose that leader in vain. */
+    private boolean isBehind(PartitionGroup group) {
+        return group.raft.isVoter()
+                && (group.isBehind() || !group.raft.configuration().isMajority(v -> isConnected(nodeOf(v))));
     }
 
     private void set(Health now, long nowNanos) {

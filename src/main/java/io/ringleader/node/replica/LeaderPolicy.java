@@ -194,6 +194,20 @@ final class LeaderPolicy {
                 : Decision.WAIT;
     }
 
+    /**
+     * A shortcut for a sound and preferred leader, which needs no facts about other voters. Notes the progress, and returns
+     * true if the decision is {@link Decision#WAIT}. Otherwise the caller must ask with all facts.
+     */
+    boolean keepsLeading(long storedIndex, long lastIndex, long nowNanos) {
+        if (storedIndex < awaitedIndex || proofIndex > 0) {
+            return false;
+        }
+        diskWorkedNanos = nowNanos;
+        awaitedIndex = lastIndex;
+        awaitedSinceNanos = nowNanos;
+        return true;
+    }
+
     /** @param mayProve false if the node has just begun the transfer of another partition */
     Decision decide(Commits commits, Successors successors, boolean mayProve, long nowNanos) {
         if (checkStuck(commits, nowNanos)) {

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.loop.Clock;
@@ -43,8 +44,14 @@ final class Leadership {
     /** Asks the policy, and lets time pass in Raft. This is the only place where a replica begins an election by its timer. */
     Action tick(boolean mayProve, long nowNanos) {
         Decision decision = Decision.WAIT;
-        if (raft.isLeader()) {
-            decision = policy.decide(commits(nowNanos), successors(nowNanos), mayProve, nowNanos);
+        if (raft.isLeader() && keepsLeading(nowNanos)) {
+            audit(() -> decideAsLeader(true, nowNanos).action() == Action.WAIT, "a skipped decision is to wait");
+            if (isAloneAndDone()) {
+                audit(() -> groups.isTouched(group) || tickDoesNothing(nowNanos), "a skipped replica has nothing due");
+                return Action.WAIT;
+            }
+        } else if (raft.isLeader()) {
+            decision = decideAsLeader(mayProve, nowNanos);
         } else if (raft.untilElectionNanos(nowNanos) <= 0) {
             decision = policy.decide(election(nowNanos), nowNanos);
         }
@@ -71,6 +78,31 @@ final class Leadership {
             groups.touch(group);
         }
         return decision.action();
+    }
+
+    private Decision decideAsLeader(boolean mayProve, long nowNanos) {
+        return policy.decide(commits(nowNanos), successors(nowNanos), mayProve, nowNanos);
+    }
+
+    private boolean keepsLeading(long nowNanos) {
+        return health.own().fitness(group.isBehind()) == Fitness.SOUND
+                && groups.preferredLeader(group.partition) == group.leader()
+                && policy.keepsLeading(storedIndex(), raft.lastIndex(), nowNanos);
+    }
+
+    /** Returns whether this leader has no follower that needs heartbeats, no lease to renew, and no entry to apply. */
+    private boolean isAloneAndDone() {
+        return group.voters().size() == 1
+                && !raft.isChanging()
+                && !raft.usesLeases()
+                && !hasReadLeases.getAsBoolean()
+                && group.cursor.has(raft.lastIndex());
+    }
+
+    private boolean tickDoesNothing(long nowNanos) {
+        raft.tick(nowNanos);
+        raft.flush(nowNanos);
+        return raft.takeEffects().isEmpty() && raft.followers().isEmpty() && raft.lastApplied() == raft.lastIndex();
     }
 
     // ---- events
@@ -132,7 +164,7 @@ final class Leadership {
     private LeaderPolicy.Commits commits(long nowNanos) {
         return new LeaderPolicy.Commits(
                 raft.commitIndex(),
-                Math.min(raft.commitIndex(), raft.matchIndex(raft.id())),
+                storedIndex(),
                 raft.lastIndex(),
                 health.own().syncs() == Syncs.HANGING,
                 group.voters().stream()
@@ -141,6 +173,10 @@ final class Leadership {
                         .isMajority(voter -> voter != raft.id()
                                 && health.of(Servers.nodeOf(voter), nowNanos).hasDisk()),
                 raft.configuration().reachedByMajority(voter -> fastIndexOf(voter, nowNanos)));
+    }
+
+    private long storedIndex() {
+        return Math.min(raft.commitIndex(), raft.matchIndex(raft.id()));
     }
 
     private long fastIndexOf(long voter, long nowNanos) {
@@ -156,7 +192,7 @@ final class Leadership {
 
     private LeaderPolicy.Successors successors(long nowNanos) {
         Voter own = health.own(group);
-        int preferred = groups.assigned(group.partition).get(0);
+        int preferred = groups.preferredLeader(group.partition);
         boolean serves = own.fitness().isBetterThan(Fitness.NO_DISK) && !group.isBehind();
         boolean isBlocked = raft.isTransferring()
                 || (serves && !group.proposals.knowsTime()) // a new leader cannot append a proof yet

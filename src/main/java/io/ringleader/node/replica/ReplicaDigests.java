@@ -3,6 +3,7 @@ package io.ringleader.node.replica;
 import io.ringleader.node.Servers;
 import io.ringleader.store.command.StateDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -111,7 +112,7 @@ public final class ReplicaDigests {
      * majority.
      */
     boolean differ(List<Long> voters) {
-        return undecided || voters.stream().anyMatch(distrusted::contains);
+        return undecided || !Collections.disjoint(distrusted, voters);
     }
 
     /** How often a difference between the replicas was found since this node started. */

@@ -88,6 +88,12 @@ public final class ReplicaReads {
         }
     }
 
+    void tick(long nowNanos) {
+        if (leases.holderNanos() > 0 || leases.leadersWaitNanos() > 0) {
+            groups.all().forEach(group -> leasesOf(group).tick(nowNanos));
+        }
+    }
+
     void onRequest(BatchRequest request) {
         require(!request.write(), "each write goes through the log");
         PartitionGroup group = groups.get(request.partition());

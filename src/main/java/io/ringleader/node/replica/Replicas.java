@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.node.Servers;
@@ -118,7 +119,13 @@ public final class Replicas {
             if (raft.isVoter() ? lacksLeader : mayBeFilled(group, nowNanos)) {
                 others.announceReplica(group.partition, raft.status());
             }
-            if (raft.isLeader()) {
+            if (raft.isLeader() && needsNoPlan(group, nowNanos)) {
+                audit(
+                        () -> plan(group, nowNanos)
+                                .voters()
+                                .equals(raft.configuration().voters()),
+                        "no move is skipped");
+            } else if (raft.isLeader()) {
                 changes += raft.isChanging() ? 1 : 0;
                 moves.add(new Move(group, plan(group, nowNanos)));
             }
@@ -197,6 +204,20 @@ public final class Replicas {
                 group.partition,
                 (partition, last) ->
                         last != null && last.term() == term ? last : new Seen(term, new TreeMap<>(), new HashMap<>()));
+    }
+
+    /** Returns whether all voters are in place and work, and no learner waits. */
+    private boolean needsNoPlan(PartitionGroup group, long nowNanos) {
+        for (long voter : group.raft.configuration().voters()) {
+            if (!group.raft.storesEntries(voter, nowNanos)) {
+                return false;
+            }
+        }
+        Seen here = seenIn(group);
+        return isInPlace(group)
+                && here.learners().isEmpty()
+                && here.silentSinceNanos().isEmpty()
+                && !group.statesDiffer();
     }
 
     /** Tells the planner what this leader knows of the replicas of the group, and returns its result. */
@@ -285,10 +306,7 @@ public final class Replicas {
 
     /** Whether the voters are exactly on the nodes that the ring assigns to the partition. */
     public boolean isInPlace(PartitionGroup group) {
-        return !(group.raft.isLeader()
-                        ? group.raft.isChanging()
-                        : group.raft.configuration().isJoint())
-                && Set.copyOf(group.voters()).equals(Set.copyOf(groups.ring().replicas(group.partition)));
+        return !(group.raft.isLeader() && group.raft.isChanging()) && group.hasVotersOf(groups.ring());
     }
 
     private static List<Integer> nodes(List<Long> servers) {
