@@ -1,5 +1,8 @@
 package io.ringleader.config;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * All that the nodes of a cluster agree on. The log of partition 0 decides the order of the records, and the nodes send each
  * other the newest record.
@@ -9,6 +12,8 @@ public record ClusterRecord(RingRecord ring, ClusterSettings settings) {
     private static final int WITH_SETTINGS_FORMAT = 3;
     /** A {@link SettingsOrder} has the number 4. */
     private static final int WITH_REPLACED_FORMAT = 5;
+
+    private static final int WITH_PROCESSES_FORMAT = 6;
 
     /** Rises with each change of the ring or the settings. A record replaces only a record with a lower revision. */
     public long revision() {
@@ -27,27 +32,45 @@ public record ClusterRecord(RingRecord ring, ClusterSettings settings) {
         return settings.version() == 0
                 ? ring.encode()
                 : Binary.encode(out -> {
-                    out.writeByte(settings.replaced().isPresent() ? WITH_REPLACED_FORMAT : WITH_SETTINGS_FORMAT);
+                    out.writeByte(format());
                     settings.write(out);
                     if (settings.replaced().isPresent()) {
                         settings.replaced().get().write(out);
+                    }
+                    if (format() == WITH_PROCESSES_FORMAT) {
+                        out.writeShort(settings.startedBefore().size());
+                        for (long process : settings.startedBefore()) {
+                            out.writeLong(process);
+                        }
                     }
                     ring.write(out);
                 });
     }
 
+    private int format() {
+        if (settings.replaced().isEmpty()) {
+            return WITH_SETTINGS_FORMAT;
+        }
+        return settings.startedBefore().isEmpty() ? WITH_REPLACED_FORMAT : WITH_PROCESSES_FORMAT;
+    }
+
     /** @throws IllegalArgumentException if the bytes are not what {@link #encode} makes */
     public static ClusterRecord decode(byte[] bytes) {
-        if (bytes.length == 0 || (bytes[0] != WITH_SETTINGS_FORMAT && bytes[0] != WITH_REPLACED_FORMAT)) {
+        int format = bytes.length == 0 ? 0 : bytes[0];
+        if (format != WITH_SETTINGS_FORMAT && format != WITH_REPLACED_FORMAT && format != WITH_PROCESSES_FORMAT) {
             return new ClusterRecord(RingRecord.decode(bytes), ClusterSettings.NONE);
         }
         return Binary.decode("The record of a cluster", bytes, in -> {
             in.readByte();
             ClusterSettings settings = ClusterSettings.read(in);
-            if (bytes[0] == WITH_REPLACED_FORMAT) {
+            if (format >= WITH_REPLACED_FORMAT) {
                 settings = settings.with(ReplacedValues.read(in));
             }
-            return new ClusterRecord(RingRecord.read(in), settings);
+            List<Long> processes = new ArrayList<>();
+            for (int left = format == WITH_PROCESSES_FORMAT ? in.readUnsignedShort() : 0; left > 0; left--) {
+                processes.add(in.readLong());
+            }
+            return new ClusterRecord(RingRecord.read(in), settings.withStartedBefore(processes));
         });
     }
 }

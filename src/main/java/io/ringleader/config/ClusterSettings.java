@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * The settings of the whole cluster, and the rules by which they change. The {@link ClusterRecord} replicates them. They
- * change when an operator {@linkplain #applied applies} a file, or when {@linkplain #following all files} have changed.
+ * change when an operator {@linkplain #afterApply applies} a file, or when all nodes have {@linkplain #afterStarts started}
+ * with other files.
  *
  * <p>Leases change in two steps. In the <em>transition</em>, a node uses no leases, and honors the old and the new leases.
  * When all voters have the transition on disk, it {@linkplain #completed ends}: a node then uses and honors only the new
@@ -21,9 +22,16 @@ import java.util.Optional;
  * @param appliedIn the last version that an operator has applied; 0 if there is none
  * @param transition the leases that nodes honor during a transition; empty outside of a transition
  * @param replaced empty until the first {@code apply}, and while the cluster has nodes of release 0.5.0
+ * @param startedBefore the processes that had started before the last {@code apply}; empty until an operator applies a file
+ *     while all nodes run release 0.7.0 or later
  */
 public record ClusterSettings(
-        long version, long appliedIn, Settings values, Optional<Leases> transition, Optional<ReplacedValues> replaced) {
+        long version,
+        long appliedIn,
+        Settings values,
+        Optional<Leases> transition,
+        Optional<ReplacedValues> replaced,
+        List<Long> startedBefore) {
     public static final ClusterSettings NONE = new ClusterSettings(0, 0, Settings.NONE, Optional.empty());
 
     /** The default of the margin for clocks up to release 0.4.0. */
@@ -32,7 +40,7 @@ public record ClusterSettings(
     private static final long SLEWING_PERCENT = 19;
 
     private ClusterSettings(long version, long appliedIn, Settings values, Optional<Leases> transition) {
-        this(version, appliedIn, values, transition, Optional.empty());
+        this(version, appliedIn, values, transition, Optional.empty(), List.of());
     }
 
     /** Returns what a node follows while the cluster has no settings. Earlier releases read the file in the same way. */
@@ -87,10 +95,18 @@ public record ClusterSettings(
     }
 
     /**
-     * Like {@link #applied(Settings)}, but remembers the replaced values. They include the values in the files of the running
-     * nodes. Suppose an operator corrects a wrong value in the middle of a rolling restart: the last restart must not put
-     * the wrong value into force.
+     * Returns the settings after an operator has applied a file with these wishes. The other values in the files of the running
+     * nodes count as replaced, even if no setting changes. Suppose an operator applies the good file again in the middle of a
+     * wrong rolling restart: the last restart must not put the wrong value into force.
      */
+    public ClusterSettings afterApply(Settings wanted, Collection<NodeStart> running) {
+        return changedTo(completing(wanted), version + 1)
+                .remembering(values, NodeStart.filesOf(running))
+                .withStartedBefore(
+                        running.stream().map(NodeStart::process).sorted().toList());
+    }
+
+    /** Like {@link #afterApply}, for a cluster with nodes of release 0.6.0. An apply that changes nothing does not count. */
     public ClusterSettings applied(Settings wanted, Collection<FileSettings> running) {
         ClusterSettings next = applied(wanted);
         return next.equals(this) ? this : next.remembering(values, running);
@@ -113,7 +129,21 @@ public record ClusterSettings(
     }
 
     ClusterSettings with(ReplacedValues next) {
-        return new ClusterSettings(version, appliedIn, values, transition, Optional.of(next));
+        return new ClusterSettings(version, appliedIn, values, transition, Optional.of(next), startedBefore);
+    }
+
+    ClusterSettings withStartedBefore(List<Long> processes) {
+        return new ClusterSettings(version, appliedIn, values, transition, replaced, List.copyOf(processes));
+    }
+
+    /**
+     * Like {@link #following}, but first adds each {@link Protection} that all files have, even if it was replaced. For this, all
+     * nodes must have started after the last {@code apply}. Otherwise no {@code apply} could remove a protection.
+     */
+    public ClusterSettings afterStarts(Collection<NodeStart> all) {
+        List<FileSettings> files = NodeStart.filesOf(all);
+        boolean mayProtect = all.stream().map(NodeStart::process).noneMatch(startedBefore::contains);
+        return following(mayProtect ? Protection.addedByAll(values, files) : values, files);
     }
 
     /**
@@ -122,24 +152,27 @@ public record ClusterSettings(
      * copy it to the nodes: a rolling restart must not undo the change.
      */
     public ClusterSettings following(Collection<FileSettings> files) {
+        return following(values, files);
+    }
+
+    private ClusterSettings following(Settings base, Collection<FileSettings> files) {
         if (version == 0) {
             return common(files, Schema.ALL)
                     .map(wanted -> changedTo(completing(wanted), 0))
                     .orElse(this);
         }
-        Settings next = values;
+        Settings next = base;
         for (List<Setting<?>> group : Schema.clusterGroups()) {
             Optional<Settings> wanted = common(files, group).map(this::completing);
-            if (wanted.isPresent() && !mayUndoApply(wanted.get())) {
+            if (wanted.isPresent() && !mayUndoApply(base.differencesTo(wanted.get()))) {
                 next = next.with(group, wanted.get());
             }
         }
         return next.equals(values) ? this : changedTo(next, appliedIn);
     }
 
-    private boolean mayUndoApply(Settings wanted) {
-        return lacksReplaced()
-                || values.differencesTo(wanted).stream().anyMatch(replaced.orElse(ReplacedValues.NONE)::forbid);
+    private boolean mayUndoApply(List<Settings.Difference> changes) {
+        return lacksReplaced() || changes.stream().anyMatch(replaced.orElse(ReplacedValues.NONE)::forbid);
     }
 
     /** Returns these settings with each {@link Protection} on which the files agree, even if it was replaced. */
@@ -156,14 +189,14 @@ public record ClusterSettings(
         Leases wanted = leasesOf(next);
         Optional<Leases> honored =
                 wanted.equals(leasesOf(values)) ? transition : Optional.of(leases().honoring(wanted));
-        return new ClusterSettings(version + 1, nextAppliedIn, next, honored, replaced);
+        return new ClusterSettings(version + 1, nextAppliedIn, next, honored, replaced, startedBefore);
     }
 
     /** Returns the settings after the transition. Call this only when all voters have these settings on disk. */
     public ClusterSettings completed() {
         return transition.isEmpty()
                 ? this
-                : new ClusterSettings(version + 1, appliedIn, values, Optional.empty(), replaced);
+                : new ClusterSettings(version + 1, appliedIn, values, Optional.empty(), replaced, startedBefore);
     }
 
     /** Returns the leases that a node with these settings uses and honors. */
@@ -185,7 +218,7 @@ public record ClusterSettings(
                         + " into the file, and use \"ringleader apply\".");
     }
 
-    /** Leaves out {@link #replaced}, so that the commands of release 0.5.0 can read {@code stats ring}. */
+    /** Leaves out {@link #replaced} and {@link #startedBefore}, so that the commands of release 0.5.0 can read {@code stats ring}. */
     public byte[] encode() {
         return Binary.encode(this::write);
     }

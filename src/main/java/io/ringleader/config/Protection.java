@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 /** Compares how well two sets of settings protect items from evictions and from {@code flush_all}. */
 public final class Protection {
+    private static final List<Setting<Boolean>> FLAGS = List.of(REFUSE_FLUSH_ALL, FLUSH_ONLY_CACHES);
+
     private Protection() {}
 
     /** Returns a sentence for each protection that a change of the settings removes. */
@@ -35,7 +37,7 @@ public final class Protection {
     /** Returns {@code values} with each protection that only {@code other} has. */
     static Settings added(Settings values, Settings other) {
         Settings next = values;
-        for (Setting<Boolean> flag : List.of(REFUSE_FLUSH_ALL, FLUSH_ONLY_CACHES)) {
+        for (Setting<Boolean> flag : FLAGS) {
             next = other.get(flag) ? next.with(flag, true) : next;
         }
         if (exposed(other, values).isEmpty()) {
@@ -48,6 +50,19 @@ public final class Protection {
                 .with(
                         CACHE_KEEP,
                         union(other.get(CACHE_KEEP), values.get(CACHE_KEEP)).toList());
+    }
+
+    /** Returns {@code values} with each flag and each kept prefix that all files have, if {@code keep} has room for it. */
+    static Settings addedByAll(Settings values, List<FileSettings> files) {
+        Settings next = values;
+        for (Setting<Boolean> flag : FLAGS) {
+            next = files.stream().allMatch(file -> file.values().get(flag)) ? next.with(flag, true) : next;
+        }
+        List<String> inAll = new ArrayList<>(files.get(0).values().get(CACHE_KEEP));
+        files.forEach(file -> inAll.retainAll(file.values().get(CACHE_KEEP)));
+        List<String> kept = union(inAll, values.get(CACHE_KEEP)).toList();
+        boolean grows = !values.get(CACHE_KEEP).containsAll(inAll);
+        return grows && kept.size() <= CacheChecks.PREFIXES_MAX ? next.with(CACHE_KEEP, kept) : next;
     }
 
     /** Returns the prefixes of the keys that become evictable. Such a key gains a cached prefix, or loses a kept prefix. */

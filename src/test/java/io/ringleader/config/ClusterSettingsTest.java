@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -185,6 +186,26 @@ class ClusterSettingsTest {
                 ring, founded(CACHE).applied(FileSettings.wantedBy(CACHE.with(Schema.READS, "local"))));
         KeptBytes.assertKept("cluster record 3", record.encode());
         assertThat(ClusterRecord.decode(KeptBytes.of("cluster record 3"))).isEqualTo(record);
+    }
+
+    @Test
+    void restartsKeepNoMorePrefixesThanAFileMayHave() {
+        List<String> many = IntStream.range(0, CacheChecks.PREFIXES_MAX)
+                .mapToObj(i -> "page:" + i)
+                .toList();
+        ClusterSettings now = applied(founded(KEEPING), CACHE.with(Schema.CACHE_KEEP, many));
+        assertThat(now.afterStarts(List.of(new NodeStart(1, FileSettings.of(KEEPING)))))
+                .isEqualTo(now);
+    }
+
+    @Test
+    void theFormatOfARecordWithProcessesStays() {
+        List<NodeStart> running =
+                List.of(new NodeStart(7, FileSettings.of(INDEX)), new NodeStart(-3, FileSettings.of(CACHE)));
+        ClusterRecord record = ClusterRecord.decode(KeptBytes.of("cluster record 3"))
+                .with(founded(INDEX).afterApply(FileSettings.wantedBy(INDEX), running));
+        KeptBytes.assertKept("cluster record 6", record.encode());
+        assertThat(ClusterRecord.decode(KeptBytes.of("cluster record 6"))).isEqualTo(record);
     }
 
     @Test

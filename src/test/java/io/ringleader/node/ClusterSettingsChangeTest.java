@@ -136,6 +136,59 @@ class ClusterSettingsChangeTest {
         requireSessionSurvivesAFlush();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void anApplyThatChangesNothingOverrulesAWrongRollout(boolean isWrongNodeUp) {
+        cluster.nodes().forEach(node -> restart(node, caching("app:session:")));
+        restart(3, caching());
+        if (!isWrongNodeUp) {
+            cluster.kill(3);
+            cluster.awaitLeaders();
+        }
+        apply(caching("app:session:"));
+        if (!isWrongNodeUp) {
+            cluster.start(3);
+        }
+        List.of(1, 2).forEach(node -> restart(node, caching()));
+        requireSessionSurvivesAFlush();
+    }
+
+    @Test
+    void aProtectionReturnsWhenTheLastNodeHasStartedWithItAfterTheApply() {
+        ClusterConfig refusing = cluster.config().with(Schema.REFUSE_FLUSH_ALL, true);
+        cluster.nodes().forEach(node -> restart(node, refusing));
+        apply(cluster.config());
+        for (int node : cluster.nodes()) {
+            assertThat(cluster.client(2).ask("flush_all")).isEqualTo("OK");
+            restart(node, refusing);
+        }
+        assertThat(cluster.client(2).ask("flush_all")).startsWith("CLIENT_ERROR");
+    }
+
+    @Test
+    void aNodeThatWasDownDuringTheApplyNeedsNoSecondStartForAProtection() {
+        cluster.nodes().forEach(node -> restart(node, caching()));
+        cluster.kill(3);
+        cluster.awaitLeaders();
+        apply(cluster.config());
+        cluster.start(3);
+        List.of(1, 2).forEach(node -> restart(node, caching()));
+        assertThat(cluster.node(2).settings().values().get(Schema.FLUSH_ONLY_CACHES))
+                .isTrue();
+        assertThat(stat("cache_prefixes")).as("the overruled prefix").containsOnly("[]");
+    }
+
+    @Test
+    void aRepeatedOrderCountsOnce() {
+        String order = orderOf(cluster.config());
+        apply(cluster.config());
+        ClusterSettings applied = cluster.node(1).settings();
+
+        assertThat(cluster.client(1).ask(order)).isEqualTo("STORED");
+        cluster.runMillis(1_000);
+        assertThat(cluster.node(1).settings()).isEqualTo(applied);
+    }
+
     @Test
     void itemsThatWereDurableAtTheirFlushAreNoCacheForTheTrash() {
         cluster = OneThreadCluster.running(7, options -> {

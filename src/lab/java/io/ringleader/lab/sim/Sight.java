@@ -53,6 +53,8 @@ public enum Sight {
     CLONE_STARTED("mistakes: a copy of a node started with the real addresses"),
     RECOVERY_PRACTISED("mistakes: recover ran on a copy"),
     STALE_FILES("mistakes: nodes restarted with files from before an apply"),
+    ROLLOUT_OVERRULED("mistakes: an apply of the settings in force overruled a wrong rollout"),
+    PROTECTION_RETURNED("mistakes: restarts brought back a protection that an apply had removed"),
     RECOVERED("disaster: recover has finished"),
     RECOVER_INTERRUPTED("disaster: recover was interrupted"),
     LOST_NODES_RETURN("disaster: absent nodes have returned"),

@@ -92,6 +92,9 @@ public final class ApplyCommand extends Subcommand {
             return;
         }
         client.apply(order.get());
+        if (!settings.changesValues(config.settings())) {
+            return;
+        }
         for (int looks = 1;
                 !new SettingsChange(client.reports(change.after())).hasArrived(config.settings());
                 looks++) {

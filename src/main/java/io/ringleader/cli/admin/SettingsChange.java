@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 
 /** Compares the settings of the cluster with files: for {@code plan}, {@code apply} and {@code status}. */
 record SettingsChange(List<NodeReport> nodes) {
-    /** Returns the order that puts the settings of the file into force; empty if there is nothing to do, or no way yet. */
+    /**
+     * Returns the order that puts the settings of the file into force; empty if a node is too old for it. Even an order that changes
+     * nothing overrules the files of the running nodes.
+     */
     Optional<SettingsOrder> orderFor(Settings file) {
-        return NodeReport.settingsOf(nodes)
-                .filter(now -> !differencesTo(file).isEmpty())
-                .map(now -> new SettingsOrder(now.version(), FileSettings.wantedBy(file)));
+        return NodeReport.settingsOf(nodes).map(now -> new SettingsOrder(now.version(), FileSettings.wantedBy(file)));
     }
 
     /** While the cluster has no settings, each node follows its own file. Then this method returns the settings of all nodes. */
@@ -32,6 +33,10 @@ record SettingsChange(List<NodeReport> nodes) {
                 .flatMap(settings -> settings.differencesTo(FileSettings.wantedBy(file)).stream())
                 .distinct()
                 .toList();
+    }
+
+    boolean changesValues(Settings file) {
+        return !differencesTo(file).isEmpty();
     }
 
     /** Returns a warning for each protection of items that the file removes. */

@@ -63,7 +63,9 @@ public enum Feature {
     /** The id of a recovery has a tiebreaker. */
     TIEBREAKERS(12),
     /** A process confirms that it runs beside a clone of its directory. */
-    CLONE_PROOFS(12);
+    CLONE_PROOFS(12),
+    /** Each {@code apply} counts and records the running processes, and later processes may add protections. */
+    PROTECTING_RESTARTS(12);
 
     private final int since;
 

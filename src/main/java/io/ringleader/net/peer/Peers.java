@@ -267,6 +267,12 @@ public final class Peers {
         return isConnected(node) ? peers.get(node).outgoing.version() : 0;
     }
 
+    /** Returns the id of the node's process in the last handshake; 0 if there was none. */
+    public long process(int node) {
+        Peer peer = peers.get(node);
+        return peer == null ? 0 : peer.process;
+    }
+
     /**
      * Returns whether the node can be reached and can answer. This is the case if there are connections in both
      * directions, and the node was not silent for too long. If the network between two nodes is cut, their connections

@@ -1,9 +1,14 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.FileSettings;
+import io.ringleader.config.NodeStart;
+import io.ringleader.config.Protection;
 import io.ringleader.config.Schema;
 import io.ringleader.config.Settings;
 import io.ringleader.loop.LoopRef;
@@ -21,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -59,29 +65,33 @@ public final class SettingsAgreement {
     private final ClusterEntry entry;
     private final FileSettings file;
     private final CacheAgreement caches;
-    /** By node, only for nodes that are connected. The client loop reads this map, too. */
-    private final Map<Integer, Report> reports = new ConcurrentSkipListMap<>();
+    /** By node, only for nodes that are connected. */
+    private final Map<Integer, Report> reports = new TreeMap<>();
+    /** By node, for this node, the connected nodes, and the members that were connected. The client loop reads it, too. */
+    private final Map<Integer, NodeStart> starts = new ConcurrentSkipListMap<>();
 
     private Links links;
     private volatile SettingsInForce inForce;
     /** The client loop ends a proposal. */
     private volatile boolean isProposing;
 
-    /** The version of the cluster's settings when this process started; 0 until the cluster has settings. */
-    private volatile long versionAtStart;
+    /** Whether an apply has changed the settings since this process started. */
+    private volatile boolean isFileOutdated;
+    /** The values at the last {@link #look}. */
+    private Settings lastValues;
 
     /** The files of the nodes that take part in a recovery, until their protection is committed; otherwise empty. */
     private List<FileSettings> survivors = List.of();
 
-    private boolean hasHeardReport;
     private ClusterSettings logged = ClusterSettings.NONE;
 
-    public SettingsAgreement(ClusterConfig config, int self, ClusterEntry entry, NodesFile kept) {
+    public SettingsAgreement(ClusterConfig config, int self, long process, ClusterEntry entry, NodesFile kept) {
         this.self = self;
         this.entry = entry;
         ClusterSettings settings = entry.settings();
-        versionAtStart = settings.version();
+        lastValues = settings.values();
         file = FileSettings.of(config.settings());
+        starts.put(self, new NodeStart(process, file));
         caches = new CacheAgreement(self, prefixesOf(config.settings()), kept.caches());
         inForce = new SettingsInForce(settings.values(), CachePrefixes.NONE, settings.leases(), false);
     }
@@ -105,16 +115,22 @@ public final class SettingsAgreement {
     }
 
     /**
-     * Returns what the file of this node has said at the start; empty if an operator has applied settings since then, and
+     * Returns what the file of this node has said at the start; empty if an operator has applied other settings since then, and
      * has probably replaced the file. Any thread may call this.
      */
     public Optional<FileSettings> file() {
-        boolean isOutdated = entry.settings().appliedIn() > versionAtStart;
-        return isOutdated ? Optional.empty() : Optional.of(file);
+        return isFileOutdated ? Optional.empty() : Optional.of(file);
     }
 
-    /** Returns the files with which this node and the connected nodes have started. Any thread may call this. */
-    public List<FileSettings> runningFiles() {
+    /**
+     * Returns the last known start of each node, even if the node is down. Suppose the first node of a rolling restart has the
+     * wrong file, and the operator stops this node before the apply. Any thread may call this.
+     */
+    public List<NodeStart> lastStarts() {
+        return List.copyOf(starts.values());
+    }
+
+    private List<FileSettings> runningFiles() {
         return Stream.concat(Stream.of(file), reports.values().stream().map(Report::file))
                 .toList();
     }
@@ -141,6 +157,8 @@ public final class SettingsAgreement {
 
     /** Called once a second. */
     void tick(long incarnation) {
+        List<Integer> members = entry.ring().nodeIds();
+        starts.keySet().removeIf(node -> node != self && !reports.containsKey(node) && !members.contains(node));
         sendReports();
         if (!hasSettings()) {
             links.outbox.announce(new CacheMessage.Prefixes(self, incarnation, caches.own));
@@ -180,10 +198,7 @@ public final class SettingsAgreement {
         if (entry.kept().filter(own -> own.revision() > report.revision()).isPresent()) {
             entry.describeTo(node);
         }
-        if (!hasHeardReport) { // the settings on disk may have been old, but the other node has sent its own by now
-            hasHeardReport = true;
-            versionAtStart = entry.settings().version();
-        }
+        starts.put(node, new NodeStart(links.peers.process(node), report.file()));
         if (!report.equals(reports.put(node, report))) {
             look();
         }
@@ -230,10 +245,13 @@ public final class SettingsAgreement {
             return;
         }
         ClusterSettings now = entry.settings();
-        versionAtStart = versionAtStart == 0 ? now.version() : versionAtStart;
+        if (!now.values().equals(lastValues)
+                && now.startedBefore().contains(starts.get(self).process())) {
+            isFileOutdated = true;
+        }
+        lastValues = now.values();
         Optional<List<Report>> all = ofAllMembers();
-        ClusterSettings followed =
-                all.map(each -> following(now, filesOf(each))).orElse(now);
+        ClusterSettings followed = all.isPresent() ? following(now) : now;
         if (now.protectedBy(survivors).equals(now)) {
             survivors = List.of();
         }
@@ -259,10 +277,15 @@ public final class SettingsAgreement {
         }
     }
 
-    private ClusterSettings following(ClusterSettings now, List<FileSettings> files) {
-        return now.lacksReplaced() && entry.version().allKnow(Feature.REPLACED_SETTINGS)
-                ? now.upgraded(files)
-                : now.following(files);
+    /** Call this only if all members have reported. */
+    private ClusterSettings following(ClusterSettings now) {
+        List<NodeStart> all = entry.ring().nodeIds().stream().map(starts::get).toList();
+        if (now.lacksReplaced() && entry.version().allKnow(Feature.REPLACED_SETTINGS)) {
+            return now.upgraded(NodeStart.filesOf(all));
+        }
+        return entry.version().allKnow(Feature.PROTECTING_RESTARTS)
+                ? now.afterStarts(all)
+                : now.following(NodeStart.filesOf(all));
     }
 
     private void proposeNextStep(ClusterRecord kept, ClusterSettings followed, Optional<List<Report>> all) {
@@ -286,8 +309,29 @@ public final class SettingsAgreement {
         return all.stream().allMatch(report -> report.revision() == record.revision() && report.isInPlace());
     }
 
+    private void checkStep(ClusterSettings now, ClusterSettings next) {
+        List<Report> all = ofAllMembers().orElse(List.of());
+        long revision = entry.kept().orElseThrow().revision();
+        boolean allHaveNow = !all.isEmpty() && all.stream().allMatch(report -> report.revision() == revision);
+        boolean mayEndTransition = now.transition().isPresent() && allHaveNow;
+        require(next.version() == now.version() + 1, "each step of the settings has the next version");
+        require(
+                next.transition().isPresent() || next.leases().equals(now.leases()) || mayEndTransition,
+                "new leases begin only after a transition that all members have on disk");
+        expect(
+                next.appliedIn() == now.appliedIn() && next.startedBefore().equals(now.startedBefore()),
+                "a step without an operator keeps the facts of the last apply");
+        expect(
+                Protection.lost(now.values(), next.values()).isEmpty()
+                        || (!all.isEmpty()
+                                && filesOf(all).stream()
+                                        .noneMatch(each -> each.values().equals(now.values()))),
+                "no protection ends while a member is silent or has the settings in force in its file");
+    }
+
     /** If the proposal fails, the next {@link #look} repeats it. */
     private void propose(ClusterRecord next) {
+        checkStep(entry.settings(), next.settings());
         isProposing = true;
         RecordProposal proposal = new RecordProposal() {
             @Override

@@ -88,6 +88,9 @@ public final class Mistakes {
             }
         }
         restartAll();
+        if (nodes.size() > 1 && !kept.isEmpty() && random.nextBoolean()) {
+            overruleRollout();
+        }
         cluster.awaitPlacement();
         cluster.awaitEqualReplicas();
     }
@@ -206,15 +209,55 @@ public final class Mistakes {
         boolean isMixed = random.nextInt(4) == 0;
         cluster.note(
                 "nodes restart with " + (isMixed ? "any files" : "the file that keeps " + file.get(Schema.CACHE_KEEP)));
+        boolean allRefuseFlushes = true;
         for (int node : Draws.some(random, nodes, nodes.size())) {
-            cluster.configure(node, isMixed ? anyFile() : file);
+            ClusterConfig found = isMixed ? anyFile() : file;
+            allRefuseFlushes &= found.get(Schema.REFUSE_FLUSH_ALL);
+            cluster.configure(node, found);
             restart(node, 0);
         }
         if (files.indexOf(file) < files.size() - 1) {
             coverage.saw(Sight.STALE_FILES);
         }
         cluster.runMillis(REPORTED_MILLIS + cluster.options().lookUpsMillis());
+        if (allRefuseFlushes && !kept.isEmpty()) {
+            cluster.runUntil(
+                    () -> nodes.stream()
+                            .allMatch(node ->
+                                    cluster.node(node).settings().values().get(Schema.REFUSE_FLUSH_ALL)),
+                    PATIENCE_MILLIS,
+                    "restarts switch refuse_flush_all on again");
+            coverage.saw(Sight.PROTECTION_RETURNED);
+            order(lastFile());
+        }
         requireItems();
+    }
+
+    private ClusterConfig lastFile() {
+        return files.get(files.size() - 1);
+    }
+
+    /** A rolling restart spreads a file that keeps the wrong keys. In its middle, an operator applies the good file again. */
+    private void overruleRollout() {
+        ClusterConfig wrong = lastFile().with(Schema.CACHE_KEEP, List.of(CACHED + "wrong"));
+        List<Integer> rollout = Draws.some(random, nodes, nodes.size());
+        int firstAfterApply = rollout.get(random.nextInt(1, nodes.size()));
+        for (int node : rollout) {
+            if (node == firstAfterApply) {
+                awaitReports();
+                order(lastFile());
+            }
+            cluster.configure(node, wrong);
+            restart(node, 0);
+        }
+        awaitReports();
+        coverage.saw(Sight.ROLLOUT_OVERRULED);
+        requireItems();
+    }
+
+    private void awaitReports() {
+        cluster.awaitPlacement();
+        cluster.runMillis(REPORTED_MILLIS + cluster.options().lookUpsMillis());
     }
 
     private void restart(int node, long downMillis) {
