@@ -1,13 +1,14 @@
 package io.ringleader.driver;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 
 /** Changes of files that survive a power loss. */
@@ -18,22 +19,20 @@ final class DurableFiles {
     private DurableFiles() {}
 
     /** Syncs once. {@code Files.write} with {@code SYNC} would sync after each 8 KiB, and so delay the heartbeats. */
-    static void append(Path file, byte[] bytes) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, APPEND)) {
+    static void append(FileChannel channel, byte[] bytes) throws IOException {
+        withoutInterruptFlag(() -> {
             for (int at = 0; at < bytes.length; ) {
                 at += channel.write(ByteBuffer.wrap(bytes, at, Math.min(WRITE_MAX_BYTES, bytes.length - at)));
             }
             channel.force(true);
-        }
+        });
     }
 
     /** After a crash, the file has its whole old content or the whole content of the draft. */
     static void replace(Path file, Path draft) throws IOException {
-        try (FileChannel channel = FileChannel.open(draft, WRITE)) {
-            channel.force(true);
-        }
+        sync(draft, WRITE);
         Files.move(draft, file, ATOMIC_MOVE);
-        syncDirectory(file.getParent());
+        sync(file.getParent(), READ);
     }
 
     /** Creates the directory, which must be absolute, and its missing parents. */
@@ -45,12 +44,24 @@ final class DurableFiles {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
         }
-        syncDirectory(parent);
+        sync(parent, READ);
     }
 
-    private static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
+    private static void sync(Path path, OpenOption mode) throws IOException {
+        try (FileChannel channel = Descriptors.await(() -> FileChannel.open(path, mode))) {
+            withoutInterruptFlag(() -> channel.force(true));
+        }
+    }
+
+    /** A channel closes itself if the flag is set. So all other classes use the streams of {@code java.io}, which ignore it. */
+    private static void withoutInterruptFlag(Task work) throws IOException {
+        boolean wasSet = Thread.interrupted();
+        try {
+            work.run();
+        } finally {
+            if (wasSet) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -1,14 +1,17 @@
 package io.ringleader.driver;
 
 import static java.lang.System.Logger.Level.WARNING;
-import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.LogRecords;
 import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +42,8 @@ final class LogFile {
     private final RandomGenerator salts;
     private long salt;
     private long length;
+    /** Stays open, so that a write needs no free file descriptor. Null before the first {@link #replace}. */
+    private FileChannel channel;
 
     LogFile(Path directory, RandomGenerator salts) {
         file = directory.resolve("log");
@@ -51,7 +56,10 @@ final class LogFile {
 
     /** Returns when the records are on disk. Call {@link #replace} once before, to cut off an incomplete block. */
     void append(List<? extends Durable> records) throws IOException {
-        DurableFiles.append(file, nextBlock(records));
+        DurableFiles.append(channel, nextBlock(records));
+        if (file.toFile().length() != length) { // a write to a deleted file succeeds, but a restart would not find it
+            throw new IOException(file + " was deleted or replaced. Replace this replica by a new one.");
+        }
     }
 
     /** After a crash, the log has all its old records or all the new records. */
@@ -59,14 +67,25 @@ final class LogFile {
         Path draft = file.resolveSibling("log.draft");
         salt = salts.nextLong();
         length = FILE_HEADER_BYTES;
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft))) {
+        try (OutputStream out =
+                new BufferedOutputStream(Descriptors.await(() -> new FileOutputStream(draft.toFile())))) {
             out.write(new byte[FILE_HEADER_BYTES]);
             for (Durable record : records) {
                 out.write(nextBlock(List.of(record)));
             }
         }
-        Files.write(draft, header(length), WRITE);
+        try (RandomAccessFile out = Descriptors.await(() -> new RandomAccessFile(draft.toFile(), "rw"))) {
+            out.write(header(length));
+        }
+        close();
         DurableFiles.replace(file, draft);
+        channel = Descriptors.await(() -> FileChannel.open(file, APPEND));
+    }
+
+    void close() throws IOException {
+        if (channel != null) {
+            channel.close();
+        }
     }
 
     /** A crash can tear only the last {@link #append}, because all earlier writes were synced. Other damage is an error. */

@@ -36,9 +36,13 @@ final class Mailbox<T> {
     }
 
     /** Returns all items. If there are none, first waits for an item, at most for the given time. */
-    synchronized List<T> takeAll(long millis) throws InterruptedException {
+    synchronized List<T> takeAll(long millis) {
         if (items.isEmpty()) {
-            wait(millis);
+            try {
+                wait(millis);
+            } catch (InterruptedException e) {
+                // A callback of the program has set the flag, which is now cleared.
+            }
         }
         List<T> taken = items;
         items = new ArrayList<>();

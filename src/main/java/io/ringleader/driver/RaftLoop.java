@@ -10,6 +10,7 @@ import io.ringleader.raft.Message;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 
 /** The owner of a {@link Raft}: it passes events to the Raft, and carries out the effects, all on the Raft thread. */
-final class RaftLoop implements Transport.Receiver {
+final class RaftLoop implements Transport.Receiver, Closeable {
     private static final System.Logger LOG = System.getLogger(RaftLoop.class.getName());
     private static final int TICK_MILLIS = 10;
     private static final int MAILBOX_BYTES = 16 << 20;
@@ -55,7 +56,6 @@ final class RaftLoop implements Transport.Receiver {
                     + ". Give each replica its own directory, and the same Created at each start.");
         }
         PersistentState stored = PersistentState.recover(records, snapshot -> files.load(snapshot.index(), machine));
-        log.replace(LogRecords.compact(records));
         raft = new Raft(stored, settings.raft(), new Random(), System.nanoTime());
         requests = new Requests(raft, machine, applyThread);
         forwarding = new Forwarding(
@@ -63,6 +63,12 @@ final class RaftLoop implements Transport.Receiver {
         voters = new Voters(raft, transport::send, System.nanoTime());
         snapshots = new Snapshots(raft, files, machine, settings.snapshotLogBytes(), raftThread, applyThread);
         publishStatus();
+        log.replace(LogRecords.compact(records)); // last, because the file stays open
+    }
+
+    @Override
+    public void close() throws IOException {
+        log.close();
     }
 
     @Override
@@ -99,7 +105,7 @@ final class RaftLoop implements Transport.Receiver {
     }
 
     /** Runs all tasks that wait, so that they share one write to the disk (group commit). */
-    void runBurst() throws IOException, InterruptedException {
+    void runBurst() throws IOException {
         for (Task task : raftThread.takeAll(TICK_MILLIS)) {
             task.run();
         }

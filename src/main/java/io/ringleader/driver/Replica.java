@@ -98,6 +98,7 @@ public final class Replica implements Closeable {
             StateMachine machine,
             Settings settings)
             throws IOException {
+        Descriptors.prepareLogger();
         Path absolute = directory.toAbsolutePath();
         DurableFiles.createDirectories(absolute);
         Threads threads = new Threads(created.server());
@@ -218,9 +219,10 @@ public final class Replica implements Closeable {
         }
     }
 
-    private void runUntilStopped() throws IOException, InterruptedException {
+    private void runUntilStopped() throws IOException {
         try (lock;
-                transport) {
+                transport;
+                loop) {
             Thread applyThread = threads.start("apply", this::runApplyThread);
             try {
                 while (!threads.isStopping() && !loop.isRemoved()) {
@@ -228,15 +230,16 @@ public final class Replica implements Closeable {
                 }
             } finally {
                 threads.stop();
-                applyThread.join();
+                Threads.join(applyThread);
             }
         }
     }
 
-    private void runApplyThread() throws IOException, InterruptedException {
+    private void runApplyThread() throws IOException {
         while (!threads.isStopping()) {
             for (Task task : loop.applyThread.takeAll(50)) {
                 task.run();
+                Thread.interrupted(); // otherwise the next command could fail at this replica only
             }
         }
     }

@@ -58,19 +58,19 @@ final class Sender implements Closeable {
         return socket != null && !socket.isClosed();
     }
 
-    void sendUntilClosed() throws InterruptedException {
+    void sendUntilClosed() {
         List<byte[]> unsent = List.of();
         while (!isClosed) {
             unsent = unsent.isEmpty() ? takeFrames() : sendOnOneConnection(unsent);
         }
     }
 
-    private List<byte[]> takeFrames() throws InterruptedException {
+    private List<byte[]> takeFrames() {
         return outbox.takeAll(silenceMillis / PINGS_PER_TIMEOUT);
     }
 
     /** Returns the frames for the next connection. It never writes a frame twice, because a frame may be a command. */
-    private List<byte[]> sendOnOneConnection(List<byte[]> first) throws InterruptedException {
+    private List<byte[]> sendOnOneConnection(List<byte[]> first) {
         InetSocketAddress target = findAddress();
         if (target == null) {
             return List.of();
@@ -91,7 +91,7 @@ final class Sender implements Closeable {
         }
     }
 
-    private List<byte[]> writeUntilClosed(Socket socket, List<byte[]> first) throws IOException, InterruptedException {
+    private List<byte[]> writeUntilClosed(Socket socket, List<byte[]> first) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         long pingNanos = System.nanoTime();
         List<byte[]> frames = first;

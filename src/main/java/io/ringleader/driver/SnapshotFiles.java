@@ -1,19 +1,17 @@
 package io.ringleader.driver;
 
-import static java.nio.file.StandardOpenOption.APPEND;
-
 import io.ringleader.raft.Configuration;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +57,7 @@ final class SnapshotFiles {
     void save(long index, Configuration configuration, StateMachine machine) throws IOException {
         Path draft = directory.resolve("snapshot.draft");
         CRC32C crc = new CRC32C();
-        try (OutputStream file = Files.newOutputStream(draft)) {
+        try (OutputStream file = output(draft, false)) {
             file.write(new byte[HEADER_BYTES]);
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new CheckedOutputStream(file, crc)));
             byte[] voters = configuration.encode();
@@ -68,7 +66,7 @@ final class SnapshotFiles {
             machine.save(out);
             out.close();
         }
-        try (RandomAccessFile file = new RandomAccessFile(draft.toFile(), "rw")) {
+        try (RandomAccessFile file = Descriptors.await(() -> new RandomAccessFile(draft.toFile(), "rw"))) {
             file.write(FORMAT);
             file.writeInt((int) crc.getValue());
         }
@@ -93,7 +91,7 @@ final class SnapshotFiles {
     }
 
     void deleteBefore(long index) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
+        try (DirectoryStream<Path> files = Descriptors.await(() -> Files.newDirectoryStream(directory, PREFIX + "*"))) {
             for (Path file : files) {
                 String number = file.getFileName().toString().substring(PREFIX.length());
                 if (number.matches("[0-9]{1,18}") && Long.parseLong(number) < index) {
@@ -106,18 +104,22 @@ final class SnapshotFiles {
     // ---- transfers
 
     Chunk readChunk(long index, long offset) throws IOException {
-        try (FileChannel file = FileChannel.open(fileOf(index))) {
-            byte[] data = Channels.newInputStream(file.position(offset)).readNBytes(CHUNK_BYTES);
-            return new Chunk(data, offset + data.length >= file.size());
+        long size = sizeBytes(index);
+        try (InputStream in = input(fileOf(index))) {
+            in.skipNBytes(Math.min(offset, size));
+            byte[] data = in.readNBytes(CHUNK_BYTES);
+            return new Chunk(data, offset + data.length >= size);
         }
     }
 
     void beginIncoming() throws IOException {
-        Files.write(incoming, new byte[0]);
+        output(incoming, false).close();
     }
 
     void appendIncoming(byte[] data) throws IOException {
-        Files.write(incoming, data, APPEND);
+        try (OutputStream out = output(incoming, true)) {
+            out.write(data);
+        }
     }
 
     /** Makes the received file durable, and returns its configuration. Returns nothing if the file is damaged. */
@@ -132,7 +134,7 @@ final class SnapshotFiles {
     }
 
     private static boolean isIntact(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = input(file)) {
             ByteBuffer header = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
             CRC32C crc = new CRC32C();
             new CheckedInputStream(in, crc).transferTo(OutputStream.nullOutputStream());
@@ -142,8 +144,16 @@ final class SnapshotFiles {
         }
     }
 
+    private static InputStream input(Path file) throws IOException {
+        return Descriptors.await(() -> new FileInputStream(file.toFile()));
+    }
+
+    private static OutputStream output(Path file, boolean appends) throws IOException {
+        return Descriptors.await(() -> new FileOutputStream(file.toFile(), appends));
+    }
+
     private static DataInputStream open(Path file) throws IOException {
-        return new DataInputStream(new BufferedInputStream(Files.newInputStream(file)));
+        return new DataInputStream(new BufferedInputStream(input(file)));
     }
 
     private static Configuration readConfiguration(DataInputStream in) throws IOException {

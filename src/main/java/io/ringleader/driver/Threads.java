@@ -1,14 +1,21 @@
 package io.ringleader.driver;
 
-import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
-/** Starts all threads of a replica. If a thread fails, the whole replica stops, and reports the failure. */
+/**
+ * Starts all threads of a replica. If a thread fails, the whole replica stops, and reports the failure. The threads ignore their
+ * interrupt flag, because they run callbacks of the program, which may set it.
+ */
 final class Threads {
     private static final System.Logger LOG = System.getLogger(Threads.class.getName());
 
-    interface Work {
-        void run() throws IOException, InterruptedException;
+    private static final ThreadLocal<Threads> OWNER = new ThreadLocal<>();
+    private static final long PAUSE_NANOS = 10_000_000;
+
+    /** Ends a thread that waits while its replica stops. This is no failure. */
+    private static final class Stopping extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
     private final long replica;
@@ -19,30 +26,62 @@ final class Threads {
         this.replica = replica;
     }
 
-    Thread start(String job, Work work) {
+    Thread start(String job, Task work) {
         Thread thread = create(job, work);
         thread.start();
         return thread;
     }
 
-    Thread startDaemon(String job, Work work) {
+    Thread startDaemon(String job, Task work) {
         Thread thread = create(job, work);
         thread.setDaemon(true);
         thread.start();
         return thread;
     }
 
-    private Thread create(String job, Work work) {
+    private Thread create(String job, Task work) {
         return new Thread(() -> runOrStop(work), "replica-" + replica + "-" + job);
     }
 
-    void runOrStop(Work work) {
+    void runOrStop(Task work) {
+        OWNER.set(this);
         try {
             work.run();
+        } catch (Stopping e) {
+            // The files are as after a crash, so the next start can read them.
         } catch (Throwable e) {
             firstFailure.compareAndSet(null, e); // before logging, which may fail if the heap is full
             stop();
             LOG.log(System.Logger.Level.ERROR, "Replica " + replica + " stops.", e);
+        }
+    }
+
+    /** Returns whether a replica has started the present thread. */
+    static boolean isOfReplica() {
+        return OWNER.get() != null;
+    }
+
+    /** Lets a thread of a replica wait before its next attempt. Ends the thread if the replica stops. */
+    static void pause() {
+        if (OWNER.get().isStopping) {
+            throw new Stopping();
+        }
+        Thread.interrupted();
+        LockSupport.parkNanos(PAUSE_NANOS);
+    }
+
+    /** Waits for the end of the thread, even if the interrupt flag is set. */
+    static void join(Thread thread) {
+        boolean wasInterrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -102,7 +102,7 @@ final class Transport implements Closeable {
                     socket.close();
                 }
             } catch (IOException e) {
-                // The listener was closed, or the process has no file descriptor at the moment.
+                Threads.pause(); // the listener was closed, or the process has no file descriptor at the moment
             }
         }
     }
@@ -145,12 +145,8 @@ final class Transport implements Closeable {
     @Override
     public void close() throws IOException {
         listener.close();
-        try {
-            if (acceptor != null) {
-                acceptor.join(); // Java releases the port only when accept has returned
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (acceptor != null) {
+            Threads.join(acceptor); // Java releases the port only when accept has returned
         }
         for (Socket socket : sockets) {
             socket.close();

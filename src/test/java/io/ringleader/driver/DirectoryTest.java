@@ -19,6 +19,8 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts a sole replica in new, old and damaged directories. */
 @Timeout(120)
@@ -52,9 +54,11 @@ class DirectoryTest {
         assertThatIOException().isThrownBy(() -> start(directory).close()).withMessageContaining(message);
     }
 
-    @Test
-    void aDirectoryOfRelease050OpensWhole() throws IOException {
-        KeptFiles.unpack(KEPT, directory);
+    /** Both directories have the same blobs. Their logs have the formats 1 and 2. */
+    @ParameterizedTest
+    @ValueSource(strings = {"f324e32c", "dc3a17da"})
+    void aDirectoryOfAnEarlierReleaseOpensWhole(String commit) throws IOException {
+        KeptFiles.unpack(Path.of("src/test/resources/releases", commit, "driver.zip"), directory);
         Blobs expected = new Blobs();
         for (int number = 1; number <= 10; number++) {
             expected.apply(Blobs.put(number, 100));
@@ -116,6 +120,20 @@ class DirectoryTest {
         Files.delete(directory.resolve("snapshot-7"));
 
         assertStartIsRefused("snapshot-7 is missing");
+    }
+
+    @Test
+    void aReplicaWhoseLogIsDeletedAcknowledgesNothingMore() throws IOException {
+        try (Replica replica = start(directory)) {
+            replica.submit(Blobs.put(1, 100)).join();
+            Files.delete(directory.resolve("log"));
+
+            var result = replica.submit(Blobs.put(2, 100));
+
+            assertThat(replica.stopped().handle((nothing, e) -> e).join())
+                    .hasMessageContaining("was deleted or replaced");
+            assertThat(result).isNotCompleted();
+        }
     }
 
     @Test

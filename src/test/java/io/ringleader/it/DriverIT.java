@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.JavaCommand;
 import io.ringleader.driver.Replica;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the library's driver in processes of {@link RegisterServer}. -Ddriver.seed repeats the faults of a run. */
 class DriverIT {
@@ -76,6 +79,7 @@ class DriverIT {
 
     private volatile BiPredicate<Integer, Integer> isCut = (from, to) -> false;
     private volatile boolean hasEnded;
+    private boolean oldReplicasSubmit;
 
     @BeforeEach
     void createLinks() throws IOException {
@@ -110,8 +114,25 @@ class DriverIT {
     }
 
     @Test
-    void aGroupOfRelease050IsUpgradedReplicaByReplica() throws Exception {
-        startGroupAndClients(EarlierRelease.jar("f324e32c"));
+    void replicasSurviveAProgramWithoutFreeFileDescriptors() throws IOException {
+        Processes.Ended host = processes.run(List.of(
+                "prlimit",
+                "--nofile=200",
+                JavaCommand.JAVA,
+                "-XX:TieredStopAtLevel=1",
+                "--class-path=" + Processes.JAR + ":target/test-classes",
+                HostWithoutDescriptors.class.getName(),
+                directory.toString(),
+                Integer.toString(port(0, 1))));
+
+        assertThat(host.output()).contains("Replica 3 has all commands: true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"f324e32c, false", "dc3a17da, true"})
+    void aGroupOfAnEarlierReleaseIsUpgradedReplicaByReplica(String commit, boolean hasSubmit) throws Exception {
+        oldReplicasSubmit = hasSubmit;
+        startGroupAndClients(EarlierRelease.jar(commit));
         int leader = findLeader();
         int follower = leader % 3 + 1;
         upgrade(follower); // a new replica follows an old leader
@@ -209,8 +230,8 @@ class DriverIT {
                 int client = clients.size();
                 Runnable work = () -> Await.until("the test ends", Duration.ofMinutes(15), () -> {
                     // Without a pause, so that each fault meets requests in flight.
-                    boolean hasSucceeded =
-                            running.containsKey(id) && (upgraded.contains(id) || !method.equals("submit"));
+                    boolean hasSucceeded = running.containsKey(id)
+                            && (oldReplicasSubmit || upgraded.contains(id) || !method.equals("submit"));
                     while (hasSucceeded && !hasEnded) {
                         hasSucceeded = request(client, id, method);
                     }
