@@ -143,6 +143,18 @@ tests:
             exp_annotations: { summary: "The disk of a does not answer." }
   - interval: 15s
     input_series:
+      - { series: 'ringleader_files_gone{job="ringleader", instance="a"}', values: "0 0 1x10" }
+      - { series: 'ringleader_disk_full{job="ringleader", instance="a"}', values: "0 0 1x10" }
+    alert_rule_test:
+      - { eval_time: 15s, alertname: RingleaderFilesGone, exp_alerts: [] }
+      - { eval_time: 45s, alertname: RingleaderDiskFull, exp_alerts: [] }
+      - eval_time: 45s
+        alertname: RingleaderFilesGone
+        exp_alerts:
+          - exp_labels: { job: ringleader, instance: a, severity: critical }
+            exp_annotations: { summary: "Files of a were deleted or replaced. Make a backup before you stop any node." }
+  - interval: 15s
+    input_series:
       - { series: 'ringleader_disk_usable_bytes{job="ringleader", instance="a"}', values: "900 900 500 300 100x10" }
       - { series: 'ringleader_disk_wanted_bytes{job="ringleader", instance="a"}', values: "200x15" }
     alert_rule_test:

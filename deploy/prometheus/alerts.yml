@@ -69,6 +69,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A hundredth of the fsyncs of {{ $labels.instance }} take {{ $value | humanizeDuration }} or longer; writes wait for them."
+      - alert: RingleaderFilesGone
+        expr: ringleader_files_gone == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Files of {{ $labels.instance }} were deleted or replaced. Make a backup before you stop any node."
       - alert: RingleaderDiskHangs
         expr: ringleader_disk_hangs_seconds > 0
         for: 10s
@@ -82,7 +87,7 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left."
       - alert: RingleaderDiskFull
-        expr: ringleader_disk_full == 1
+        expr: ringleader_disk_full == 1 unless ringleader_files_gone == 1
         labels: { severity: critical }
         annotations:
           summary: "The log of {{ $labels.instance }} has no room to go on."

@@ -201,6 +201,10 @@ final class Metrics {
                 "damaged_files_set_aside",
                 "1 if damaged files were set aside and are still there.",
                 disk.setAsideMillis() > 0 ? 1 : 0);
+        gauge(
+                "files_gone",
+                "1 if another program has deleted or replaced files of the node.",
+                disk.filesGone() ? 1 : 0);
         gauge("disk_full", "1 if there is no room for the log.", disk.full() ? 1 : 0);
         gauge(
                 "disk_hangs_seconds",

@@ -52,7 +52,14 @@ public sealed interface Administration {
      * @param onlyKeys whether to leave out the values
      */
     record Backup(int partition, int holder, boolean hasCasIds, boolean onlyKeys, Cached cached)
-            implements Administration {}
+            implements Administration {
+        private static final int NO_HOLDER = 0;
+
+        /** Whether to send the whole state of the replica in the format of a snapshot instead. This needs no hold. */
+        public boolean isOfState() {
+            return holder == NO_HOLDER;
+        }
+    }
 
     /** What a {@link Backup} does with the items that may be evicted. */
     enum Cached {
@@ -247,6 +254,11 @@ public sealed interface Administration {
     private static Administration backup(String first, List<String> arguments) {
         if (arguments.size() == 2 && first.equals("raise") && arguments.get(1).matches("\\d{1,18}")) {
             return new RaiseCas(Long.parseLong(arguments.get(1)));
+        }
+        if (arguments.size() == 2
+                && first.matches("\\d{1,5}")
+                && arguments.get(1).equals("state")) {
+            return new Backup(Integer.parseInt(first), Backup.NO_HOLDER, false, false, Cached.NEEDED);
         }
         boolean isHeld = arguments.size() > 1 && arguments.get(1).matches("[1-9]\\d{0,8}");
         if (isHeld

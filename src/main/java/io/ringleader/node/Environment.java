@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  *
  * @param clientNetwork client connections; its handlers run on {@code clientLoop}
  * @param peerNetwork connections to the other nodes; its handlers run on {@code raftLoop}
- * @param readLoop reads old log entries from the disk. No other work runs on this loop, so it may wait for the disk
+ * @param readLoop reads old log entries, and checks that no file is gone. It may wait for the disk
  * @param disk the data directory, locked by this node
  * @param incarnation a number from the data directory that grows with each start of the node
  * @param snapshotReaders runs the tasks that read snapshots, either immediately or in parallel on other threads. Only
@@ -47,4 +47,24 @@ public record Environment(
         IntFunction<StepObserver> observers) {
     /** The value for {@code observers} if nobody observes the steps of Raft. */
     public static final IntFunction<StepObserver> UNOBSERVED = partition -> StepObserver.NONE;
+
+    Environment withDisk(Disk other) {
+        return new Environment(
+                clock,
+                random,
+                clientLoop,
+                clientNetwork,
+                raftLoop,
+                peerNetwork,
+                logLoop,
+                storeLoop,
+                snapshotLoop,
+                readLoop,
+                other,
+                incarnation,
+                snapshotReaders,
+                process,
+                shutdown,
+                observers);
+    }
 }

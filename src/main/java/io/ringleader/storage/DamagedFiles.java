@@ -1,10 +1,13 @@
 package io.ringleader.storage;
 
+import io.ringleader.loop.Reason;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
+import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.Directories;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.storage.disk.OtherDeviceException;
 import io.ringleader.storage.wal.NewestSegment;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
@@ -231,7 +234,9 @@ public final class DamagedFiles {
     }
 
     private void addFiles(String directory, List<String> paths) throws IOException {
-        disk.list(directory).forEach(name -> paths.add(directory + "/" + name));
+        disk.list(directory).stream()
+                .filter(name -> !name.equals(DataDirectory.LOST_AND_FOUND))
+                .forEach(name -> paths.add(directory + "/" + name));
     }
 
     private boolean isClusterDamaged() throws IOException {
@@ -247,8 +252,31 @@ public final class DamagedFiles {
         String parent = slash < 0 ? "" : path.substring(0, slash);
         String target = parent.isEmpty() ? directory : directory + "/" + parent;
         Directories.createDurably(disk, target);
-        disk.rename(path, directory + "/" + path);
+        try {
+            disk.rename(path, directory + "/" + path);
+        } catch (OtherDeviceException mounted) {
+            copy(path, directory + "/" + path);
+            disk.syncDirectory(target);
+            disk.delete(path);
+        }
         disk.syncDirectory(target);
         disk.syncDirectory(parent);
+    }
+
+    /** Copies a file from a disk of its own, such as a disk for the log. A crash may have left a part of the copy. */
+    private void copy(String path, String copy) throws IOException {
+        try {
+            if (disk.exists(copy)) {
+                disk.delete(copy);
+            }
+            disk.link(path, copy);
+        } catch (IOException e) {
+            throw new DataDirectoryException(
+                    "Files of this node are damaged, and " + disk.describe(path)
+                            + " cannot be copied from its own disk to " + disk.describe(copy) + ": " + Reason.of(e)
+                            + ". Make room there, or move all files of " + disk.describe(NeededFiles.directoryOf(path))
+                            + " to a safe place. Then start the node again.",
+                    e);
+        }
     }
 }

@@ -250,7 +250,8 @@ class Cluster {
       return '';
     }
     const disk = state.disk;
-    const said = disk.full ? (disk.usableBytes < disk.wantedBytes ? 'has a full disk' : 'cannot write to its disk') : disk.hangsMillis > 0 ? 'waits for its disk'
+    const said = disk.filesGone ? 'has lost files: make a backup before you stop it'
+      : disk.full ? (disk.usableBytes < disk.wantedBytes ? 'has a full disk' : 'cannot write to its disk') : disk.hangsMillis > 0 ? 'waits for its disk'
       : disk.usableBytes >= 0 && disk.usableBytes < disk.wantedBytes ? 'has a disk that is nearly full'
         : state.items.bytes - (state.items.cachedBytes ?? 0) > 0.9 * state.items.limitBytes ? 'has little memory left'
           : state.trouble ? 'serves no clients' : '';

@@ -42,6 +42,39 @@ class DamagedFilesTest {
         }
     }
 
+    @Test
+    void aLogOnADiskOfItsOwnIsSetAsideWheneverThePowerFails() throws IOException {
+        for (int change = 1; change < 80; change++) {
+            MemoryDisk disk = diskWithFiles(change);
+            disk.mount("wal");
+            Directories.createDurably(disk, "wal/lost+found");
+            disk.losePowerAfter(change);
+            try {
+                setAside(disk);
+            } catch (MemoryDisk.PowerLost e) {
+                disk.powerLoss();
+                setAside(disk);
+            }
+            disk.powerLoss();
+
+            assertThat(disk.list("wal")).containsExactly("lost+found");
+            for (String path : FILES) {
+                assertThat(CheckedText.read(disk, "damaged-1970-01-01T00-00-00Z/" + path))
+                        .contains("content\n");
+            }
+        }
+    }
+
+    @Test
+    void withoutRoomForACopyOfTheLogTheMessageSaysWhatToDo() throws IOException {
+        MemoryDisk disk = diskWithFiles(0);
+        disk.mount("wal");
+        disk.faults().setCapacityBytes(disk.usedBytes() + 30);
+        assertThatIOException()
+                .isThrownBy(() -> setAside(disk))
+                .withMessageContaining("Make room there, or move all files of memory:/wal");
+    }
+
     private static MemoryDisk diskWithFiles(long seed) throws IOException {
         MemoryDisk disk = new MemoryDisk(seed);
         Directories.createDurably(disk, "wal");

@@ -14,6 +14,8 @@ public record Damage(String path, long offset, Kind kind) {
         LOST_WRITE,
         /** A write to this place went elsewhere, or a write to another place went here. */
         MISDIRECTED_WRITE,
-        UNREADABLE
+        UNREADABLE,
+        /** Another program has deleted the whole file. */
+        DELETED
     }
 }

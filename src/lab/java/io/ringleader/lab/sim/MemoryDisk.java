@@ -2,6 +2,7 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
+import io.ringleader.storage.disk.OtherDeviceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
@@ -58,6 +59,13 @@ public final class MemoryDisk implements Disk {
     /** Most file systems have hard links. */
     private final boolean hasLinks;
 
+    /** See {@link #deleteBehindNode}. */
+    final List<String> deleted = new ArrayList<>();
+
+    /** The paths with this prefix are on another file system. */
+    private String mounted = "";
+
+    private long inodes;
     private long changes;
     private long syncs;
     private long readBytes;
@@ -100,6 +108,15 @@ public final class MemoryDisk implements Disk {
     @Override
     public long oldestOpenCall() {
         return hangs.getAsBoolean() ? hangingCall : 0;
+    }
+
+    /** Makes the directory a file system of its own, which no rename and no hard link can leave. */
+    public void mount(String directory) {
+        mounted = directory + "/";
+    }
+
+    private boolean isOneDevice(String one, String other) {
+        return one.startsWith(mounted) == other.startsWith(mounted);
     }
 
     /** Returns the planned faults. */
@@ -211,10 +228,17 @@ public final class MemoryDisk implements Disk {
         tree.forget(path);
     }
 
+    /** Removes a file as a cleaner does. The file counts as damaged until a node has started without it. */
+    public void deleteBehindNode(String path) {
+        remove(path);
+        deleted.add(path);
+    }
+
     /** Removes everything, as on a new device. Open files can no longer be used. */
     public void wipe() {
         tree = new DirectoryTree();
         incarnation = 0;
+        deleted.clear();
         killProcess();
     }
 
@@ -224,6 +248,7 @@ public final class MemoryDisk implements Disk {
         tree.files()
                 .forEach((path, content) -> content.damaged()
                         .forEach((sector, kind) -> damages.add(new Damage(path, sector * SECTOR_BYTES, kind))));
+        deleted.forEach(path -> damages.add(new Damage(path, 0, Damage.Kind.DELETED)));
         return damages;
     }
 
@@ -261,6 +286,7 @@ public final class MemoryDisk implements Disk {
     public MemoryDisk copy(long seed) {
         MemoryDisk copy = new MemoryDisk(seed, tree.copy());
         copy.incarnation = incarnation;
+        copy.deleted.addAll(deleted);
         return copy;
     }
 
@@ -277,6 +303,17 @@ public final class MemoryDisk implements Disk {
     public boolean exists(String path) {
         requirePower();
         return tree.hasDirectory(path) || tree.file(path) != null;
+    }
+
+    @Override
+    public Optional<Stamp> stamp(String path) throws IOException {
+        requirePower();
+        SectorFile content = tree.file(path);
+        if (content == null) {
+            return Optional.of(new Stamp(path, 0, 0)).filter(any -> tree.hasDirectory(path));
+        }
+        content.inode = content.inode == 0 ? ++inodes : content.inode;
+        return Optional.of(new Stamp(content.inode, content.size(), content.inode));
     }
 
     @Override
@@ -315,6 +352,9 @@ public final class MemoryDisk implements Disk {
         requirePower();
         tree.requireFile(from);
         tree.requireDirectory(DirectoryTree.parent(to));
+        if (!isOneDevice(from, to)) {
+            throw new OtherDeviceException(from, to);
+        }
         tree.rename(from, to);
         change();
     }
@@ -322,7 +362,7 @@ public final class MemoryDisk implements Disk {
     /** Both names share the bytes, and so their damage. Planned faults still know the file by its first name. */
     @Override
     public void link(String existing, String second) throws IOException {
-        if (!hasLinks) {
+        if (!hasLinks || !isOneDevice(existing, second)) {
             Disk.super.link(existing, second);
             return;
         }

@@ -55,6 +55,8 @@ final class SectorFile {
 
     /** The newest name of the file. Only the {@link DirectoryTree} changes this field. */
     String path;
+    /** 0 until {@link MemoryDisk#stamp} numbers the file. */
+    long inode;
 
     long size() {
         return size;

@@ -114,10 +114,12 @@ public class SimCluster implements Target {
         Map<Integer, Raft> before = new TreeMap<>(machine.rafts);
         try {
             machine.hitsAtStart = machine.disk.faults().hits();
+            machine.mayFail |= !machine.disk.deleted.isEmpty();
             machine.node = Healing.start(machine.config, machine.disk, machine.clock, () -> recovered(machine));
             machine.node.start();
             lookForLostReplicas(machine);
             machine.mayFail = false;
+            machine.disk.deleted.clear();
             machine.refusals = 0;
             return true;
         } catch (DiskFullException e) {

@@ -37,6 +37,7 @@ enum Theme {
             "failed sync",
             "full disk",
             "snapshot now",
+            "files deleted",
             "damage of what is durable"),
     /** Most nodes have no replica, so a {@link SecondProcess} lives on. Commands wait for longer than it lives. */
     SECOND_PROCESSES(

@@ -113,7 +113,7 @@ public final class BackupCommand extends Subcommand {
         }
         RunningCluster cluster = new RunningCluster(running.members());
         deliver(out -> isDurableOnly ? cluster.backUpDurable(out, err()) : cluster.backUp(out, err()));
-        return ExitCode.OK;
+        return cluster.isComplete() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private StoppedNode open(Path directory) throws IOException {

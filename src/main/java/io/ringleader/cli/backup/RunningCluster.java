@@ -130,6 +130,7 @@ public final class RunningCluster {
     private final SortedMap<Integer, Deque<Source>> sources = new TreeMap<>();
 
     private Job job;
+    private boolean isComplete = true;
     /** The partitions of which cached items are missing. */
     private final Set<Integer> omitted = new TreeSet<>();
 
@@ -170,12 +171,23 @@ public final class RunningCluster {
         run(file, terminal);
     }
 
+    /** Returns false if a {@link MemoryBackup} lacks partitions. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
     private long run(SeekableByteChannel file, PrintWriter terminal) throws IOException, InterruptedException {
         for (int attempt = 1; true; attempt++) {
             long wallMillis = outside.wallMillis();
             try {
                 Members.Found cluster = members.find();
-                fixMoments(cluster, terminal);
+                Optional<MemoryBackup> rescue = fixMoments(cluster, terminal);
+                if (rescue.isPresent()) {
+                    BackupWriter backup =
+                            new BackupWriter(new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20));
+                    isComplete = rescue.get().write(backup, wallMillis).isEmpty();
+                    return backup.items();
+                }
                 return write(cluster.name(), wallMillis, file, terminal);
             } catch (NodeLostException e) {
                 if (attempt == BACKUPS) {
@@ -189,12 +201,23 @@ public final class RunningCluster {
         }
     }
 
-    /** Lets the replicas capture their items as they are now. If this fails, tries again. */
-    private void fixMoments(Members.Found cluster, PrintWriter terminal) throws IOException, InterruptedException {
+    /**
+     * Lets the replicas capture their items as they are now. If this fails, tries again.
+     *
+     * @return the backup to make instead, if the cluster cannot commit a hold because files are gone
+     */
+    private Optional<MemoryBackup> fixMoments(Members.Found cluster, PrintWriter terminal)
+            throws IOException, InterruptedException {
         List<NodeTarget> nodes = cluster.nodes();
         int heldMillis = HELD_MILLIS;
         for (int attempt = 1; true; attempt++) {
             List<NodeReport> reports = NodeTarget.ask(nodes, login, TIMEOUT_MILLIS);
+            MemoryBackup rescue = new MemoryBackup(cluster, reports, login, terminal);
+            boolean isStuck = attempt > SILENT_ATTEMPTS
+                    || rescue.writablePartitions() < cluster.ring().partitions();
+            if (isStuck && rescue.areFilesGone() && !job.request().equals("keys")) {
+                return Optional.of(rescue);
+            }
             List<NodeTarget> serving = new ArrayList<>(NodeTarget.serving(nodes, reports));
             try {
                 if (serving.isEmpty()) {
@@ -206,7 +229,7 @@ public final class RunningCluster {
                 // use another node in each attempt, because the previous one may not have reached all partitions
                 Collections.rotate(serving, -attempt);
                 fixMoments(replicas(cluster, reports), serving, heldMillis);
-                return;
+                return Optional.empty();
             } catch (IOException e) {
                 closeAll();
                 if (attempt == ATTEMPTS) {

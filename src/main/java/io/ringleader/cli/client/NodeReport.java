@@ -142,7 +142,11 @@ public record NodeReport(
     public Optional<String> diskTrouble() {
         long usableBytes = general("disk_usable_bytes", Long.MAX_VALUE);
         long wantedBytes = general("disk_wanted_bytes", 0);
-        if (general("disk_hangs_millis", 0) > 0) {
+        if (areFilesGone()) {
+            return Optional.of(
+                    "ITS FILES ARE GONE: run \"ringleader backup\" before you stop it, see \"Deleted files\" in"
+                            + " docs/disasters.md");
+        } else if (general("disk_hangs_millis", 0) > 0) {
             return Optional.of("its disk hangs, for " + general("disk_hangs_millis", 0) + " ms now");
         } else if (general("disk_full", 0) > 0 && wantedBytes > 0 && usableBytes >= wantedBytes) {
             // For example, the process has no free file descriptor for the next file of the log.
@@ -163,6 +167,11 @@ public record NodeReport(
                 .map(Instant::ofEpochMilli);
     }
 
+    /** Whether another program has deleted or replaced files that the node needs. */
+    public boolean areFilesGone() {
+        return general("files_gone", 0) > 0;
+    }
+
     public long trashBytes() {
         return general("trash_bytes", 0);
     }
@@ -180,7 +189,7 @@ public record NodeReport(
 
     /** Whether the disk of the node works, so that the node can take part in writes. */
     public boolean canWrite() {
-        return isUp() && general("disk_hangs_millis", 0) == 0 && general("disk_full", 0) == 0;
+        return isUp() && !areFilesGone() && general("disk_hangs_millis", 0) == 0 && general("disk_full", 0) == 0;
     }
 
     /** Whether the node asks clients to use another node. */

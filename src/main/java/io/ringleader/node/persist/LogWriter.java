@@ -12,6 +12,7 @@ import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.storage.disk.FileGoneException;
 import io.ringleader.storage.disk.NoDescriptorException;
 import io.ringleader.storage.wal.EntryReader;
 import io.ringleader.storage.wal.StoredReplica;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A full disk, or a lack of file descriptors, does not stop the node. The raft loop is notified when half of the
  * last segment is used and there is no space for another segment. Then other nodes take over the leaderships. Records
  * that do not fit into the last segment stay in memory until there is space. Any other failure stops the node, because
- * after a failed fsync the content of the disk is unknown.
+ * after a failed fsync the content of the disk is unknown. A {@linkplain Disk#isLost lost} disk counts as full for good.
  */
 public final class LogWriter implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
@@ -181,7 +182,7 @@ public final class LogWriter implements Closeable {
     /** Checks the free space again. Called regularly, because other programs use the disk, too. */
     public LogFacts look() {
         reportSpace();
-        if (space.full()) { // no entries come any more, so tidy() does not run
+        if (space.full() && !disk.isLost()) { // no entries come any more, so tidy() does not run
             askForSnapshots();
         }
         return new LogFacts(space, disk.usableBytes(), wal.totalBytes(), syncs.copy(), setAsideMillis());
@@ -222,7 +223,7 @@ public final class LogWriter implements Closeable {
 
     /** Empties the buffer in the middle of a large write. If the disk is full, {@link #sync} deals with that. */
     private void syncEarly() {
-        if (retryScheduled || space.logWaits() || wal.bufferedBytes() == 0) {
+        if (retryScheduled || space.logWaits() || disk.isLost() || wal.bufferedBytes() == 0) {
             return;
         }
         try {
@@ -250,7 +251,9 @@ public final class LogWriter implements Closeable {
         try {
             untidiedBytes += wal.bufferedBytes();
             long beganNanos = clock.monotonicNanos();
+            requireFiles();
             wal.sync();
+            requireFiles();
             syncs.add(clock.monotonicNanos() - beganNanos);
             syncCount = syncCount + 1;
             durableToken = bufferedToken;
@@ -277,17 +280,23 @@ public final class LogWriter implements Closeable {
         }
     }
 
+    private void requireFiles() throws FileGoneException {
+        if (disk.isLost()) {
+            throw new FileGoneException("files in " + disk.describe(""));
+        }
+    }
+
     private static UncheckedIOException unknown(IOException cause) {
         return new UncheckedIOException("The write-ahead log failed, and what is on the disk is unknown now.", cause);
     }
 
     private void reportSpace() {
         boolean waits = durableToken != bufferedToken && (retryScheduled || space.logWaits());
-        DiskSpace found =
-                new DiskSpace(waits || isFull(), waits, wal.usableBytes(), SEGMENTS_AHEAD * wal.segmentBytes());
-        if (found.full() && !space.full()) {
+        DiskSpace found = new DiskSpace(
+                waits || disk.isLost() || isFull(), waits, wal.usableBytes(), SEGMENTS_AHEAD * wal.segmentBytes());
+        if (found.full() && !space.full() && !disk.isLost()) {
             String why = noDescriptor
-                    ? "There is no file descriptor for the log."
+                    ? "The log cannot open its next file."
                     : "The disk is full: it has " + found.usableBytes() / MIB
                             + " MiB left, which is too little for the log.";
             log.error(

@@ -97,6 +97,7 @@ public final class DiskWatch {
         DiskSpace space = found.space();
         return new NodeFacts.Disk(
                 space.full(),
+                disk.isLost(),
                 hangsMillis(),
                 found.freeBytes(),
                 trashBytes,
@@ -111,6 +112,7 @@ public final class DiskWatch {
     void report(BiConsumer<String, Long> stat) {
         DiskSpace space = found.space();
         stat.accept("disk_full", space.full() ? 1L : 0L);
+        stat.accept("files_gone", disk.isLost() ? 1L : 0L);
         stat.accept("disk_hangs_millis", hangsMillis());
         if (space != DiskSpace.UNKNOWN) {
             stat.accept("disk_free_bytes", found.freeBytes());

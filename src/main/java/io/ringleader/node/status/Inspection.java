@@ -111,7 +111,7 @@ public final class Inspection {
         boolean isOnlyFull = disk.full() && !facts.areWritesRefused();
         return parts.readiness()
                 .filling(filled)
-                .or(() -> isOnlyFull || disk.hangsMillis() > 0
+                .or(() -> isOnlyFull || disk.filesGone() || disk.hangsMillis() > 0
                         ? Optional.of("this node cannot write to its disk now")
                         : Optional.empty());
     }

@@ -81,6 +81,7 @@ public record NodeFacts(
 
     /**
      * @param full whether the log has no space to grow
+     * @param filesGone whether another program has deleted or replaced files that the node needs
      * @param hangsMillis for how long a write or an fsync has not returned; 0 if less than a second
      * @param freeBytes free space of the file system; -1 if it is not known yet
      * @param usableBytes like {@code freeBytes}, but the trash counts as free
@@ -93,6 +94,7 @@ public record NodeFacts(
      */
     public record Disk(
             boolean full,
+            boolean filesGone,
             long hangsMillis,
             long freeBytes,
             long trashBytes,

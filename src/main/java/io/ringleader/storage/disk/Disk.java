@@ -3,6 +3,7 @@ package io.ringleader.storage.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The files of one node, below its data directory. Paths are relative, with {@code /} between names. {@link FileDisk}
@@ -24,6 +25,22 @@ public interface Disk {
     List<String> list(String directory) throws IOException;
 
     boolean exists(String path) throws IOException;
+
+    /**
+     * What a file system says about a file.
+     *
+     * @param key the device and the inode
+     * @param modified the time of the last write, in any unit
+     */
+    record Stamp(Object key, long bytes, long modified) {}
+
+    /** Returns empty only if there is certainly no such file or directory. Needs no file descriptor. */
+    Optional<Stamp> stamp(String path) throws IOException;
+
+    /** Whether another program has deleted or replaced files that the node needs, see {@code WatchedDisk}. */
+    default boolean isLost() {
+        return false;
+    }
 
     void createDirectories(String directory) throws IOException;
 
@@ -59,6 +76,11 @@ public interface Disk {
                 to.sync();
             }
         }
+    }
+
+    /** Truncates the open file that has this path. */
+    default void shorten(String path, DiskFile file, long bytes) throws IOException {
+        file.truncate(bytes);
     }
 
     void delete(String path) throws IOException;

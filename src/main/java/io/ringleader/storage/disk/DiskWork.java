@@ -23,7 +23,9 @@ public interface DiskWork {
         try {
             work.run();
         } catch (DiskFullException e) {
-            LOG.warn("{} yet. {}", otherwise, e.getMessage());
+            if (!(e instanceof FileGoneException)) { // a line per second would bury the alarm of WatchedDisk
+                LOG.warn("{} yet. {}", otherwise, e.getMessage());
+            }
             loop.schedule(AGAIN_NANOS, () -> onceThereIsSpace(loop, otherwise, work));
         } catch (IOException e) {
             throw new UncheckedIOException(otherwise + ": the disk fails.", e);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
@@ -18,7 +19,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,6 +114,18 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public Optional<Stamp> stamp(String path) throws IOException {
+        try {
+            BasicFileAttributes file = Files.readAttributes(resolve(path), BasicFileAttributes.class);
+            Object key = Objects.requireNonNullElse(file.fileKey(), path);
+            return Optional.of(
+                    new Stamp(key, file.size(), file.lastModifiedTime().to(TimeUnit.NANOSECONDS)));
+        } catch (NoSuchFileException absent) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
     public void createDirectories(String directory) throws IOException {
         try {
             Files.createDirectories(resolveToChange(directory), PrivateFiles.DIRECTORY);
@@ -167,6 +182,8 @@ public final class FileDisk implements Disk {
                     resolveToChange(to),
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
+        } catch (AtomicMoveNotSupportedException otherDevice) {
+            throw new OtherDeviceException(describe(from), describe(to));
         } catch (IOException failure) {
             throw translated(failure, to, 0);
         } finally {

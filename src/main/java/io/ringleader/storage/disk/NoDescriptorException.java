@@ -4,7 +4,7 @@ package io.ringleader.storage.disk;
  * The process or the machine has too many open files and sockets, so a file could not be opened. Nothing has changed,
  * and the caller may repeat the call later.
  */
-public final class NoDescriptorException extends DiskFullException {
+public class NoDescriptorException extends DiskFullException {
     private static final long serialVersionUID = 1L;
 
     public NoDescriptorException(String message) {

@@ -3,6 +3,7 @@ package io.ringleader.storage.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads the files of a disk, but never changes them. Recovery deletes temporary files and writes the last batch of the
@@ -94,6 +95,11 @@ public class ReadOnlyDisk implements Disk {
     @Override
     public void syncDirectory(String directory) {
         // nothing was changed
+    }
+
+    @Override
+    public Optional<Stamp> stamp(String path) throws IOException {
+        return disk.stamp(path);
     }
 
     @Override

@@ -219,13 +219,11 @@ public class SnapshotFiles {
      * Deletes the snapshots of a group before this index.
      *
      * @param spared indexes of older snapshots that must stay, because the node is still sending them
-     * @throws IllegalStateException if there is no snapshot at this index or after it: then nothing is deleted
      */
     public void deleteOlder(int group, long index, Set<Long> spared) throws IOException {
         List<SnapshotId> all = snapshots(group);
         if (all.stream().noneMatch(id -> id.point().index() >= index)) {
-            throw new IllegalStateException("There is no snapshot of group " + group + " at index " + index
-                    + " or after, so the older ones are not deleted.");
+            return; // another program has deleted the new snapshot, so the older files are the best that is left
         }
         for (SnapshotId id : all) {
             if (id.point().index() < index && !spared.contains(id.point().index())) {
@@ -285,6 +283,14 @@ public class SnapshotFiles {
                 directory, id.group(), id.point().index(), id.point().term(), SUFFIX);
     }
 
+    /** The opposite of {@link #pathOf(String, SnapshotId)}; empty if no snapshot has this path. */
+    public static Optional<SnapshotId> idAt(String directory, String path) {
+        int slash = path.lastIndexOf('/');
+        return path.startsWith(directory + "/") && slash > directory.length()
+                ? idOf(groupOf(path.substring(directory.length() + 1, slash)), path.substring(slash + 1))
+                : Optional.empty();
+    }
+
     private static Optional<SnapshotId> idOf(int group, String name) {
         if (name.length() != NAME_LENGTH || !name.endsWith(SUFFIX) || name.charAt(HEX_DIGITS) != '-') {
             return Optional.empty();
@@ -298,7 +304,8 @@ public class SnapshotFiles {
         }
     }
 
-    private static int groupOf(String name) {
+    /** Returns the group whose directory has this name; -1 if there is none. */
+    public static int groupOf(String name) {
         try {
             int group = Integer.parseInt(name);
             return Integer.toString(group).equals(name) ? group : -1;

@@ -8,6 +8,7 @@ import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A disk on which the space of the {@link Trash} counts as free. If a call finds the disk full, this class deletes a
@@ -80,6 +81,16 @@ record YieldingDisk(Disk disk, Trash trash) implements Disk {
     @Override
     public DiskFile openToRead(String path) throws IOException {
         return disk.openToRead(path);
+    }
+
+    @Override
+    public Optional<Stamp> stamp(String path) throws IOException {
+        return disk.stamp(path);
+    }
+
+    @Override
+    public void shorten(String path, DiskFile file, long bytes) throws IOException {
+        disk.shorten(path, file, bytes);
     }
 
     @Override

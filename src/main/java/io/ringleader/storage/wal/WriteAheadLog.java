@@ -619,7 +619,7 @@ public final class WriteAheadLog implements Closeable {
             if (disk.hasOtherNames(previous.path())) {
                 return;
             }
-            file.truncate(previous.end());
+            disk.shorten(previous.path(), file, previous.end());
         }
         replaceActive(previous.withBytes(previous.end()));
     }

@@ -138,7 +138,8 @@ public class SnapshotFilesTest {
     @Test
     void theLastSnapshotIsNotDeletedForOneThatIsNotThere() throws IOException {
         write(files, OLD, payload(1));
-        assertThatThrownBy(() -> files.deleteOlder(4, 25, Set.of())).isInstanceOf(IllegalStateException.class);
+        files.deleteOlder(4, 25, Set.of());
+        assertThat(files.recover()).containsExactly(OLD);
         write(files, NEW, payload(1));
         files.deleteOlder(4, 25, Set.of());
         assertThat(files.recover()).containsExactly(NEW);

@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.DiskFault;
 import io.ringleader.lab.sim.DiskFaults;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.loop.Clock;
+import io.ringleader.node.Node;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,7 +32,12 @@ final class StorageFaults {
             Fault.of("bit that flips on the way from the disk", hit -> strike(hit, DiskFault.FLIP_ON_READ)),
             Fault.of("damage of what is durable", StorageFaults::damage, COSTS_FILES)
                     .onlyIf(StorageFaults::mayLoseData),
+            Fault.ofProcess("files deleted", StorageFaults::deleteFiles, COSTS_FILES)
+                    .onlyIf(StorageFaults::mayLoseData),
             Fault.of("disk lost", StorageFaults::loseDisk, COSTS_FILES, MASKED).onlyIf(StorageFaults::mayLoseData));
+
+    private static final long NOTICE_MILLIS = 2_000;
+    private static final int DELAY_MAX_MILLIS = 6_000;
 
     private StorageFaults() {}
 
@@ -55,7 +61,8 @@ final class StorageFaults {
 
     private static void delay(Hit hit) {
         SimCluster cluster = hit.cluster();
-        cluster.diskDelay(hit.node(), hit.scene().between(2, pick(hit.random(), 50, 6_000)) * Clock.NANOS_PER_MILLI);
+        cluster.diskDelay(
+                hit.node(), hit.scene().between(2, pick(hit.random(), 50, DELAY_MAX_MILLIS)) * Clock.NANOS_PER_MILLI);
         hit.lasts("disk with delays", () -> cluster.diskDelay(hit.node(), cluster.options().diskDelayNanos));
     }
 
@@ -107,6 +114,43 @@ final class StorageFaults {
         hit.cluster().noteDiskFault(hit.node(), what);
         hit.longer(hit.random().nextInt(5_000))
                 .lasts("faulty disk", () -> hit.disk().faults().clear());
+    }
+
+    /** A cleaner deletes files. The node must keep running until the operator restarts it. */
+    private static void deleteFiles(Hit hit) {
+        SimCluster cluster = hit.cluster();
+        String suffix = pick(hit.random(), ".log", ".log", "1.log", ".snap", ".tmp", ".newest");
+        List<String> paths = hit.disk().paths().stream()
+                .filter(path -> path.endsWith(suffix))
+                .toList();
+        paths.forEach(hit.disk()::deleteBehindNode);
+        cluster.noteDiskFault(hit.node(), "deletion of *" + suffix);
+        Node node = cluster.node(hit.node());
+        if (suffix.equals(".log") && paths.stream().anyMatch(path -> path.startsWith("wal/"))) {
+            requireNoMoreSyncs(hit, node);
+        }
+        hit.longer(hit.random().nextInt(5_000)).lastsInProcess("files deleted", () -> {
+            cluster.kill(hit.node());
+            hit.scene().start(hit.node());
+        });
+    }
+
+    /** Another trouble of the node, such as a pause, may delay its check. */
+    private static void requireNoMoreSyncs(Hit hit, Node node) {
+        SimCluster cluster = hit.cluster();
+        long deletedMillis = cluster.nowMillis();
+        hit.scene().later(NOTICE_MILLIS, () -> {
+            long syncs = node.logSyncs();
+            boolean isDelayed = hit.scene().harmSince(deletedMillis - DELAY_MAX_MILLIS).stream()
+                            .filter(trouble -> trouble.nodes.equals(List.of(hit.node())))
+                            .count()
+                    > 1;
+            hit.scene().later(NOTICE_MILLIS, () -> {
+                if (!isDelayed && node.logSyncs() > syncs) {
+                    throw cluster.failure("Node " + hit.node() + " acknowledges writes to a deleted log");
+                }
+            });
+        });
     }
 
     private static boolean mayLoseData(Hit hit) {

@@ -20,7 +20,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.Writer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,11 +161,15 @@ final class Backups extends PausingClients<SimCluster> {
     private byte[] backUp(Terminal terminal) throws IOException, InterruptedException {
         Path path = Files.createTempFile("ringleader-simulated", ".backup");
         try (SeekableByteChannel file = Files.newByteChannel(path, StandardOpenOption.WRITE)) {
+            StringWriter warnings = new StringWriter();
             RunningCluster running = new RunningCluster(cluster.file(cluster.ring()), terminal);
             if (random.nextInt(4) == 0) {
-                running.backUpDurable(file, new PrintWriter(Writer.nullWriter()));
+                running.backUpDurable(file, new PrintWriter(warnings));
             } else {
-                running.backUp(file, new PrintWriter(Writer.nullWriter()));
+                running.backUp(file, new PrintWriter(warnings));
+            }
+            if (warnings.toString().matches("(?s).*reads the memory.*WARNING.*")) {
+                throw new IOException("it promises less: " + warnings);
             }
             return Files.readAllBytes(path);
         } finally {

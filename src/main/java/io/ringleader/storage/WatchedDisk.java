@@ -1,0 +1,242 @@
+package io.ringleader.storage;
+
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.disk.DiskFile;
+import io.ringleader.storage.disk.FileGoneException;
+import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
+import io.ringleader.storage.trash.Trash;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The data directory of a running node, which notices when another program deletes or replaces {@link NeededFiles}.
+ * Suppose a cleaner deletes {@code *.log}: writes and syncs of the open segment still succeed, but keep nothing.
+ *
+ * <p>The node writes a missing snapshot again from memory. If another file is gone, the disk is <i>lost</i> until the
+ * process ends: it opens no file and deletes no file, and the log acknowledges nothing. A missing file never stops the
+ * node, because its memory may have the last copy of the items. Any thread may use this class.
+ */
+public final class WatchedDisk implements Disk {
+    private static final Logger log = LoggerFactory.getLogger(WatchedDisk.class);
+
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private interface Change {
+        void run() throws IOException;
+    }
+
+    private final Disk disk;
+    private final NeededFiles needed;
+    /** The full path of the first lost file; null while the disk is not lost. */
+    private final AtomicReference<String> lost = new AtomicReference<>();
+
+    private volatile boolean isWatching;
+
+    public WatchedDisk(Disk disk) throws IOException {
+        this.disk = disk;
+        needed = new NeededFiles(disk);
+    }
+
+    /** Called after the recovery, which must get the original failures of the disk. */
+    public void watch() {
+        isWatching = true;
+    }
+
+    /** Checks all needed files, and returns the snapshots that the node must write again. May wait for the disk. */
+    public List<SnapshotId> check() {
+        List<SnapshotId> snapshots = new ArrayList<>();
+        for (String path : needed.findGone()) {
+            NeededFiles.snapshotAt(path).ifPresentOrElse(snapshots::add, () -> lose(path));
+        }
+        return isLost() ? List.of() : snapshots;
+    }
+
+    private void checkSegment(String path) {
+        if (isWatching && NeededFiles.isSegment(path) && needed.isGone(path)) {
+            lose(path);
+        }
+    }
+
+    private void lose(String path) {
+        if (lost.compareAndSet(null, describe(path))) {
+            log.error(
+                    "FILES OF THIS NODE ARE GONE. Another program has deleted or replaced {}, so this node acknowledges"
+                            + " no more writes. Its memory may have the last copy of the items: do not stop it before you"
+                            + " have run \"ringleader backup\". See docs/disasters.md, \"Deleted files\".",
+                    lost.get());
+        }
+    }
+
+    @Override
+    public boolean isLost() {
+        return lost.get() != null;
+    }
+
+    /** @param used the file or directory without which the call fails; null if the caller expects such a failure */
+    private <T> T call(String used, Call<T> call) throws IOException {
+        requireNotLost();
+        try {
+            return call.run();
+        } catch (IOException failure) {
+            if (isWatching) {
+                check();
+                requireNotLost();
+                if (used != null && !used.startsWith(Trash.DIRECTORY) && isAbsent(used)) {
+                    throw new FileGoneException(describe(used));
+                }
+            }
+            throw failure;
+        }
+    }
+
+    private void requireNotLost() throws FileGoneException {
+        if (isLost()) {
+            throw new FileGoneException(lost.get());
+        }
+    }
+
+    private boolean isAbsent(String path) {
+        try {
+            return disk.stamp(path).isEmpty();
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    private void change(String used, Change change) throws IOException {
+        call(used, () -> {
+            change.run();
+            return null;
+        });
+    }
+
+    private void unlessGone(String used, Change change) throws IOException {
+        try {
+            change(used, change);
+        } catch (FileGoneException gone) {
+            log.debug("{} is left as it is. {}", describe(used), gone.getMessage());
+        }
+    }
+
+    @Override
+    public List<String> list(String directory) throws IOException {
+        return call(null, () -> disk.list(directory));
+    }
+
+    @Override
+    public void createDirectories(String directory) throws IOException {
+        change(null, () -> disk.createDirectories(directory));
+    }
+
+    @Override
+    public DiskFile create(String path) throws IOException {
+        require(path.endsWith(TEMPORARY_SUFFIX), "a file has a temporary name until it is complete");
+        return call(NeededFiles.directoryOf(path), () -> disk.create(path));
+    }
+
+    /** A reader of old entries expects that the log has deleted its segment meanwhile. */
+    @Override
+    public DiskFile open(String path) throws IOException {
+        checkSegment(path); // otherwise an emptied segment would stop the node as damaged
+        boolean mustExist =
+                path.endsWith(TEMPORARY_SUFFIX) || NeededFiles.snapshotAt(path).isPresent();
+        return call(mustExist ? path : null, () -> disk.open(path));
+    }
+
+    @Override
+    public DiskFile openToRead(String path) throws IOException {
+        return call(null, () -> disk.openToRead(path));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        change(from, () -> {
+            NeededFiles.Known source = needed.remove(from);
+            NeededFiles.Known target = needed.remove(to);
+            try {
+                disk.rename(from, to);
+            } catch (IOException failure) {
+                needed.restore(from, source);
+                needed.restore(to, target);
+                throw failure;
+            }
+            needed.add(to);
+        });
+    }
+
+    @Override
+    public void link(String existing, String second) throws IOException {
+        change(null, () -> disk.link(existing, second));
+    }
+
+    /** Checks the file first, because its new length would hide that another program has emptied it. */
+    @Override
+    public void shorten(String path, DiskFile file, long bytes) throws IOException {
+        checkSegment(path);
+        unlessGone(path, () -> {
+            needed.remove(path);
+            disk.shorten(path, file, bytes);
+            needed.add(path);
+        });
+    }
+
+    @Override
+    public void delete(String path) throws IOException {
+        needed.remove(path);
+        unlessGone(path, () -> disk.delete(path));
+    }
+
+    @Override
+    public void discard(String path) throws IOException {
+        needed.remove(path);
+        unlessGone(path, () -> disk.discard(path));
+    }
+
+    @Override
+    public boolean hasOtherNames(String path) throws IOException {
+        try {
+            return call(path, () -> disk.hasOtherNames(path));
+        } catch (FileGoneException gone) {
+            return true; // the file may have been moved
+        }
+    }
+
+    @Override
+    public void syncDirectory(String directory) throws IOException {
+        unlessGone(directory, () -> disk.syncDirectory(directory));
+    }
+
+    @Override
+    public boolean exists(String path) throws IOException {
+        return disk.exists(path);
+    }
+
+    @Override
+    public Optional<Stamp> stamp(String path) throws IOException {
+        return disk.stamp(path);
+    }
+
+    @Override
+    public long usableBytes() {
+        return disk.usableBytes();
+    }
+
+    @Override
+    public long oldestOpenCall() {
+        return disk.oldestOpenCall();
+    }
+
+    @Override
+    public String describe(String path) {
+        return disk.describe(path);
+    }
+}

@@ -1,0 +1,18 @@
+package io.ringleader.storage.disk;
+
+/**
+ * Another program has deleted or replaced files of the running node. Callers treat this like a lack of file descriptors:
+ * they give up their temporary file, free no space, and try again later.
+ */
+public final class FileGoneException extends NoDescriptorException {
+    private static final long serialVersionUID = 1L;
+
+    public FileGoneException(String file) {
+        super("Another program has deleted or replaced " + file + ".");
+    }
+
+    @Override
+    public String problem() {
+        return "A file is gone";
+    }
+}

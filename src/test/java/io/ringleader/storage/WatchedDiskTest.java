@@ -1,0 +1,153 @@
+package io.ringleader.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.storage.disk.CheckedText;
+import io.ringleader.storage.disk.DiskFile;
+import io.ringleader.storage.disk.FileDisk;
+import io.ringleader.storage.disk.FileGoneException;
+import io.ringleader.storage.wal.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WatchedDiskTest {
+    private static final List<String> UNNEEDED =
+            List.of("nodes", "lock", "wal/spare.tmp", "wal/notes.log", "trash/1.log", "damaged-1/" + segment(1));
+
+    @TempDir
+    Path parent;
+
+    private Path root;
+    private WatchedDisk disk;
+
+    @BeforeEach
+    void watch() throws IOException {
+        root = parent.resolve("data");
+        write(UNNEEDED);
+        write(List.of("identity", segment(1), segment(2)));
+        FileDisk files = new FileDisk(root);
+        files.pin();
+        disk = new WatchedDisk(files);
+        disk.watch();
+    }
+
+    @Test
+    void anEmptiedSegmentIsALoss() throws IOException {
+        Files.writeString(root.resolve(segment(1)), "");
+        assertThat(isLost()).isTrue();
+    }
+
+    @Test
+    void anExactCopyMayReplaceOnlyASegmentThatIsComplete() throws IOException {
+        replaceByCopy(segment(1));
+        assertThat(isLost()).isFalse();
+        replaceByCopy(segment(2));
+        assertThat(isLost()).isTrue();
+    }
+
+    @Test
+    void anotherFileOfTheSameSizeIsALoss() throws IOException {
+        Files.move(
+                Files.writeString(parent.resolve("other"), "CONTENT"),
+                root.resolve("identity"),
+                StandardCopyOption.ATOMIC_MOVE);
+        assertThat(isLost()).isTrue();
+    }
+
+    @Test
+    void aWriteThatFindsTheDirectoryGoneDoesNotStopTheNode() throws IOException {
+        Files.move(root, parent.resolve("elsewhere"));
+        assertThatThrownBy(() -> CheckedText.replace(disk, "nodes", "")).isInstanceOf(FileGoneException.class);
+        assertThat(disk.isLost()).isTrue();
+    }
+
+    @Test
+    void aLostDiskKeepsItsRemainingFiles() throws IOException {
+        Files.delete(root.resolve("identity"));
+        disk.check();
+        disk.discard(segment(1));
+        assertThat(root.resolve(segment(1))).exists();
+    }
+
+    @Test
+    void filesThatNoStartNeedsMayBeDeleted() throws IOException {
+        for (String path : UNNEEDED) {
+            Files.delete(root.resolve(path));
+        }
+        assertThat(isLost()).isFalse();
+    }
+
+    @Test
+    void aHardLinkAndANewTimeStampAreNoLoss() throws IOException {
+        Files.setLastModifiedTime(
+                Files.createLink(parent.resolve("link"), root.resolve(segment(2))), FileTime.fromMillis(5_000));
+        assertThat(isLost()).isFalse();
+    }
+
+    @Test
+    void aCheckThatFailsIsNoLoss() throws IOException {
+        Files.move(root, parent.resolve("elsewhere"));
+        Files.createSymbolicLink(root, root);
+        assertThatThrownBy(() -> disk.stamp("identity")).isInstanceOf(IOException.class);
+        assertThat(isLost()).isFalse();
+        Files.delete(root);
+    }
+
+    @Test
+    void changesByTheNodeDuringACheckAreNoLoss() throws IOException {
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Void> checks = CompletableFuture.runAsync(() -> {
+            while (!isDone.get()) {
+                disk.check();
+            }
+        });
+        try {
+            for (int next = 3; next < 500; next++) {
+                disk.rename(segment(next - 2), "wal/spare.tmp");
+                try (DiskFile file = disk.open("wal/spare.tmp")) {
+                    file.write(0, ByteBuffer.allocate(100));
+                    disk.rename("wal/spare.tmp", segment(next));
+                    disk.shorten(segment(next), file, 10);
+                }
+                disk.create("cluster.tmp").close();
+                disk.rename("cluster.tmp", "cluster");
+            }
+        } finally {
+            isDone.set(true);
+            checks.join();
+        }
+        assertThat(isLost()).isFalse();
+    }
+
+    private boolean isLost() {
+        disk.check();
+        return disk.isLost();
+    }
+
+    private void write(List<String> paths) throws IOException {
+        for (String path : paths) {
+            Files.createDirectories(root.resolve(path).getParent());
+            Files.setLastModifiedTime(Files.writeString(root.resolve(path), "content"), FileTime.fromMillis(1_000));
+        }
+    }
+
+    private void replaceByCopy(String path) throws IOException {
+        Path copy = Files.copy(root.resolve(path), parent.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.move(copy, root.resolve(path), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static String segment(int sequence) {
+        return "wal/" + Segment.fileName(sequence);
+    }
+}
