@@ -1,5 +1,7 @@
 package io.ringleader.storage;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.loop.Reason;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
@@ -248,6 +250,7 @@ public final class DamagedFiles {
     }
 
     private void move(String path, String directory) throws IOException {
+        require(!isSetAside(path) && isSetAside(directory), "files move only into the quarantine");
         int slash = path.lastIndexOf('/');
         String parent = slash < 0 ? "" : path.substring(0, slash);
         String target = parent.isEmpty() ? directory : directory + "/" + parent;

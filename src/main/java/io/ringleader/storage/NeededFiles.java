@@ -95,7 +95,13 @@ final class NeededFiles {
         return gone;
     }
 
-    private boolean isNewest(String path) {
+    /** Returns whether the log still has the segment before this file. */
+    boolean followsSegment(String path) {
+        String previous = files.lowerKey(path);
+        return isSegment(path) && previous != null && isSegment(previous);
+    }
+
+    boolean isNewest(String path) {
         String next = files.higherKey(path);
         return next == null || !directoryOf(next).equals(directoryOf(path));
     }

@@ -160,8 +160,10 @@ public final class WatchedDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         change(from, () -> {
+            require(!needed.followsSegment(from), "the log reuses only its oldest segment");
             NeededFiles.Known source = needed.remove(from);
             NeededFiles.Known target = needed.remove(to);
+            require(target == null || !NeededFiles.isSegment(to), "no segment replaces another segment");
             try {
                 disk.rename(from, to);
             } catch (IOException failure) {
@@ -175,12 +177,14 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void link(String existing, String second) throws IOException {
+        require(!NeededFiles.isSegment(existing), "only a file that never changes gets a second name");
         change(null, () -> disk.link(existing, second));
     }
 
     /** Checks the file first, because its new length would hide that another program has emptied it. */
     @Override
     public void shorten(String path, DiskFile file, long bytes) throws IOException {
+        require(!needed.isNewest(path), "nothing shortens the newest segment");
         checkSegment(path);
         unlessGone(path, () -> {
             needed.remove(path);
@@ -197,6 +201,7 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void discard(String path) throws IOException {
+        require(!needed.followsSegment(path), "the log deletes only its oldest segment");
         needed.remove(path);
         unlessGone(path, () -> disk.discard(path));
     }

@@ -118,7 +118,9 @@ class WatchedDiskTest {
                 try (DiskFile file = disk.open("wal/spare.tmp")) {
                     file.write(0, ByteBuffer.allocate(100));
                     disk.rename("wal/spare.tmp", segment(next));
-                    disk.shorten(segment(next), file, 10);
+                }
+                try (DiskFile file = disk.open(segment(next - 1))) {
+                    disk.shorten(segment(next - 1), file, 5);
                 }
                 disk.create("cluster.tmp").close();
                 disk.rename("cluster.tmp", "cluster");

@@ -1,9 +1,11 @@
 package io.ringleader.node.persist;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 /**
  * The free space on the disk of the log, as the log loop last checked it.
  *
- * @param full whether the log can hardly grow. This is always true while {@code logWaits} is true. It is also true if
+ * @param full whether the log can hardly grow. This is true while the log waits, and also if
  *     half of the newest segment is used, the disk has no space for another segment, and no old segment can be deleted.
  *     The other half is reserved for terms, votes and records of new snapshots. After new snapshots, the log can delete
  *     old segments
@@ -14,4 +16,8 @@ package io.ringleader.node.persist;
  */
 public record DiskSpace(boolean full, boolean logWaits, long usableBytes, long wantedBytes) {
     public static final DiskSpace UNKNOWN = new DiskSpace(false, false, Long.MAX_VALUE, 0);
+
+    public DiskSpace {
+        expect(full || !logWaits, "a disk counts as full while the log waits");
+    }
 }

@@ -1,5 +1,8 @@
 package io.ringleader.node.persist;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -202,6 +205,7 @@ public final class LogWriter implements Closeable {
     }
 
     public void append(long token, List<Append> appends) {
+        require(token > bufferedToken, "the tokens of writes rise");
         for (Append append : appends) {
             for (Durable durable : append.durables()) {
                 if (durable instanceof SnapshotPoint) {
@@ -210,6 +214,7 @@ public final class LogWriter implements Closeable {
                 if (durable instanceof Entry entry && wal.bufferedBytes() + entry.sizeBytes() > bufferMaxBytes) {
                     syncEarly();
                 }
+                expect(wal.obeysRaft(append.partition(), durable), "terms come first and never fall, and votes stay");
                 wal.append(append.partition(), durable);
                 if (durable instanceof SnapshotPoint mark) {
                     marks.put(append.partition(), mark);
@@ -241,6 +246,7 @@ public final class LogWriter implements Closeable {
      * created.
      */
     public void forget(int partition) {
+        require(!marks.containsKey(partition), "no mark of a deleted replica can delete snapshots of the next replica");
         wal.forget(partition);
     }
 
@@ -253,9 +259,10 @@ public final class LogWriter implements Closeable {
             long beganNanos = clock.monotonicNanos();
             requireFiles();
             wal.sync();
-            requireFiles();
+            requireFiles(); // the loss may have been noticed during the sync
             syncs.add(clock.monotonicNanos() - beganNanos);
             syncCount = syncCount + 1;
+            require(wal.bufferedBytes() == 0, "no write is reported as durable while records are buffered");
             durableToken = bufferedToken;
             long token = durableToken;
             listener.run(notified -> notified.onDurable(token));
@@ -349,6 +356,7 @@ public final class LogWriter implements Closeable {
         untidiedBytes = 0;
         if (!marks.isEmpty()) {
             // Recovery starts from these snapshots now, so older files are not needed.
+            require(wal.bufferedBytes() == 0, "older snapshots stay until the mark of the new snapshot is durable");
             Map<Integer, SnapshotPoint> durable = marks;
             marks = new TreeMap<>();
             snapshots.run(files -> durable.forEach(files::deleteOlder));

@@ -1,5 +1,6 @@
 package io.ringleader.node.persist;
 
+import static io.ringleader.invariant.Invariant.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringleader.net.peer.LogMark;
@@ -99,6 +100,7 @@ public record NodesFile(
 
     /** Replaces the file durably. */
     public void write(Disk disk) throws IOException {
+        audit(() -> parse(text()).text().equals(text()), "the next start can read each line of the file nodes");
         CheckedText.replace(disk, NAME, text());
     }
 

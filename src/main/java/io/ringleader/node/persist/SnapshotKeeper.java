@@ -1,5 +1,8 @@
 package io.ringleader.node.persist;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.ringleader.budget.ItemHeap;
@@ -86,6 +89,9 @@ public class SnapshotKeeper {
 
     /** See {@link SnapshotWriting#writePiece}. */
     public Optional<SnapshotWriting.Progress> writePiece(SnapshotWriting snapshot) {
+        expect(
+                writing == null || writing == snapshot || writing.partition != snapshot.partition,
+                "a partition writes one snapshot at a time");
         Optional<SnapshotWriting.Progress> progress = snapshot.writePiece(files);
         boolean isUnfinished = progress.isPresent() && !progress.get().whole();
         writing = isUnfinished ? snapshot : null;
@@ -137,6 +143,9 @@ public class SnapshotKeeper {
         giveUp(partition, any -> true);
         sentWhole.remove(partition);
         sending.remove(partition);
+        require(
+                transfersOf(partition).isEmpty() && (writing == null || writing.partition != partition),
+                "a deleted replica gets no more snapshots");
         files.deleteAll(partition);
     }
 
@@ -300,6 +309,9 @@ public class SnapshotKeeper {
         if (receiver == null) {
             giveUp(transfer.id.group(), earlier -> earlier.sender == transfer.sender);
             receiver = files.receive(transfer.id);
+            audit(
+                    () -> transfersOf(transfer.id.group()).stream().noneMatch(other -> other.sender == transfer.sender),
+                    "a sender has one transfer per partition");
             receivers.put(transfer, receiver);
         }
         return receiver;
@@ -312,6 +324,12 @@ public class SnapshotKeeper {
                 abort(receivers.remove(transfer));
             }
         }
+    }
+
+    private List<Transfer> transfersOf(int partition) {
+        return receivers.keySet().stream()
+                .filter(transfer -> transfer.id.group() == partition)
+                .toList();
     }
 
     private static void abort(SnapshotReceiver receiver) {

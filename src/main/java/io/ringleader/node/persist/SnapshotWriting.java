@@ -1,5 +1,7 @@
 package io.ringleader.node.persist;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.SnapshotPoint;
@@ -44,6 +46,7 @@ public final class SnapshotWriting {
         this.point = point;
         this.configuration = configuration;
         this.capture = capture;
+        require(capture.partition() == partition, "a snapshot has the state of its own partition");
         this.encoder = capture.encoder();
     }
 
@@ -53,6 +56,7 @@ public final class SnapshotWriting {
      * @return empty if the disk is full or no file can be opened. Then the snapshot is given up, and the log stays long
      */
     Optional<Progress> writePiece(SnapshotFiles files) {
+        require(!capture.omitsCached(), "a snapshot reads only a capture that is whole and not released");
         SnapshotId id = new SnapshotId(partition, point);
         try {
             if (writer == null) {

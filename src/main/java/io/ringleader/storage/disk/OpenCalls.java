@@ -1,5 +1,7 @@
 package io.ringleader.storage.disk;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import java.util.TreeSet;
 
 /** Numbers the calls of a file system, and knows which of them have not returned yet. Any thread may use it. */
@@ -14,7 +16,8 @@ final class OpenCalls {
     }
 
     synchronized void end(long call) {
-        open.remove(call);
+        boolean wasOpen = open.remove(call);
+        expect(wasOpen, "a call of the file system ends once");
     }
 
     /** See {@link Disk#oldestOpenCall}. */

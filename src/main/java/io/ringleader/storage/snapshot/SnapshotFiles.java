@@ -1,5 +1,7 @@
 package io.ringleader.storage.snapshot;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.Disk;
@@ -227,6 +229,7 @@ public class SnapshotFiles {
         }
         for (SnapshotId id : all) {
             if (id.point().index() < index && !spared.contains(id.point().index())) {
+                require(!id.equals(all.get(all.size() - 1)), "the newest snapshot of a replica stays");
                 disk.discard(pathOf(id));
             }
         }

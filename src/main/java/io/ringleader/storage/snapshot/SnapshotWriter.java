@@ -1,5 +1,7 @@
 package io.ringleader.storage.snapshot;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Configuration;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
@@ -59,6 +61,7 @@ public final class SnapshotWriter extends TemporarySnapshot {
         if (filled > 0) {
             writeBlock();
         }
+        require(filled == 0, "the footer follows the whole payload");
         long fileBytes = position + SnapshotFormat.FOOTER_BYTES;
         write(position, SnapshotFormat.footer(new SnapshotFormat.Footer(fileBytes, payloadBytes, blocks, (int)
                 blocksCrc.getValue())));

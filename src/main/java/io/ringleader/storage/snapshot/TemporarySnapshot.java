@@ -1,5 +1,7 @@
 package io.ringleader.storage.snapshot;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.storage.disk.Directories;
 import io.ringleader.storage.disk.Disk;
@@ -25,6 +27,7 @@ public abstract class TemporarySnapshot implements Closeable {
     private final DiskFile file;
     private boolean open = true;
     private long unsyncedBytes;
+    private long writtenBytes;
 
     /** @param target the final path of the file */
     TemporarySnapshot(Disk disk, SnapshotId id, String target, String path) throws IOException {
@@ -50,8 +53,11 @@ public abstract class TemporarySnapshot implements Closeable {
 
     final void write(long position, ByteBuffer bytes) throws IOException {
         requireOpen();
+        require(position == writtenBytes, "a snapshot file is written without gaps or overlaps");
         unsyncedBytes += bytes.remaining();
+        long end = position + bytes.remaining();
         file.write(position, bytes);
+        writtenBytes = end;
         if (unsyncedBytes >= Marks.size("bytes of a snapshot between two syncs", 256, SYNC_BYTES)) {
             file.sync();
             unsyncedBytes = 0;
@@ -89,8 +95,6 @@ public abstract class TemporarySnapshot implements Closeable {
     }
 
     private void requireOpen() {
-        if (!open) {
-            throw new IllegalStateException("The snapshot " + id + " was committed or aborted already.");
-        }
+        require(open, "nobody uses a snapshot file after its commit or abort");
     }
 }

@@ -1,5 +1,8 @@
 package io.ringleader.storage.trash;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Reason;
@@ -247,6 +250,7 @@ public final class Trash {
 
     /** Notes the flushes of a new cache, and deletes the previous cache of its partition with the same cause. */
     private void replaceCache(TrashFile next, List<Long> flushes) throws IOException {
+        expect(next.isCache(), "only a cache replaces a cache");
         synchronized (this) {
             replicas.stream()
                     .filter(kept -> kept.file().isCache()
@@ -265,6 +269,7 @@ public final class Trash {
 
     /** Returns the size of both files. */
     private long write(TrashFile file, StoredReplica replica, TrashFile.Head head) throws IOException {
+        expect(file.last().index() >= replica.snapshot().index(), "a kept replica ends at or after its snapshot");
         requireRoom(file, 0);
         try (SnapshotWriter writer = file.create(disk, PREFIX, head)) {
             if (!replica.snapshot().equals(SnapshotPoint.NONE)) {
@@ -275,6 +280,10 @@ public final class Trash {
             long snapshotBytes = bytesOf(file.snapshotName());
             replica.entries().readAll(entry -> {
                 long pieces = writer.payloadBytes() / PIECE_BYTES;
+                expect(
+                        entry.index() > replica.snapshot().index()
+                                && entry.index() <= file.last().index(),
+                        "the trash copies only the entries behind the snapshot");
                 TrashFile.append(writer, entry);
                 if (writer.payloadBytes() / PIECE_BYTES > pieces) {
                     requireRoom(file, snapshotBytes + writer.payloadBytes());
@@ -312,7 +321,17 @@ public final class Trash {
         if (replicas.isEmpty()) {
             deleteCacheFlushes();
         }
+        audit(() -> summary.equals(recount()), "the summary of the trash equals a recount");
+        expect(replicas.size() <= REPLICAS_MAX, "the trash has a limited number of replicas");
         return !replicas.isEmpty();
+    }
+
+    private Summary recount() {
+        Summary sum = new Summary(0, 0, 0);
+        for (Kept kept : replicas) {
+            sum = sum.plus(kept, 1);
+        }
+        return sum;
     }
 
     private void deleteCacheFlushes() {
@@ -376,6 +395,10 @@ public final class Trash {
         log.info(
                 "Deleting {} from the trash, because the disk needs the room",
                 kept.file().logName());
+        audit(
+                () -> kept.file().isCache()
+                        || replicas.stream().noneMatch(each -> each.file().isCache()),
+                "caches leave the trash first");
         remove(kept, false);
         return true;
     }
@@ -389,6 +412,9 @@ public final class Trash {
     }
 
     private void remove(Kept kept, boolean gradually) {
+        audit(
+                () -> Thread.holdsLock(this) && replicas.contains(kept),
+                "the trash removes a replica once, under its lock");
         lookAtDisk();
         // More deletions do not prolong the time, because the room of a file with a second name never appears.
         expectedUntilNanos = expectedBytes > 0 ? expectedUntilNanos : clock.monotonicNanos() + FREEING_NANOS;

@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import java.util.Arrays;
 
 /**
@@ -29,6 +31,9 @@ final class EntryPlaces {
     private long first;
 
     static long place(long segment, long offset) {
+        require(
+                offset % RecordFormat.ALIGNMENT == 0 && offset / RecordFormat.ALIGNMENT <= OFFSET_MASK,
+                "an offset fits into a place");
         return segment << OFFSET_BITS | offset / RecordFormat.ALIGNMENT;
     }
 
@@ -44,8 +49,9 @@ final class EntryPlaces {
         return start == end;
     }
 
-    /** Returns the segment of the first entry. There must be an entry. */
+    /** Returns the segment of the first entry. */
     long firstSegment() {
+        require(!isEmpty(), "only a group with entries has a first segment");
         return segmentOf(places[start]);
     }
 
@@ -53,8 +59,8 @@ final class EntryPlaces {
         return index >= first && index < first + (end - start);
     }
 
-    /** Returns the place of an entry for which {@link #has} is true. */
     long get(long index) {
+        require(has(index), "the log has the place of each entry that it needs");
         return places[start + (int) (index - first)];
     }
 
@@ -63,6 +69,7 @@ final class EntryPlaces {
         if (isEmpty()) {
             first = index;
         }
+        require(index == first || has(index - 1), "the entries of a group have no gaps");
         end = start + (int) (index - first);
         if (end == places.length) {
             int count = end - start;
@@ -81,7 +88,11 @@ final class EntryPlaces {
      */
     void written(long fromIndex, long segment, long bufferOffset) {
         for (int i = start + (int) Math.max(0, fromIndex - first); i < end; i++) {
+            require(segmentOf(places[i]) == BUFFERED, "an entry is written once");
             places[i] = place(segment, bufferOffset + offsetOf(places[i]));
+            require(
+                    i == start || (segmentOf(places[i - 1]) != BUFFERED && places[i - 1] < places[i]),
+                    "entries are written in order");
         }
     }
 

@@ -1,5 +1,8 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -10,6 +13,7 @@ import io.ringleader.storage.disk.NoDescriptorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,6 +53,11 @@ public final class EntryReader {
         this.firstIndex = firstIndex;
         this.places = places;
         this.segments = segments;
+        audit(
+                () -> Arrays.stream(places)
+                        .allMatch(place ->
+                                EntryPlaces.offsetOf(place) < segmentAt(place).end()),
+                "only durable entries are read back");
     }
 
     /**
@@ -61,6 +70,9 @@ public final class EntryReader {
      * @throws DamagedFileException if a record is damaged
      */
     public Optional<List<Entry>> read(List<Entry> entries, ByteBuffer buffer) throws IOException {
+        require(
+                entries.size() == places.length && entries.get(0).index() == firstIndex,
+                "a reader reads the entries that were located");
         List<Entry> read = new ArrayList<>(entries.size());
         while (read.size() < entries.size()) {
             int from = read.size();

@@ -1,5 +1,8 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
@@ -46,6 +49,9 @@ final class GroupLog {
 
     private List<Durable> checkpoint = List.of();
     private long durableLastIndex;
+    /** The segment of the first entry after the snapshot at the last {@code sync}. A restart needs this segment. */
+    private long restartSegment = NONE;
+
     private long durableOldestSegment = NONE;
     private boolean changed;
 
@@ -207,6 +213,7 @@ final class GroupLog {
         if (last > 0) {
             keepAfter(Math.max(last, keptAfter == NONE ? 0 : keptAfter));
         }
+        expect(last <= snapshot.index(), "the log discards only entries that a snapshot has");
         return last;
     }
 
@@ -254,6 +261,7 @@ final class GroupLog {
     }
 
     private long termAt(long index) {
+        require(index >= runs.get(0).first() && index <= lastIndex, "the log is asked only for terms that it has");
         int low = 0;
         int high = runs.size() - 1;
         while (low < high) {
@@ -282,9 +290,13 @@ final class GroupLog {
 
     /** Called when a new segment contains copies of the entries that {@link #movablePlaces} has returned. */
     void moved(long[] newPlaces) {
+        require(
+                !changed && snapshot.index() + newPlaces.length == lastIndex,
+                "a move takes all entries of a synced group");
         for (int i = 0; i < newPlaces.length; i++) {
             places.add(snapshot.index() + 1 + i, newPlaces[i]);
         }
+        restartSegment = segmentAfterSnapshot();
         durableOldestSegment = oldestSegment();
     }
 
@@ -296,7 +308,47 @@ final class GroupLog {
         }
         checkpoint = created == null ? List.of(new Deleted()) : List.of(created, hardState, snapshot);
         durableLastIndex = lastIndex;
+        restartSegment = segmentAfterSnapshot();
         durableOldestSegment = oldestSegment();
         changed = false;
+    }
+
+    // ---- for assertions
+
+    private long segmentAfterSnapshot() {
+        return created == null || lastIndex == snapshot.index()
+                ? NONE
+                : EntryPlaces.segmentOf(places.get(snapshot.index() + 1));
+    }
+
+    /** Returns whether a restart or a follower needs this segment, which is the oldest of the log. */
+    boolean needs(long segment) {
+        return restartSegment <= segment || oldestSegment() == segment;
+    }
+
+    /** Returns whether nothing is buffered, and all entries after the snapshot are within these segments. */
+    boolean isStoredIn(Segment oldest, Segment newest) {
+        if (changed
+                || firstBuffered != NONE
+                || durableLastIndex != lastIndex
+                || durableOldestSegment != oldestSegment()) {
+            return false;
+        }
+        return places.isEmpty()
+                ? created == null || lastIndex == snapshot.index()
+                : places.firstSegment() >= oldest.sequence()
+                        && !places.has(lastIndex + 1)
+                        && places.get(lastIndex) < EntryPlaces.place(newest.sequence(), newest.end());
+    }
+
+    /** A term is recorded before its entries and snapshots, the terms of entries never fall, and a vote never changes. */
+    boolean obeysRaft(Durable record) {
+        if (record instanceof Entry entry) {
+            long previousTerm = places.has(entry.index() - 1) ? termAt(entry.index() - 1) : snapshot.term();
+            return previousTerm <= entry.term() && entry.term() <= hardState.term();
+        } else if (record instanceof HardState next) {
+            return next.term() > hardState.term() || hardState.votedFor() == HardState.NOBODY || next.equals(hardState);
+        }
+        return !(record instanceof SnapshotPoint point) || point.term() <= hardState.term();
     }
 }

@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.ReleasedEntries;
 import java.util.AbstractList;
@@ -49,6 +51,7 @@ final class HeldEntries extends AbstractList<Entry> {
         if (isEmpty()) {
             first = entry.index();
         }
+        require(entry.index() == first + size(), "a replay collects consecutive entries");
         entries.add(entry);
         places.add(entry.index(), place);
         if (terms.isEmpty() || terms.lastEntry().getValue() != entry.term()) {

@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -46,6 +48,9 @@ public final class LogPositions {
             ends.put(newest.segment(), newest);
             ends.headMap(durable.sequence() - SEGMENTS_MAX).clear();
         }
+        expect(
+                durable.sequence() != newest.segment() || durable.end() > newest.offset(),
+                "the position of the log only grows");
         newest = new Position(durable.sequence(), durable.salt(), durable.end());
     }
 

@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.storage.disk.DamagedFileException;
@@ -61,6 +63,7 @@ final class MovedEntries implements AutoCloseable {
         long[] places = group.movablePlaces();
         for (int i = 0; i < places.length; i++) {
             int offset = checkpoint.size();
+            require(EntryPlaces.segmentOf(places[i]) < sequence, "entries move to a newer segment");
             checkpoint.add(group.group(), read(group.group(), places[i]), group.lastIndex());
             if (checkpoint.size() > maxBytes) {
                 return false;

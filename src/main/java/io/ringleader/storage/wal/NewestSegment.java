@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.Disk;
@@ -36,6 +38,7 @@ public final class NewestSegment {
 
     private final Disk disk;
     private final String path;
+    private long durableSequence;
 
     /** @param directory of the log */
     NewestSegment(Disk disk, String directory) {
@@ -46,6 +49,11 @@ public final class NewestSegment {
     /** The path of the file for the log in this directory. */
     public static String pathFor(String directory) {
         return directory + SUFFIX;
+    }
+
+    /** Returns the segment that this process has last recorded or settled; 0 if there is none. */
+    long durableSequence() {
+        return durableSequence;
     }
 
     String describe() {
@@ -76,7 +84,9 @@ public final class NewestSegment {
      * @throws DiskFullException if there is no space for a new file
      */
     void record(Recorded newest) throws IOException {
+        require(newest.sequence() > durableSequence, "wal.newest only moves forward");
         CheckedText.replaceOrOverwrite(disk, path, text(newest));
+        durableSequence = newest.sequence();
     }
 
     /**
@@ -87,6 +97,7 @@ public final class NewestSegment {
      */
     void settle(Recorded found) throws IOException {
         CheckedText.overwrite(disk, path, text(found));
+        durableSequence = found.sequence();
     }
 
     private static String text(Recorded newest) {

@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
@@ -113,6 +115,7 @@ public final class RecordBuffer {
      */
     ByteBuffer placedAtEndOf(Segment segment) {
         long start = segment.end();
+        require(start >= SegmentHeader.BYTES && start + size <= segment.bytes(), "a batch fits into its segment");
         long zerosEnd = (start + size + RecordFormat.HEADER_BYTES + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
         int length = (int) Math.max(size, Math.min(zerosEnd, segment.bytes()) - start);
         Arrays.fill(bytes.array(), size, length, (byte) 0);
@@ -121,6 +124,7 @@ public final class RecordBuffer {
 
     /** Removes the records from this offset on. */
     void cut(int newSize) {
+        require(newSize <= size, "a cut adds no old bytes to the buffer");
         size = newSize;
     }
 

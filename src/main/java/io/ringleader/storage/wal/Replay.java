@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -226,6 +228,10 @@ final class Replay {
             }
             PersistentState found =
                     new PersistentState(group.server, group.hardState, group.snapshot, group.configuration, group.held);
+            require(
+                    group.lastIndex == group.snapshot.index() + group.held.size(),
+                    "a replay keeps all entries after the snapshot");
+            require(!deleted.contains(number), "a deleted replica does not start");
             recovered.put(number, found);
             logs.put(number, GroupLog.restored(number, found, group.held));
         }

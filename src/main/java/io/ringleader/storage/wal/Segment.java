@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.require;
+
 /**
  * A segment file of the write-ahead log that already has its final name.
  *
@@ -15,10 +17,12 @@ public record Segment(long sequence, long salt, String path, long end, long byte
     private static final int HEX_DIGITS = 16;
 
     Segment withEnd(long newEnd) {
+        require(end <= newEnd && newEnd <= bytes, "records are appended, and stay within their segment");
         return new Segment(sequence, salt, path, newEnd, bytes);
     }
 
     Segment withBytes(long newBytes) {
+        require(newBytes >= end, "a shortened segment keeps its records");
         return new Segment(sequence, salt, path, end, newBytes);
     }
 

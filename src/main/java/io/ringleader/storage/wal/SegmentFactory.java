@@ -1,5 +1,7 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
@@ -174,6 +176,7 @@ final class SegmentFactory {
 
     /** Creates the spare file: from an obsolete segment if there is one, otherwise empty. */
     private void beginSpare(String path) throws IOException {
+        expect(spare == null && retired.size() <= RETIRED_MAX, "the log has one spare file and few retired files");
         deleteIfThere(path);
         while (!retired.isEmpty() && !isReusable(retired.peek())) {
             deleteIfThere(retired.poll());
@@ -207,6 +210,7 @@ final class SegmentFactory {
             long step = Math.max(0, Math.min(maxBytes, segmentBytes - spareFilledBytes));
             fill(spare, spareFilledBytes, step);
             spareFilledBytes += step;
+            expect(spareSyncedBytes <= spareFilledBytes, "only written bytes of the spare file count as synced");
             if (spareFilledBytes == segmentBytes || spareFilledBytes - spareSyncedBytes >= SPARE_SYNC_BYTES) {
                 spare.sync();
                 spareSyncedBytes = spareFilledBytes;

@@ -1,5 +1,9 @@
 package io.ringleader.storage.wal;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
@@ -218,9 +222,9 @@ public final class WriteAheadLog implements Closeable {
         if (failure != null || closed) {
             throw new IllegalStateException("The write-ahead log has failed or is closed and takes no more.", failure);
         }
-        require(group >= 0, "The group number %d is negative.", group);
+        requireArgument(group >= 0, "The group number %d is negative.", group);
         if (record instanceof Entry entry) {
-            require(
+            requireArgument(
                     entry.length() <= options.maxRecordBytes(),
                     "An entry of %d bytes is above the limit of %d.",
                     entry.length(),
@@ -228,11 +232,11 @@ public final class WriteAheadLog implements Closeable {
         }
         GroupLog log = groups.get(group);
         if (record instanceof Created created) {
-            require(log == null, "Group %d has a replica, or had one that is not forgotten yet.", group);
+            requireArgument(log == null, "Group %d has a replica, or had one that is not forgotten yet.", group);
             log = new GroupLog(group, created);
             groups.put(group, log);
         } else {
-            require(log != null, "Group %d has no replica yet. Create the replica first.", group);
+            requireArgument(log != null, "Group %d has no replica yet. Create the replica first.", group);
             log.add(record, buffer.size());
         }
         if (log.markChanged()) {
@@ -248,16 +252,18 @@ public final class WriteAheadLog implements Closeable {
         }
     }
 
+    /** Returns whether Raft may add this record now. It only serves an assertion. */
+    public boolean obeysRaft(int group, Durable record) {
+        return !groups.containsKey(group) || groups.get(group).obeysRaft(record);
+    }
+
     /**
      * Forgets the deleted replica of a group, so that a new replica of the group can be created. Call this when the
      * deletion is durable and no snapshot file of the replica is left.
      */
     public void forget(int group) {
         GroupLog log = groups.get(group);
-        if (log == null || !log.isDeleted()) {
-            throw new IllegalStateException(
-                    "Group " + group + " cannot be forgotten: it is not durable that its replica was deleted.");
-        }
+        require(log != null && log.isDeleted(), "the log forgets a replica only after its deletion is durable");
         groups.remove(group);
     }
 
@@ -380,6 +386,7 @@ public final class WriteAheadLog implements Closeable {
             group.madeDurable(active().sequence(), offset);
         }
         changedGroups.clear();
+        audit(() -> groups.values().stream().allMatch(this::isStored), "after a sync, the segments have all entries");
     }
 
     /**
@@ -389,7 +396,7 @@ public final class WriteAheadLog implements Closeable {
      */
     public void prepareSpare(long maxBytes) throws IOException {
         requireUsable();
-        require(maxBytes >= 1, "A step of %d bytes prepares nothing.", maxBytes);
+        requireArgument(maxBytes >= 1, "A step of %d bytes prepares nothing.", maxBytes);
         try {
             factory.prepareSpare(maxBytes);
         } catch (IOException | RuntimeException broken) {
@@ -429,6 +436,10 @@ public final class WriteAheadLog implements Closeable {
         int count = 0;
         try {
             while (count < most && segments.size() > 1 && segments.get(0).sequence() < oldestNeeded) {
+                require(!isNeeded(segments.get(0)), "no group needs a deleted segment");
+                require(
+                        segments.get(0).sequence() < newest.durableSequence(),
+                        "the segment that wal.newest names stays");
                 factory.retire(segments.get(0));
                 segments.remove(0);
                 count++;
@@ -529,6 +540,7 @@ public final class WriteAheadLog implements Closeable {
 
     private void appendBuffer() throws IOException {
         Segment segment = active();
+        require(segment.sequence() == newest.durableSequence(), "wal.newest names a segment before it gets records");
         try {
             activeFile.write(segment.end(), buffer.placedAtEndOf(segment));
             activeFile.sync();
@@ -562,6 +574,7 @@ public final class WriteAheadLog implements Closeable {
                 history.latestEnds(SegmentHeader.EARLIER_MAX));
         Segment next =
                 new Segment(sequence, salt, directory + "/" + Segment.fileName(sequence), SegmentHeader.BYTES, bytes);
+        require(checkpointEnd + buffer.size() <= bytes, "a new segment has room for the waiting batch");
         ByteBuffer records = checkpoint.placedAtEndOf(next);
         ByteBuffer start = ByteBuffer.allocate(SegmentHeader.BYTES + records.remaining());
         header.encode(start);
@@ -572,6 +585,7 @@ public final class WriteAheadLog implements Closeable {
                 release(previous);
             }
         } finally {
+            expect(segments.isEmpty() || active().sequence() + 1 == next.sequence(), "segments have no gaps");
             activeFile = created;
             segments.add(next.withEnd(checkpointEnd));
             moved.finish();
@@ -651,6 +665,14 @@ public final class WriteAheadLog implements Closeable {
         return Math.max(options.segmentBytes() / 4 * 3, Math.min(halfBytes, MOVED_MAX_BYTES));
     }
 
+    private boolean isNeeded(Segment segment) {
+        return groups.values().stream().anyMatch(group -> group.needs(segment.sequence()));
+    }
+
+    private boolean isStored(GroupLog group) {
+        return group.isStoredIn(segments.get(0), active());
+    }
+
     private long oldestNeededSegment() {
         return groups.values().stream()
                 .mapToLong(GroupLog::durableOldestSegment)
@@ -662,9 +684,7 @@ public final class WriteAheadLog implements Closeable {
         if (failure != null) {
             throw new IOException("The write-ahead log failed earlier and is not used any more.", failure);
         }
-        if (closed) {
-            throw new IllegalStateException("The write-ahead log is closed.");
-        }
+        require(!closed, "nobody uses a closed log");
     }
 
     private IOException latched(String what, Exception cause) {
@@ -675,12 +695,12 @@ public final class WriteAheadLog implements Closeable {
                 cause);
     }
 
-    private static void require(boolean holds, String message, long value) {
-        require(holds, message, value, 0);
+    private static void requireArgument(boolean holds, String message, long value) {
+        requireArgument(holds, message, value, 0);
     }
 
     /** The last parameters are numbers and not objects, because this runs for every record and must not allocate. */
-    private static void require(boolean holds, String message, long first, long second) {
+    private static void requireArgument(boolean holds, String message, long first, long second) {
         if (!holds) {
             throw new IllegalArgumentException(String.format(message, first, second));
         }

@@ -77,9 +77,9 @@ class WriteAheadLogTest {
     void aReplicaBeginsOnlyAfterTheFormerOneIsForgotten() throws IOException {
         WriteAheadLog log = withReplicas(1);
         assertThatThrownBy(() -> log.append(1, replica(2))).hasMessageContaining("Group 1 has a replica");
-        assertThatThrownBy(() -> log.forget(1)).hasMessageContaining("it is not durable that its replica was deleted");
+        assertThatThrownBy(() -> log.forget(1)).hasMessageContaining("only after its deletion is durable");
         log.append(1, new Deleted());
-        assertThatThrownBy(() -> log.forget(1)).hasMessageContaining("it is not durable that its replica was deleted");
+        assertThatThrownBy(() -> log.forget(1)).hasMessageContaining("only after its deletion is durable");
         log.sync();
         assertThatThrownBy(() -> log.append(1, replica(2))).hasMessageContaining("not forgotten yet");
         log.forget(1);
