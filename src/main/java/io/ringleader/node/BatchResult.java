@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import static io.ringleader.invariant.Invariant.expect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringleader.store.PartitionStore;
@@ -118,6 +119,7 @@ public record BatchResult(
     }
 
     public static BatchResult failed(long requestId, Status status) {
+        expect(status != Status.OK, "a failed batch is never reported as done");
         return new BatchResult(requestId, status, Servers.NO_NODE, 0, NONE);
     }
 

@@ -1,5 +1,7 @@
 package io.ringleader.node;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.raft.Configuration;
 import java.util.random.RandomGenerator;
 
@@ -24,6 +26,7 @@ public final class Servers {
      * it.
      */
     public static long draw(int node, RandomGenerator random) {
+        require(node != NO_NODE && nodeOf(node) == node, "the id of a server has room for the id of its node");
         return (random.nextLong() >>> 1 & ~NODE_MASK) | node;
     }
 

@@ -122,6 +122,28 @@ class ClonesTest {
         cluster.set(idle, "key", "value");
     }
 
+    /** Each process reaches one node first, so each may call the other process a clone. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 300})
+    void ofTwoProcessesThatStartTogetherOneStays(int apartMillis) {
+        cluster = OneThreadCluster.running(1, options -> {
+            options.replicas = 1;
+            options.partitions = 1;
+        });
+        int idle = cluster.rafts(3).isEmpty() ? 3 : 2;
+        cluster.kill(idle);
+        cluster.world().cutBetween(OneThreadCluster.host(idle), OneThreadCluster.host(1));
+        cluster.world().cutBetween("second", OneThreadCluster.host(5 - idle));
+        SecondProcess clone = SecondProcess.withFile(cluster, idle, copyOf(idle), fileWithCopies(idle));
+        cluster.start(idle);
+        cluster.runMillis(apartMillis);
+        cluster.heal();
+        cluster.runMillis(20_000);
+        assertThat(List.of(clone.client().ask("stats"), cluster.client(idle).ask("stats")))
+                .filteredOn(stats -> stats.contains("STAT replaced 1"))
+                .hasSize(1);
+    }
+
     /** A recovery gives the log of the real node a new id. */
     @Test
     void aRefusedCloneFromBeforeARecoveryStaysOut() throws InterruptedException {

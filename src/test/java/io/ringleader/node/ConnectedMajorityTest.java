@@ -685,6 +685,7 @@ class ConnectedMajorityTest {
         cluster.start(3);
         cluster.runMillis(1_000);
         assertThat(cluster.order(keeper, next)).isEqualTo("STORED");
+        cluster.runUntil(() -> cluster.ring().equals(next), 1_000, "ring 3 is on a disk");
         cluster.apply(1, 3);
         cluster.runMillis(10_000);
         assertThat(cluster.client(3).value(key)).isEqualTo("v");

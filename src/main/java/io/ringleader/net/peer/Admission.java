@@ -149,18 +149,15 @@ final class Admission {
         boolean isRival =
                 other.ids().areKnown() ? other.ids().process() != self.ids().process() : other.incarnation() != own;
         boolean objects = other.isConnected() && isRival && refuses;
-        if (!isActive()
-                && self.ids().areKnown()
-                && other.provenClone() == self.ids().process()) {
-            claim.bar();
-        }
         if (objects) {
             rival = other.place();
             claim.onObjection(done.peer(), other.incarnation() > own, mayReturnAfter(other), owner.nowNanos());
-            if (claim.state() != State.ACTIVE && isOutdatedCloneOf(other)) {
-                claim.bar();
-            }
-        } else {
+        }
+        boolean isProvenClone =
+                self.ids().areKnown() && other.provenClone() == self.ids().process();
+        if (!isActive() && (isProvenClone || (objects && isOutdatedCloneOf(other)))) {
+            claim.bar();
+        } else if (!objects) {
             claim.onConsent(done.peer(), owner.nowNanos());
         }
         if (claim.state() != before) {

@@ -1,5 +1,8 @@
 package io.ringleader.node.cluster;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.ClusterSettings;
@@ -78,8 +81,8 @@ public final class ClusterEntry {
 
     /** See {@link ClusterFile#foundingServer}. The log loop reads it when the node joins its cluster. */
     private volatile long server;
-    /** The value of {@link #server} on disk. */
-    private long keptServer;
+    /** The file as this node has found it, or as {@link #writeChanges} has last written it. */
+    private ClusterFile onDisk;
     /** See {@link ClusterFile#reverted}. */
     private volatile Map<Integer, Long> reverted;
     /** See {@link ClusterFile#recovery}. */
@@ -140,7 +143,7 @@ public final class ClusterEntry {
         version.raise(found.version());
         clusterId = found.clusterId();
         server = found.foundingServer();
-        keptServer = server;
+        onDisk = found;
         reverted = found.reverted();
         recovery = found.recovery();
         bootstrap = new ClusterBootstrap(
@@ -168,7 +171,10 @@ public final class ClusterEntry {
         loop = raftLoop;
         wal = log;
         others = otherNodes;
-        whenRingChanged = ringChanged;
+        whenRingChanged = ring -> {
+            require(isEntered() && ring.equals(ring()), "a node uses a ring only when the ring is on disk");
+            ringChanged.accept(ring);
+        };
         whenEntered = entered;
     }
 
@@ -274,11 +280,12 @@ public final class ClusterEntry {
         // Only the first ring says which voters the groups began with. Suppose the groups began with three replicas,
         // and this founder was down until a later ring with five replicas was in force. If it created its replicas by
         // the later ring, they would begin with other voters than the replicas of the other nodes.
-        if (isFounder && cluster.ring().version() == ClusterBootstrap.FIRST_RING) {
+        if (isFounder && isFirstRing(cluster)) {
             Ring ring = cluster.ring().ring();
             for (int partition : ring.partitionsOf(self)) {
                 if (!existing.contains(partition)) {
                     Created created = new Created(founder, cluster.firstVoters(ring.replicas(partition)));
+                    require(cluster.founders().containsValue(founder), "only a founder begins as a voter");
                     wal.append(partition, created);
                     replicas.put(partition, PersistentState.of(created));
                 }
@@ -314,7 +321,7 @@ public final class ClusterEntry {
         bootstrap
                 .found(random)
                 .map(founded -> founded.with(founded.record().with(foundingSettings.get())))
-                .ifPresent(this::enter);
+                .ifPresent(this::enterAsFounder);
         elapsedNanos += GREETING_NANOS;
         if (elapsedNanos >= nextReportNanos) {
             nextReportNanos += REPORT_NANOS;
@@ -339,7 +346,19 @@ public final class ClusterEntry {
                         + directory + " the right data directory, and is its disk mounted?";
     }
 
+    private static boolean isFirstRing(Cluster cluster) {
+        return cluster.ring().version() == ClusterBootstrap.FIRST_RING;
+    }
+
+    private void enterAsFounder(Cluster founded) {
+        List<Integer> nodes = founded.ring().nodeIds();
+        require(isFirstRing(founded) && nodes.get(0) == self, "only the first node of ring 1 founds a cluster");
+        require(founded.founders().keySet().containsAll(nodes), "all nodes are new when a cluster is founded");
+        enter(founded);
+    }
+
     private void enter(Cluster found) {
+        require(cluster == null && !isKeeping, "a node begins to join only once");
         isKeeping = true;
         clusterId = found.id();
         wal.run(open -> DiskWork.onceThereIsSpace(wal.loop(), "This node cannot enter its cluster", () -> {
@@ -352,6 +371,8 @@ public final class ClusterEntry {
      * Called when everything that {@link #keep} has written is durable. From now on, the node belongs to the cluster.
      */
     void onKept(Cluster kept, Map<Integer, PersistentState> replicas) {
+        require(cluster == null, "a node joins only one cluster");
+        require(replicas.isEmpty() || isFirstRing(kept), "first replicas are created only under the first ring");
         cluster = kept;
         log.info(
                 "This node belongs to the cluster {} now, with {} new replicas",
@@ -361,7 +382,7 @@ public final class ClusterEntry {
         whenRecordChanged.run();
         whenRingChanged.accept(kept.ring());
         whenEntered.accept(replicas);
-        others.announce(kept); // a node that knows a newer ring answers with it
+        announce(kept); // a node that knows a newer ring answers with it
         writeChanges();
     }
 
@@ -376,6 +397,8 @@ public final class ClusterEntry {
     }
 
     private void adopt(ClusterRecord record) {
+        boolean hasNewLog = server != found.foundingServer();
+        expect(record.revision() > newest.revision() || hasNewLog, "only a reverted node returns to an older record");
         newest = record;
         whenRecordChanged.run();
         writeChanges();
@@ -403,7 +426,7 @@ public final class ClusterEntry {
     }
 
     public boolean isLogIdKept() {
-        return cluster != null && server == keptServer;
+        return cluster != null && server == onDisk.foundingServer();
     }
 
     /** Returns the replicas that must not vote: their ids by partition. */
@@ -446,6 +469,8 @@ public final class ClusterEntry {
      * silence the recovered replicas.
      */
     public void setRecovery(ClusterFile.Recovery next) {
+        require(!recovery.inForce().isAfter(next.inForce()), "a recovery never replaces a later recovery");
+        require(!recovery.prepared().isAfter(next.prepared()), "a node never prepares for an earlier recovery");
         server = next.inForce().isAfter(recovery.inForce()) ? Servers.draw(self, random) : server;
         recovery = next;
         isChanged = true;
@@ -467,6 +492,16 @@ public final class ClusterEntry {
         writeChanges();
     }
 
+    /** Returns the recoveries that this node would know after a crash. */
+    public ClusterFile.Recovery keptRecovery() {
+        return onDisk.recovery();
+    }
+
+    /** Returns whether the replica would count as reverted after a crash. */
+    public boolean isKeptAsReverted(int partition, long replica) {
+        return onDisk.reverted().getOrDefault(partition, 0L) == replica;
+    }
+
     /** Runs the action as soon as all changes so far are on disk. */
     public void whenKept(Runnable action) {
         awaitingFile.add(action);
@@ -478,6 +513,8 @@ public final class ClusterEntry {
             return;
         }
         if (!isChanged && newest.equals(cluster.record())) {
+            require(isLogIdKept() && onDisk.reverted().equals(reverted), "each revert reaches the disk");
+            require(onDisk.recovery().equals(recovery), "each step of a recovery reaches the disk");
             List<Runnable> due = List.copyOf(awaitingFile);
             awaitingFile.clear();
             due.forEach(Runnable::run);
@@ -494,7 +531,9 @@ public final class ClusterEntry {
     }
 
     private void onWritten(Cluster written, ClusterFile file) {
-        keptServer = file.foundingServer();
+        require(isWriting, "only one write of the file cluster is in flight");
+        expect(file.version() >= onDisk.version(), "the version of the cluster never falls");
+        onDisk = file;
         isWriting = false;
         ClusterRecord before = cluster.record();
         cluster = written;
@@ -504,7 +543,7 @@ public final class ClusterEntry {
         }
         if (!written.record().equals(before)) {
             if (isRingTrusted()) {
-                others.announce(written);
+                announce(written);
             }
             whenRecordChanged.run();
         }
@@ -515,6 +554,11 @@ public final class ClusterEntry {
     private boolean isRingTrusted() {
         return !isRingDoubted
                 && (cluster.record().equals(newest) || cluster.record().revision() < newest.revision());
+    }
+
+    private void announce(Cluster kept) {
+        require(!isRingDoubted && kept.equals(cluster), "other nodes learn only a trusted ring that is on disk");
+        others.announce(kept);
     }
 
     private void sendCluster(int node) {
@@ -563,7 +607,7 @@ public final class ClusterEntry {
         if (isRingDoubted) {
             isRingDoubted = false;
             if (theirs.equals(cluster.record())) {
-                others.announce(cluster); // another node may doubt its ring, too
+                announce(cluster); // another node may doubt its ring, too
             }
             adopt(theirs);
         } else if (theirs.revision() < cluster.record().revision()) {

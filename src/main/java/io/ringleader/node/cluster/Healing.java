@@ -81,9 +81,9 @@ public final class Healing {
             requireFirst(damaged, now, e);
             String what = setAside(damaged, disk, now, e, random);
             log.error(
-                    "FILES OF THIS NODE ARE DAMAGED. {} set aside, and the other nodes fill this one again. Check the disk. Once"
-                            + " \"ringleader status\" says that all partitions have all replicas in step, delete {}. If a majority of the nodes says this,"
-                            + " keep it, and see docs/disasters.md, \"After a disaster\". {}",
+                    "FILES OF THIS NODE ARE DAMAGED. {} set aside, and the other nodes fill this one again. Check the disk. Keep {} until"
+                            + " \"ringleader status\" says that you may delete it. If a majority of the nodes is damaged,"
+                            + " see docs/disasters.md, \"After a disaster\". {}",
                     what,
                     damaged.lastDirectory(),
                     e.getMessage());

@@ -1,10 +1,14 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.LoopRef;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.LogMark;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.Environment;
+import io.ringleader.node.Servers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.persist.NodesFile;
@@ -68,6 +72,9 @@ public final class Gossip {
 
     private void tick() {
         refresh();
+        audit(this::needsAllVoters, "a node needs the nodes of all voters of its groups");
+        expect(peers.nodes().containsAll(directory.needed()), "a node dials all nodes that it needs");
+        audit(() -> !peers.isReplaced() || isAlone(), "a replaced process keeps no connection");
         keeper.onMemory(replicas.shares().ofOthers());
         directory.publishAddresses();
         keeper.tick();
@@ -78,6 +85,18 @@ public final class Gossip {
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = TICK_NANOS - Math.floorMod(env.clock().monotonicNanos(), TICK_NANOS);
         env.raftLoop().schedule(untilNextNanos, this::tick);
+    }
+
+    private boolean needsAllVoters() {
+        return replicas.groups().stream()
+                .flatMap(group -> group.raft.configuration().servers().stream())
+                .map(Servers::nodeOf)
+                .filter(node -> node != self && book.entries().containsKey(node))
+                .allMatch(directory.needed()::contains);
+    }
+
+    private boolean isAlone() {
+        return peers.nodes().stream().noneMatch(peers::isConnected);
     }
 
     /** Called once a second, and when the ring or the replicas of this node have changed. */

@@ -1,5 +1,7 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.mark.Marks;
 import io.ringleader.node.Environment;
 import io.ringleader.node.cluster.ClusterEntry;
@@ -93,6 +95,7 @@ final class NodesKeeper {
     /** Runs on the snapshot loop, so that clients' writes do not wait for it. */
     private void write() {
         DiskWork.onceThereIsSpace(env.snapshotLoop(), "News about other nodes cannot be kept", () -> {
+            expect(isSaving.get(), "only one write of the file nodes is in flight");
             NodesFile written = newest;
             written.write(env.disk());
             isSaving.set(false);

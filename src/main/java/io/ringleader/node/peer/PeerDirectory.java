@@ -1,5 +1,8 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
@@ -58,6 +61,8 @@ public final class PeerDirectory {
         identity = new OwnIdentity(config, self, env, entry, kept);
         restore(kept);
         long incarnation = identity.chooseIncarnation(book.incarnation(self), kept.log());
+        require(incarnation > book.incarnation(self), "each start has a higher incarnation");
+        audit(() -> !identity.actsAsCopy() || knowsOnlyFile(), "a copy starts without the addresses of real nodes");
         book.learn(self, new AddressBook.Entry(incarnation, identity.address()));
         peers = new Peers(
                 env.peerNetwork(),
@@ -90,6 +95,12 @@ public final class PeerDirectory {
         if (isCopy || !kept.actsAsCopy()) {
             kept.marks().forEach(mark -> book.remember(mark, true));
         }
+    }
+
+    private boolean knowsOnlyFile() {
+        List<InetSocketAddress> ofFile =
+                config.nodes().stream().map(node -> node.peer().toDial()).toList();
+        return book.entries().values().stream().map(AddressBook.Entry::address).allMatch(ofFile::contains);
     }
 
     List<NodesFile.Address> addressesToKeep() {

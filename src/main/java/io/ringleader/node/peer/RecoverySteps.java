@@ -1,5 +1,7 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.RecoveryOrder;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
@@ -62,7 +64,12 @@ public final class RecoverySteps {
     /** @param done receives an empty text when the step is on disk; otherwise the reason why the node refuses it */
     public void take(RecoveryOrder order, Consumer<String> done) {
         String mistake = mistake(order);
-        Runnable accept = () -> done.accept("");
+        Runnable accept = () -> {
+            Recovery kept = entry.keptRecovery();
+            RecoveryId reached = order instanceof RecoveryOrder.Prepare ? kept.prepared() : kept.inForce();
+            require(!order.id().isAfter(reached), "a step of a recovery is confirmed only when it is on disk");
+            done.accept("");
+        };
         if (!mistake.isEmpty()) {
             done.accept(mistake);
         } else if (order instanceof RecoveryOrder.Continue step) {
@@ -124,6 +131,8 @@ public final class RecoverySteps {
             entry.raiseVersion((id.hasTiebreaker() ? Feature.TIEBREAKERS : Feature.RECOVERIES).since());
             RecoveryId prepared = entry.recovery().prepared();
             entry.setRecovery(new Recovery(id, prepared.isAfter(id) ? prepared : id));
+            require(!entry.isLogIdKept(), "the log gets a new id with each recovery");
+            require(entry.version().allKnow(Feature.RECOVERIES), "releases that ignore the fence are refused");
             router.run(Router::forgetIndexes);
             peers.reconnect("the cluster was recovered");
         }
@@ -137,11 +146,14 @@ public final class RecoverySteps {
                 step.partition(),
                 step.lastIndex());
         PartitionGroup group = replicas.group(step.partition());
+        require(step.id().equals(entry.recovery().inForce()), "a replica continues alone only behind the fence");
+        require(group.raft.lastIndex() == step.lastIndex(), "a partition continues from the state that was shown");
         replicas.continueAlone(group, step.id().term(), step.casAbove(), () -> guard.trustAgain(group, replicas, done));
     }
 
     /** Called when another node knows a later recovery. Returns whether this node has missed it. */
     boolean onRecovery(int node, RecoveryId id) {
+        require(id.isAfter(entry.recovery().inForce()), "only a later recovery silences replicas");
         boolean isMissed = !entry.recovery().prepared().equals(id);
         if (isMissed) {
             guard.onMissedRecovery(node, replicas); // first, so that no file has the recovery without this verdict

@@ -1,5 +1,9 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.audit;
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
@@ -68,6 +72,7 @@ public final class Relay implements Router.Sender {
 
     @Override
     public void send(int target, int via, BatchRequest request) {
+        require(request.from() == self && request.id() >= 0, "the requests of a router have no ids of a relay");
         if (target == self) {
             replicas.onRequest(request);
         } else if (via != Servers.NO_NODE && peers.isConnected(via)) {
@@ -97,6 +102,9 @@ public final class Relay implements Router.Sender {
                 | (relays << RELAYS_SHIFT)
                 | ((long) origin << ORIGIN_SHIFT)
                 | (nextId++ & ((1L << ORIGIN_SHIFT) - 1));
+        require(id < 0 && !passed.containsKey(id), "each relayed request has a negative id of its own");
+        expect(next == target || (next != origin && next != request.from()), "a relay never sends a request back");
+        audit(this::isEachAttemptPassed, "a relay remembers only the last attempts of each session");
         ArrayDeque<Long> ids = attempts.computeIfAbsent(source, key -> new ArrayDeque<>(2));
         ids.add(id);
         if (ids.size() > ATTEMPTS_MAX) {
@@ -129,6 +137,7 @@ public final class Relay implements Router.Sender {
     /** Forgets the request that this result answers. A success ends all earlier attempts, too. */
     private void forget(Source source, BatchResult result) {
         ArrayDeque<Long> ids = attempts.get(source);
+        require(ids != null && ids.contains(result.requestId()), "a relay returns each result only once");
         while (result.status() == BatchResult.Status.OK && ids.getFirst() != result.requestId()) {
             passed.remove(ids.poll());
         }
@@ -136,6 +145,11 @@ public final class Relay implements Router.Sender {
         if (ids.isEmpty()) {
             attempts.remove(source);
         }
+    }
+
+    private boolean isEachAttemptPassed() {
+        return attempts.values().stream().mapToInt(ArrayDeque::size).sum() == passed.size()
+                && attempts.values().stream().allMatch(ids -> !ids.isEmpty() && ids.size() <= ATTEMPTS_MAX);
     }
 
     private void onFailure(Passed request) {
@@ -155,6 +169,7 @@ public final class Relay implements Router.Sender {
                 .sorted()
                 .toList()
                 .forEach(id -> onBatchResult(BatchResult.lost(id, Servers.NO_NODE)));
+        audit(() -> passed.values().stream().allMatch(each -> each.next != node), "no request waits for a lost node");
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.ringleader.node.peer;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -156,6 +159,7 @@ public final class RevertGuard {
     void deliver(int partition, Message message, RaftHost replicas) {
         PartitionGroup group = replicas.group(partition);
         if (group == null || !group.isReverted()) {
+            require(group == null || !isReverted(partition, group.raft.id()), "a reverted replica gets no message");
             replicas.onMessage(partition, message);
         } else if (message instanceof Message.Heartbeat || message instanceof Message.Removed) {
             // The group has all committed entries (Leader Completeness, §5.4). The term of the message does not matter:
@@ -181,7 +185,7 @@ public final class RevertGuard {
     private void continueOnlyReplicas(RaftHost replicas) {
         List<PartitionGroup> alone = replicas.groups().stream()
                 .filter(group -> isReverted(group.partition, group.raft.id()))
-                .filter(group -> group.raft.configuration().servers().equals(List.of(group.raft.id())))
+                .filter(RevertGuard::isOnlyServer)
                 .toList();
         Optional<Ring> ring = alone.isEmpty()
                 ? Optional.empty()
@@ -209,11 +213,17 @@ public final class RevertGuard {
         return ring.version() == 1 || ring.nodeIds().stream().allMatch(node -> node == self || reaches.test(node));
     }
 
+    private static boolean isOnlyServer(PartitionGroup group) {
+        return group.raft.configuration().servers().equals(List.of(group.raft.id()));
+    }
+
     /** Lets a reverted replica vote and answer again, once this decision is on disk. */
     void trustAgain(PartitionGroup group, RaftHost replicas, Runnable done) {
+        expect(!group.isReverted() || isOnlyServer(group), "a reverted replica continues only as the only voter");
         entry.forgetReverted(group.partition);
         entry.whenKept(() -> {
             if (replicas.group(group.partition) == group && !isReverted(group.partition, group.raft.id())) {
+                require(!entry.isKeptAsReverted(group.partition, group.raft.id()), "trust in a replica is durable");
                 replicas.setReverted(group, false);
             }
             done.run();

@@ -1,11 +1,13 @@
 package io.ringleader.node.status;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Makes a calculation once for all requests that wait for it. Only one calculation runs at a time. This is for
+ * Makes a calculation once for all requests that wait for it. This is for
  * calculations that read all data on the snapshot loop: if a client sends 1,000 requests at once, the loop must still
  * have time for snapshots.
  */
@@ -33,10 +35,12 @@ final class SharedCalculation<T> {
     }
 
     private void start() {
+        expect(!isRunning, "only one calculation runs at a time");
         isRunning = true;
         List<Consumer<T>> served = waiting;
         waiting = new ArrayList<>();
         calculation.accept(result -> {
+            expect(isRunning, "a calculation has only one result");
             served.forEach(each -> each.accept(result));
             isRunning = false;
             if (!waiting.isEmpty()) {

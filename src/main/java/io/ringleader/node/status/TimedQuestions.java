@@ -1,5 +1,7 @@
 package io.ringleader.node.status;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import java.util.LinkedHashSet;
@@ -50,6 +52,7 @@ final class TimedQuestions {
             if (waiting.remove(question)) {
                 onAnswer.accept(answer);
             } else {
+                expect(question.looked >= LOOKS && overdue > 0, "a loop answers each question only once");
                 overdue--;
             }
         });
