@@ -78,10 +78,12 @@ public final class Gossip {
         keeper.onMemory(replicas.shares().ofOthers());
         directory.publishAddresses();
         keeper.tick();
-        List.copyOf(peers.nodes()).forEach(outbox::sendMark);
-        outbox.broadcast(this::describeMachine);
-        settings.tick(directory.incarnation());
-        sizes.ask(directory.needed());
+        if (!peers.nodes().isEmpty()) {
+            List.copyOf(peers.nodes()).forEach(outbox::sendMark);
+            outbox.broadcast(this::describeMachine);
+            settings.tick(directory.incarnation());
+            sizes.ask(directory.needed());
+        }
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = TICK_NANOS - Math.floorMod(env.clock().monotonicNanos(), TICK_NANOS);
         env.raftLoop().schedule(untilNextNanos, this::tick);
