@@ -16,10 +16,10 @@ final class Refusals {
     /** More than a set takes in addition to the bytes of its command. */
     private static final int OVERHEAD_BYTES = 200;
     /**
-     * At worst, a byte of items takes this much of a real heap: an item takes a seventh more for
-     * holes, and the only partition needs room for a copy.
+     * At worst, a byte of items takes this much of a real heap: holes, the unused ends of pages and the open pages
+     * add up to 60 % in the smallest heap, and the only partition needs room for a copy.
      */
-    private static final double HEAP_PER_BYTE = 2 * (1 + 1.0 / 7);
+    private static final double HEAP_PER_BYTE = 2 * 1.6;
 
     private static final int FULL_PERCENT = 90;
     /** Leaders also evict for the writes that wait, which want about this many batches. */
