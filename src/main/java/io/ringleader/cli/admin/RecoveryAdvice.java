@@ -34,6 +34,10 @@ record RecoveryAdvice(List<NodeReport> nodes) {
     }
 
     String onLostMajority(long ringVersion, String fileName) {
+        if (nodes.stream().anyMatch(NodeReport::areFilesGone)) {
+            return "Files are gone, so stop no node before you have run: ringleader backup --config " + fileName
+                    + " --out rescue.backup";
+        }
         String command = "If no majority can return with its data, run: ringleader recover --config " + fileName;
         List<Integer> copies = nodes.stream()
                 .filter(node -> "1".equals(node.recovery().get("acts_as_copy")))

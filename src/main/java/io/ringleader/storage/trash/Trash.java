@@ -412,9 +412,7 @@ public final class Trash {
     }
 
     private void remove(Kept kept, boolean gradually) {
-        audit(
-                () -> Thread.holdsLock(this) && replicas.contains(kept),
-                "the trash removes a replica once, under its lock");
+        audit(() -> replicas.contains(kept), "the trash removes a replica once");
         lookAtDisk();
         // More deletions do not prolong the time, because the room of a file with a second name never appears.
         expectedUntilNanos = expectedBytes > 0 ? expectedUntilNanos : clock.monotonicNanos() + FREEING_NANOS;

@@ -271,6 +271,17 @@ class ClusterReportTest {
                 .contains("its disk hangs, for 1700 ms now");
     }
 
+    @Test
+    void goneFilesAreReportedInsteadOfAFullDisk() {
+        NodeReport bare = with(second, Map.of("files_gone", "1", "disk_full", "1"));
+
+        assertThat(isWell(leaderOfThree(), bare, third)).isFalse();
+        assertThat(print(leaderOfThree(), bare, third)).contains("ITS FILES ARE GONE");
+        assertThat(print(node(1, "follower", 0, 7), with(node(2, "follower", 0, 7), bare.general())))
+                .contains("ringleader backup --config")
+                .doesNotContain("ringleader recover");
+    }
+
     /** The node cannot write although its disk has room, for example because the process has too many open files. */
     @Test
     void aDiskWithRoomIsNotCalledFull() {
