@@ -157,7 +157,8 @@ final class Admission {
                 self.ids().areKnown() && other.provenClone() == self.ids().process();
         if (!isActive() && (isProvenClone || (objects && isOutdatedCloneOf(other)))) {
             claim.bar();
-        } else if (!objects) {
+        }
+        if (!objects) {
             claim.onConsent(done.peer(), owner.nowNanos());
         }
         if (claim.state() != before) {
