@@ -53,10 +53,12 @@ final class Threads {
             firstFailure.compareAndSet(null, e); // before logging, which may fail if the heap is full
             stop();
             LOG.log(System.Logger.Level.ERROR, "Replica " + replica + " stops.", e);
+        } finally {
+            OWNER.remove(); // a callback of Replica.stopped may start the next replica on this thread
         }
     }
 
-    /** Returns whether a replica has started the present thread. */
+    /** Returns whether the present thread works for a replica. */
     static boolean isOfReplica() {
         return OWNER.get() != null;
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,17 @@ class DirectoryTest {
 
     private void assertStartIsRefused(String message) {
         assertThatIOException().isThrownBy(() -> start(directory).close()).withMessageContaining(message);
+    }
+
+    @Test
+    void aRestartInTheCallbackOfAStoppedReplicaReportsItsDiskError() throws IOException {
+        Replica replica = start(directory);
+        Files.createDirectory(directory.resolve("log.draft"));
+        CompletableFuture<Void> restart =
+                replica.stopped().exceptionally(e -> null).thenRun(() -> assertStartIsRefused("log.draft"));
+        Files.delete(directory.resolve("log"));
+        var unused = replica.submit(Blobs.put(1, 100));
+        restart.join();
     }
 
     /** Both directories have the same blobs. Their logs have the formats 1 and 2. */

@@ -8,6 +8,7 @@ import io.ringleader.config.SettingsOrder;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,8 @@ public final class RingClient {
     private final ClusterConfig config;
     private final Outside outside;
     private final Optional<String> login;
+    /** The node that has accepted the last order gets the next order first, so a frozen node delays a command only once. */
+    private int lastAcceptor;
 
     /** @param config has the addresses of the nodes */
     public RingClient(ClusterConfig config) {
@@ -56,13 +59,15 @@ public final class RingClient {
     }
 
     private void send(byte[] order, String subject, String afterRefusal) {
-        List<NodeTarget> targets = NodeTarget.of(config.ringRecord(), outside);
+        List<NodeTarget> targets = new ArrayList<>(NodeTarget.of(config.ringRecord(), outside));
+        targets.sort(Comparator.comparing(target -> target.id() != lastAcceptor));
         List<String> refusals = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (NodeTarget target : targets) {
             try (NodeConnection node = new NodeConnection(target, login, TIMEOUT_MILLIS)) {
                 String reply = node.store("append " + RingOrder.KEY, order);
                 if (reply.equals("STORED")) {
+                    lastAcceptor = target.id();
                     return;
                 } else if (reply.startsWith("CLIENT_ERROR ")) {
                     // Ask the next node, too. Suppose the disk of this node was full when the ring last changed. Then

@@ -17,10 +17,6 @@ import java.util.function.Supplier;
  */
 public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier allKnowCacheFlushes, long timeoutNanos) {
 
-    static final String NOT_AGREED =
-            "not applied: flush_all removes only cached items here, but not all nodes run release"
-                    + " 0.5.0 or later and have a cache prefix in common";
-
     boolean isRefused() {
         return settings.get().get(Schema.REFUSE_FLUSH_ALL);
     }
@@ -38,5 +34,13 @@ public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier all
         return prefixes.isEmpty() || !allKnowCacheFlushes.getAsBoolean()
                 ? Optional.empty()
                 : Optional.of(out -> CommandWriter.flushCache(out, exptime, prefixes.encode()));
+    }
+
+    /** Says why there is no {@link #command}. Restarts can bring {@code flush_only_caches} back without its prefixes. */
+    String obstacle() {
+        return "not applied: flush_all removes only cached items here, but "
+                + (settings.get().get(Schema.CACHE_PREFIXES).isEmpty()
+                        ? "no cache prefix is in force. Use \"ringleader apply\" with a file that has cache.prefixes"
+                        : "not all nodes run release 0.5.0 or later and have a cache prefix in common");
     }
 }

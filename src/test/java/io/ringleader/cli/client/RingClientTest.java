@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigFile;
+import io.ringleader.config.FileSettings;
+import io.ringleader.config.SettingsOrder;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +28,20 @@ class RingClientTest {
     @Test
     void ifANodeRefusesARingTheNextNodeIsAsked() throws Exception {
         apply("STORED");
+    }
+
+    @Test
+    void theNextOrderGoesToTheNodeThatHasAcceptedTheLastOrder() throws Exception {
+        try (ScriptedServer one = new ScriptedServer(request -> "SERVER_ERROR not applied");
+                ScriptedServer two = new ScriptedServer(request -> "STORED")) {
+            ClusterConfig config = ConfigFile.parse(ScriptedServer.configOf("shop", one, two), Path.of("shop.toml"));
+            RingClient client = new RingClient(config);
+            client.apply(config.ringRecord());
+            client.apply(new SettingsOrder(1, FileSettings.wantedBy(config.settings())));
+            assertThat(one.requests)
+                    .filteredOn(request -> request.startsWith("append"))
+                    .hasSize(1);
+        }
     }
 
     @Test
