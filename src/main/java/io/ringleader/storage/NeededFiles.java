@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiPredicate;
 
 /**
  * Remembers the files that a node needs for its next start, and compares them with the disk. Any thread may use this
@@ -34,6 +35,8 @@ final class NeededFiles {
 
     private final Disk disk;
     private final ConcurrentSkipListMap<String, Known> files = new ConcurrentSkipListMap<>();
+    /** The segment that gets new records; null until this process has created a segment. */
+    private volatile String openSegment;
 
     NeededFiles(Disk disk) throws IOException {
         this.disk = disk;
@@ -59,7 +62,15 @@ final class NeededFiles {
         return path.startsWith(LOG) && Segment.sequenceOf(path.substring(LOG.length())) >= 0;
     }
 
-    /** Called after the node has given a file this name. Ignores files that no start needs. */
+    /** Called after the node has given a file this name. */
+    void addNew(String path) {
+        if (isSegment(path)) {
+            openSegment = path;
+        }
+        add(path);
+    }
+
+    /** Ignores files that no start needs. */
     void add(String path) {
         if (SMALL.contains(path) || isSegment(path) || snapshotAt(path).isPresent()) {
             files.put(path, new Known(null));
@@ -77,6 +88,14 @@ final class NeededFiles {
         if (removed != null) {
             files.put(path, new Known(removed.stamp));
         }
+    }
+
+    /**
+     * Accepts each file that has not become shorter. Suppose the files come from the image of a container: the recovery
+     * writes to some of them, and an overlay file system may then give them new inode numbers.
+     */
+    void onRecovered() {
+        files.keySet().forEach(path -> isGone(path, (before, now) -> now.bytes() >= before.bytes()));
     }
 
     /** Returns the paths of the files that are certainly gone. */
@@ -108,14 +127,17 @@ final class NeededFiles {
 
     /** Returns whether the file is certainly deleted, shortened or replaced. A check that fails proves nothing. */
     boolean isGone(String path) {
+        return isGone(path, (before, now) -> isIntact(before, now, path.equals(openSegment)));
+    }
+
+    private boolean isGone(String path, BiPredicate<Stamp, Stamp> isIntact) {
         Known known = files.get(path);
         if (known == null) {
             return false;
         }
         try {
             Optional<Stamp> found = disk.stamp(path);
-            boolean isOpen = path.startsWith(LOG) && isNewest(path);
-            if (found.isPresent() && (known.stamp == null || isIntact(known.stamp, found.get(), isOpen))) {
+            if (found.isPresent() && (known.stamp == null || isIntact.test(known.stamp, found.get()))) {
                 files.replace(path, known, new Known(found.get()));
                 return false;
             }

@@ -48,6 +48,7 @@ public final class WatchedDisk implements Disk {
 
     /** Called after the recovery, which must get the original failures of the disk. */
     public void watch() {
+        needed.onRecovered();
         isWatching = true;
     }
 
@@ -171,7 +172,7 @@ public final class WatchedDisk implements Disk {
                 needed.restore(to, target);
                 throw failure;
             }
-            needed.add(to);
+            needed.addNew(to);
         });
     }
 

@@ -50,9 +50,29 @@ class WatchedDiskTest {
 
     @Test
     void anExactCopyMayReplaceOnlyASegmentThatIsComplete() throws IOException {
-        replaceByCopy(segment(1));
-        assertThat(isLost()).isFalse();
         replaceByCopy(segment(2));
+        assertThat(isLost()).isFalse();
+        disk.rename("wal/spare.tmp", segment(3));
+        replaceByCopy(segment(3));
+        assertThat(isLost()).isTrue();
+    }
+
+    @Test
+    void aFileMayGetANewInodeWhenTheRecoveryWritesToIt() throws IOException {
+        disk = new WatchedDisk(new FileDisk(root));
+        replaceByCopy(segment(2)); // as an overlay file system does at the first write
+        try (DiskFile file = disk.open(segment(2))) {
+            file.write(0, ByteBuffer.allocate(1));
+        }
+        disk.watch();
+        assertThat(isLost()).isFalse();
+    }
+
+    @Test
+    void aFileThatIsEmptiedDuringTheRecoveryIsALoss() throws IOException {
+        disk = new WatchedDisk(new FileDisk(root));
+        Files.writeString(root.resolve(segment(1)), "");
+        disk.watch();
         assertThat(isLost()).isTrue();
     }
 
