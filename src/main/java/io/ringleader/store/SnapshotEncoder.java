@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.store.command.ByteWriter;
@@ -46,12 +47,19 @@ public final class SnapshotEncoder {
         }
         require(!capture.omitsCached(), "a capture is not released while a snapshot reads it");
         if (nextShard == capture.shards.length) {
-            require(itemCount == capture.itemCount, "a snapshot has as many items as its header says");
-            require(fingerprint == capture.fingerprint, "the items of a capture do not change");
+            expect(areItemsIntact(), "the items of a capture do not change");
             flush(sink);
             return false;
         }
         return true;
+    }
+
+    /**
+     * Returns whether the written items match the sums of the store. Call this after the last piece. Suppose a bit has
+     * flipped in a cas id: a digest must still end, so that the comparison of replicas can replace this replica.
+     */
+    public boolean areItemsIntact() {
+        return itemCount == capture.itemCount && fingerprint == capture.fingerprint;
     }
 
     private void writeHeader(SnapshotSink sink) throws IOException {

@@ -66,6 +66,7 @@ public final class SnapshotWriting {
                     Marks.size("bytes of a snapshot that are written at once", 64, PIECE_BYTES), writer::write)) {
                 return Optional.of(new Progress(writer.payloadBytes(), false));
             }
+            require(encoder.areItemsIntact(), "no snapshot of damaged memory replaces sound files");
             writer.commit();
             writer = null;
             capture.release();
