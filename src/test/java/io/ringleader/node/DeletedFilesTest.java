@@ -34,6 +34,7 @@ class DeletedFilesTest {
     private OneThreadCluster cluster;
     private final StringWriter terminal = new StringWriter();
     private int acknowledged;
+    private boolean isComplete;
 
     @ParameterizedTest
     @ValueSource(strings = {LOGS, "cluster", "wal.newest", ".*"})
@@ -78,6 +79,22 @@ class DeletedFilesTest {
     }
 
     @Test
+    void writesAreRefusedWhileADeletedSnapshotCannotBeWrittenAgain() {
+        start(1, 1, 1);
+        cluster.runMillis(5_000);
+        cluster.disk(1).faults().setDescriptorsGone(true);
+        delete(1, ".*\\.snap");
+        assertThat(cluster.client(1).ask(TextClient.set("late", 0, "x"))).startsWith("SERVER_ERROR not applied");
+        cluster.runMillis(1_000);
+        assertThat(cluster.stats(1, "stats")).containsEntry("files_gone", "1");
+
+        cluster.disk(1).faults().clear();
+        cluster.runMillis(8_000);
+        assertThat(cluster.stats(1, "stats")).containsEntry("files_gone", "0");
+        assertThat(cluster.client(1).ask(TextClient.set("late", 0, "x"))).startsWith("STORED");
+    }
+
+    @Test
     void aNodeWorksOnWithoutItsTemporaryFiles() {
         start(1, 1, 1);
         delete(1, ".*\\.tmp|nodes");
@@ -100,6 +117,7 @@ class DeletedFilesTest {
         assertThat(items).hasSize(102).containsEntry("key99", VALUE).containsEntry(cluster.keyOf(1, 1_000), last);
         assertThat(Integer.parseInt(last)).isBetween(acknowledged, acknowledged + 1);
         assertThat(terminal.toString()).doesNotContain("WARNING");
+        assertThat(isComplete).isTrue();
     }
 
     @Test
@@ -109,6 +127,7 @@ class DeletedFilesTest {
         cluster.kill(2);
         assertThat(backUp()).hasSize(100);
         assertThat(terminal.toString()).contains("the last writes may be missing");
+        assertThat(isComplete).isFalse();
     }
 
     private void start(long seed, int nodes, int partitions) {
@@ -146,7 +165,9 @@ class DeletedFilesTest {
         Path path = directory.resolve("backup");
         try (SeekableByteChannel file =
                 Files.newByteChannel(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            new RunningCluster(cluster.config(), new Terminal(cluster, 60_000)).backUp(file, new PrintWriter(terminal));
+            RunningCluster running = new RunningCluster(cluster.config(), new Terminal(cluster, 60_000));
+            running.backUp(file, new PrintWriter(terminal));
+            isComplete = running.isComplete();
         }
         Map<String, String> items = new TreeMap<>();
         BackupReader.read(

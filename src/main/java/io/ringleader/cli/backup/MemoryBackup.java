@@ -53,15 +53,17 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
                 .toList();
     }
 
-    /** Writes the backup, and returns the partitions that it lacks. Only one partition at a time is in memory. */
-    List<Integer> write(BackupWriter backup, long wallMillis) throws IOException {
-        terminal.println("Files of the nodes are gone, so the backup reads the memory of the nodes.");
+    /** Writes the backup, and returns how it may be incomplete. Only one partition at a time is in memory. */
+    List<String> write(BackupWriter backup, long wallMillis) throws IOException {
+        terminal.println(
+                "Files of the nodes are gone, so the backup reads the memory of the nodes. It includes cached items.");
         backup.begin(cluster.name(), wallMillis);
+        List<String> warnings = new ArrayList<>();
         LastVotes votes = new LastVotes();
         List<Integer> undecided = new ArrayList<>();
         List<Integer> missing = new ArrayList<>();
         for (int partition = 0; partition < cluster.ring().partitions(); partition++) {
-            Optional<State> state = load(partition);
+            Optional<State> state = load(partition, warnings);
             if (state.isEmpty()) {
                 missing.add(partition);
             } else if (votes.add(state.get().store)) {
@@ -71,7 +73,7 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
             }
         }
         for (int partition : undecided) {
-            State state = load(partition)
+            State state = load(partition, warnings)
                     .orElseThrow(() -> new IOException("partition " + partition + " cannot be read again"));
             votes.add(state.store); // a writable partition may have new transactions
             votes.decide(state.store);
@@ -81,22 +83,27 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
             throw new IOException("no node has sent a partition");
         }
         backup.end();
-        warn(missing);
-        return missing;
+        warnOfGaps(missing, warnings);
+        return warnings;
     }
 
-    private void warn(List<Integer> missing) {
+    private void warn(List<String> warnings, String warning) {
+        terminal.println("WARNING: " + warning);
+        warnings.add(warning);
+    }
+
+    private void warnOfGaps(List<Integer> missing, List<String> warnings) {
         if (!missing.isEmpty()) {
-            terminal.println(
-                    "WARNING: all items are missing in partitions " + missing + ", because no node has sent them.");
+            warn(warnings, "all items are missing in partitions " + missing + ", because no node has sent them.");
         }
         if (reports.stream().filter(NodeReport::isUp).count()
                 < Math.max(reports.size(), cluster.ring().nodes().size())) {
-            terminal.println("WARNING: the last writes may be missing, because not all nodes answer.");
+            warn(warnings, "the last writes may be missing, because not all nodes answer.");
         }
         if (writablePartitions() > 0) {
-            terminal.println(
-                    "WARNING: some partitions may still accept writes. Unless the clients are stopped, the backup"
+            warn(
+                    warnings,
+                    "some partitions may still accept writes. Unless the clients are stopped, the backup"
                             + " may have only a part of a transaction.");
         }
     }
@@ -107,7 +114,7 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
         backup.endPartition();
     }
 
-    private Optional<State> load(int partition) {
+    private Optional<State> load(int partition, List<String> warnings) {
         for (NodeReport replica : replicas(partition)) {
             NodeTarget node = cluster.nodes().get(reports.indexOf(replica));
             try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.PATIENT_MILLIS)) {
@@ -116,8 +123,10 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
                         StoreSnapshot.restore(partition, cluster.ring().partitions(), new Pieces(connection)::read);
                 return Optional.of(new State(store, aheadMillis));
             } catch (IOException e) {
-                terminal.println("WARNING: the last writes may be missing in partition " + partition
-                        + ", because it cannot be read from " + node.name() + ": " + Reason.of(e) + ".");
+                warn(
+                        warnings,
+                        "the last writes may be missing in partition " + partition + ", because it cannot be read from "
+                                + node.name() + ": " + Reason.of(e) + ".");
             }
         }
         return Optional.empty();

@@ -171,8 +171,8 @@ public final class RunningCluster {
         run(file, terminal);
     }
 
-    /** Returns false if a {@link MemoryBackup} lacks partitions. */
-    boolean isComplete() {
+    /** Returns false if a {@link MemoryBackup} may lack acknowledged writes, or a part of a transaction. */
+    public boolean isComplete() {
         return isComplete;
     }
 

@@ -101,10 +101,16 @@ public final class LogWriter implements Closeable {
      * @param syncs how long writes with their fsync took
      * @param setAsideMillis when damaged files were last moved out of the way, see {@link DamagedFiles}; 0 if none of
      *     these files are left on the disk
+     * @param lacksSnapshot see {@link LogWriter#setLacksSnapshot}
      */
     public record LogFacts(
-            DiskSpace space, long freeBytes, long bytes, Durations.Histogram syncs, long setAsideMillis) {
-        public static final LogFacts UNKNOWN = new LogFacts(DiskSpace.UNKNOWN, -1, 0, new Durations().copy(), 0);
+            DiskSpace space,
+            long freeBytes,
+            long bytes,
+            Durations.Histogram syncs,
+            long setAsideMillis,
+            boolean lacksSnapshot) {
+        public static final LogFacts UNKNOWN = new LogFacts(DiskSpace.UNKNOWN, -1, 0, new Durations().copy(), 0, false);
     }
 
     /** Is notified when writes are durable, and when the log or the disk gets full. */
@@ -159,6 +165,8 @@ public final class LogWriter implements Closeable {
     /** Whether the log cannot open another file, because this process has no free file descriptor. */
     private boolean noDescriptor;
 
+    private boolean lacksSnapshot;
+
     public LogWriter(
             Loop loop,
             Clock clock,
@@ -188,7 +196,20 @@ public final class LogWriter implements Closeable {
         if (space.full() && !disk.isLost()) { // no entries come any more, so tidy() does not run
             askForSnapshots();
         }
-        return new LogFacts(space, disk.usableBytes(), wal.totalBytes(), syncs.copy(), setAsideMillis());
+        return new LogFacts(space, disk.usableBytes(), wal.totalBytes(), syncs.copy(), setAsideMillis(), lacksSnapshot);
+    }
+
+    /**
+     * While a snapshot is missing, a restart would lose its partition, so the disk counts as full. The log still syncs,
+     * because the new snapshot waits for the log.
+     */
+    public void setLacksSnapshot(boolean lacks) {
+        if (lacks && !lacksSnapshot) {
+            log.error("FILES OF THIS NODE ARE GONE. Do not stop the node until it has written its missing snapshots"
+                    + " again. Meanwhile its disk counts as full. See docs/disasters.md, \"Deleted files\".");
+        }
+        lacksSnapshot = lacks;
+        reportSpace();
     }
 
     /** Returns how many syncs have ended. Any thread may call this. */
@@ -300,8 +321,11 @@ public final class LogWriter implements Closeable {
     private void reportSpace() {
         boolean waits = durableToken != bufferedToken && (retryScheduled || space.logWaits());
         DiskSpace found = new DiskSpace(
-                waits || disk.isLost() || isFull(), waits, wal.usableBytes(), SEGMENTS_AHEAD * wal.segmentBytes());
-        if (found.full() && !space.full() && !disk.isLost()) {
+                waits || disk.isLost() || isFull() || lacksSnapshot,
+                waits,
+                wal.usableBytes(),
+                SEGMENTS_AHEAD * wal.segmentBytes());
+        if (found.full() && !space.full() && !disk.isLost() && !lacksSnapshot) {
             String why = noDescriptor
                     ? "The log cannot open its next file."
                     : "The disk is full: it has " + found.usableBytes() / MIB

@@ -93,11 +93,15 @@ public final class DiskWatch {
         return openMillis >= HANGS_MILLIS && disk.oldestOpenCall() == call ? openMillis : 0;
     }
 
+    private boolean areFilesGone() {
+        return disk.isLost() || found.lacksSnapshot();
+    }
+
     NodeFacts.Disk facts(long logLimitBytes, long damagedFiles, long trashBytes) {
         DiskSpace space = found.space();
         return new NodeFacts.Disk(
                 space.full(),
-                disk.isLost(),
+                areFilesGone(),
                 hangsMillis(),
                 found.freeBytes(),
                 trashBytes,
@@ -112,7 +116,7 @@ public final class DiskWatch {
     void report(BiConsumer<String, Long> stat) {
         DiskSpace space = found.space();
         stat.accept("disk_full", space.full() ? 1L : 0L);
-        stat.accept("files_gone", disk.isLost() ? 1L : 0L);
+        stat.accept("files_gone", areFilesGone() ? 1L : 0L);
         stat.accept("disk_hangs_millis", hangsMillis());
         if (space != DiskSpace.UNKNOWN) {
             stat.accept("disk_free_bytes", found.freeBytes());
