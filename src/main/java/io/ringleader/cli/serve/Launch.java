@@ -32,24 +32,16 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
     private static final long STEADY_HEAP_BYTES = 256 * MIB;
 
     /** @param user the user of {@code -u}; empty if the user stays the same */
-    record Choice(String heapFlags, String user) {
-        /**
-         * The script reads the tags, because Java and its agents may print, too. The script of release 0.6.0 reads the first two
-         * lines, so an operator can upgrade by replacing only the jar.
-         */
-        List<String> lines() {
-            return List.of(heapFlags, user, "<heap>" + heapFlags + "</heap><user>" + user + "</user>");
-        }
-    }
+    record Choice(String heapFlags, String user) {}
 
-    /** Prints the choice. */
+    /** Prints the choice in two lines. The scripts of earlier releases read them, too. */
     public static void main(String[] args) {
         List<String> flags =
                 new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         flags.remove("-XX:MaxRAMPercentage=60"); // of bin/ringleader
         Launch launch = new Launch(Machine.real(), flags, Runtime.getRuntime().maxMemory());
         Choice choice = launch.choose(MemcachedFlags.asServe(args));
-        choice.lines().forEach(System.out::println);
+        System.out.print(choice.heapFlags + "\n" + choice.user + "\n");
         System.exit(0); // even if an agent has started a thread
     }
 

@@ -70,11 +70,6 @@ class LaunchTest {
     }
 
     @Test
-    void theScriptOfTheLastReleaseFindsTheHeapAndTheUserInTheFirstTwoLines() {
-        assertThat(new Launch.Choice("-Xmx99m -Xms8m", "").lines()).startsWith("-Xmx99m -Xms8m", "");
-    }
-
-    @Test
     void inASmallContainerTheItemsComeBeforeTheTransactions() {
         assertThat(flags(300, List.of(), "-m 64")).contains("-Xmx186m", Sizing.LIMITED.javaFlag());
     }
