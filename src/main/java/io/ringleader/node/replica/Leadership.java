@@ -47,7 +47,7 @@ final class Leadership {
         if (raft.isLeader() && keepsLeading(nowNanos)) {
             audit(() -> decideAsLeader(true, nowNanos).action() == Action.WAIT, "a skipped decision is to wait");
             if (isAloneAndDone()) {
-                audit(() -> groups.isTouched(group) || tickDoesNothing(nowNanos), "a skipped replica has nothing due");
+                audit(() -> groups.isTouched(group) || hasNothingDue(), "a skipped replica has nothing due");
                 return Action.WAIT;
             }
         } else if (raft.isLeader()) {
@@ -99,10 +99,8 @@ final class Leadership {
                 && group.cursor.has(raft.lastIndex());
     }
 
-    private boolean tickDoesNothing(long nowNanos) {
-        raft.tick(nowNanos);
-        raft.flush(nowNanos);
-        return raft.takeEffects().isEmpty() && raft.followers().isEmpty() && raft.lastApplied() == raft.lastIndex();
+    private boolean hasNothingDue() {
+        return raft.followers().isEmpty() && raft.lastApplied() == raft.lastIndex();
     }
 
     // ---- events
