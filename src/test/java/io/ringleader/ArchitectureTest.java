@@ -79,7 +79,7 @@ class ArchitectureTest {
         arrows.put("storage.snapshot", List.of("mark", "invariant", "loop", "raft", "storage.disk"));
         arrows.put("storage.wal", List.of("mark", "invariant", "loop", "raft", "storage.disk", "storage.snapshot"));
         arrows.put("storage", List.of("recovery", "mark", "invariant", "loop", "raft"));
-        arrows.put("net", List.of("recovery", "loop", "budget"));
+        arrows.put("net", List.of("recovery", "invariant", "loop", "budget"));
         arrows.put("config", List.of("recovery", "loop", "budget", "ring"));
         List<String> belowNode = List.of(
                 "mark",

@@ -44,6 +44,13 @@ public final class Invariant {
         }
     }
 
+    /** Code that catches all exceptions calls this first, so that a broken rule still stops the node as a bug. */
+    public static void rethrowViolation(Exception caught) {
+        if (caught instanceof Violation violation) {
+            throw violation;
+        }
+    }
+
     /** Returns whether costly rules are checked. */
     public static boolean isAudited() {
         return IS_TESTED || Marks.isSimulated();

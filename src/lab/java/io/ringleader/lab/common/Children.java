@@ -1,6 +1,8 @@
 package io.ringleader.lab.common;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Starts, signals and ends the servers of tests, fault runs and benchmarks. A {@link ClusterSetup} supplies the commands
@@ -18,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 public final class Children {
     public static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Set<Process> ALIVE = ConcurrentHashMap.newKeySet();
+    /** The logs that are checked when their processes have ended. */
+    private static final Map<Process, Path> LOGS = new ConcurrentHashMap<>();
 
     static {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ALIVE.forEach(Children::killWithDescendants)));
@@ -30,7 +35,9 @@ public final class Children {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(environment);
-        return start(builder);
+        Process process = start(builder);
+        LOGS.put(process, log);
+        return process;
     }
 
     /** Starts a process whose errors go to its output. */
@@ -75,7 +82,24 @@ public final class Children {
             Thread.currentThread().interrupt();
             throw new AssertionError("Interrupted while process " + process.pid() + " was to end.", e);
         }
+        Path log = LOGS.remove(process);
+        if (log != null && Files.isRegularFile(log)) {
+            requireNoBrokenRule(log);
+        }
         return process.exitValue();
+    }
+
+    /** Clients may notice nothing: a node goes on after a failed {@code expect}, and a cluster survives the stop of a node. */
+    private static void requireNoBrokenRule(Path log) {
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            lines.filter(line -> line.contains("This rule is broken: "))
+                    .findFirst()
+                    .ifPresent(line -> {
+                        throw new AssertionError(log + " says: " + line);
+                    });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Sends SIGSTOP, and waits until all threads have stopped. On a busy machine, a thread may run for a while. */

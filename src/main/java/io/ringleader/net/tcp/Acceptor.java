@@ -1,5 +1,6 @@
 package io.ringleader.net.tcp;
 
+import io.ringleader.invariant.Invariant;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.LogLimiter;
@@ -77,6 +78,7 @@ final class Acceptor implements SelectorLoop.Pollable {
                 log.debug("A new connection failed.", e);
             } catch (RuntimeException e) {
                 SelectorLoop.closeQuietly(accepted);
+                Invariant.rethrowViolation(e);
                 log.error("A new connection is closed: no handler could be made for it.", e);
             }
         }

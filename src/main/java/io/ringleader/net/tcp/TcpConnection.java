@@ -1,6 +1,7 @@
 package io.ringleader.net.tcp;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.invariant.Invariant;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.Connection;
@@ -560,6 +561,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         try {
             handler.onClosed(reason);
         } catch (RuntimeException e) {
+            Invariant.rethrowViolation(e);
             log.error("The handler of a connection failed when it was notified of the end ({}).", reason, e);
         }
     }
@@ -573,6 +575,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
     }
 
     private void handlerFailed(RuntimeException e) {
+        Invariant.rethrowViolation(e);
         log.error("Closing {}: its handler threw an exception.", remoteAddress, e);
         close("its handler failed: " + e);
     }

@@ -3,6 +3,7 @@ package io.ringleader.storage.wal;
 import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
+import static io.ringleader.invariant.Invariant.rethrowViolation;
 
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Durable;
@@ -689,6 +690,7 @@ public final class WriteAheadLog implements Closeable {
 
     private IOException latched(String what, Exception cause) {
         failure = cause;
+        rethrowViolation(cause);
         return new IOException(
                 what + "; the write-ahead log " + disk.describe(directory)
                         + " is not used any more and the node has to stop. Check the disk before it is started again.",

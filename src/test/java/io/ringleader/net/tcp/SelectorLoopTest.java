@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
+import io.ringleader.invariant.Invariant;
 import io.ringleader.net.Connection;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -398,6 +399,37 @@ class SelectorLoopTest extends SelectorLoopHarness {
         });
         assertThat(failure.get(20, SECONDS)).hasMessage("broken");
         assertThat(endOf(socket)).isTrue();
+    }
+
+    @Test
+    void aHandlerThatBreaksARuleStopsTheLoop() throws Exception {
+        serve(LIMITS, () -> onInput(connection -> Invariant.require(false, "a rule")));
+        client().getOutputStream().write('a');
+        assertThat(failure.get(20, SECONDS)).isInstanceOf(Invariant.Violation.class);
+    }
+
+    @Test
+    void aRuleThatBreaksWhenAConnectionOpensStopsTheLoop() throws Exception {
+        serve(LIMITS, () -> new TestHandler() {
+            @Override
+            public void onOpen(Connection opened) {
+                Invariant.require(false, "a rule");
+            }
+        });
+        client();
+        assertThat(failure.get(20, SECONDS)).isInstanceOf(Invariant.Violation.class);
+    }
+
+    @Test
+    void aRuleThatBreaksWhenAConnectionEndsStopsTheLoop() throws Exception {
+        serve(LIMITS, () -> new TestHandler() {
+            @Override
+            public void onClosed(String reason) {
+                Invariant.require(false, "a rule");
+            }
+        });
+        client().close();
+        assertThat(failure.get(20, SECONDS)).isInstanceOf(Invariant.Violation.class);
     }
 
     private static boolean endOf(Socket socket) {

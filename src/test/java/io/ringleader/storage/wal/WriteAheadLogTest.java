@@ -5,6 +5,7 @@ import static io.ringleader.storage.Storage.persist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.invariant.Invariant;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
@@ -169,6 +170,16 @@ class WriteAheadLogTest {
         assertThat(restarted().groups().get(4).entries())
                 .extracting(Entry::term)
                 .containsExactly(2L);
+    }
+
+    @Test
+    void aBrokenRuleIsNotBlamedOnTheDisk() throws IOException {
+        WriteAheadLog log = withReplicas(1);
+        disk.faults().failSyncs(path -> {
+            Invariant.require(false, "a rule");
+            return false;
+        });
+        assertThatThrownBy(() -> appendAndSync(log, 1, "1..3@1")).isInstanceOf(Invariant.Violation.class);
     }
 
     @Test
