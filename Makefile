@@ -153,7 +153,7 @@ test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCA
 		-Dringleader.differential.seconds=$(SECONDS_LONG) -Dringleader.differential.seed=$$(date +%s) verify
 
 ONLY ?=
-test-clients: build ## Let client libraries loose on a cluster, and kill a node under them (ARGS=--write: tables into docs, ONLY=regex: kill only, ONLY=locks: lock libraries, ONLY=caches, ONLY=hit-rate: eviction)
+test-clients: build ## Let client libraries loose on a cluster, and kill, pause and cut off nodes under them (ARGS=--write: tables into docs, ONLY=regex: faults only, ONLY=locks: lock libraries, ONLY=caches, ONLY=hit-rate: eviction)
 	@ONLY='$(ONLY)' src/lab/clients/run.sh $(ARGS)
 
 test-container: package ## Build the image, and start it as people start memcached (ENGINE=docker, podman or buildah; ONLY=regex)

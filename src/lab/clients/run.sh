@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Starts clusters of three nodes, and calls there what each client library offers. Prints a table.
-# Then kills one of three nodes while the libraries work, with their defaults and with the settings of docs/clients.md. Prints another
-# table, and a third for lock libraries.
+# Then kills, pauses and cuts off nodes while the libraries work, with their defaults and with the settings of docs/clients.md. Prints
+# another table, and a third for lock libraries.
 #   --write    also puts the last two tables into docs/clients.md and docs/locks.md
-# ONLY=regex: only kills a node, and only for clients whose names match. ONLY=locks: only the lock libraries.
+# ONLY=regex: only the faults, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
 # What is missing is installed if that is possible (apt-get as root, npm); what cannot be is said so in the table.
 # PORT: client port of the first node (21411); those of the second cluster are 10 higher, those of the third 20.
@@ -70,6 +70,8 @@ need 'perl -MCache::Memcached::Fast -e 1' libcache-memcached-fast-perl
 need '[[ -d /usr/share/gocode/src/github.com/bradfitz/gomemcache ]]' 'golang-go golang-github-bradfitz-gomemcache-dev'
 need '[[ -f /usr/include/libmemcached/memcached.h ]]' 'gcc libc6-dev libmemcached-dev'
 need 'command -v haproxy' haproxy
+need 'command -v nft' nftables
+need 'command -v ss' iproute2
 need "$python -c 'import flask_caching'" python3-flask-caching
 need "$python -c 'import oslo_cache'" python3-oslo.cache
 need "$python -c 'import tooz'" python3-tooz
@@ -81,7 +83,7 @@ if ! ls "$work/java/"*.jar >/dev/null 2>&1; then
     $mvn dependency:copy-dependencies -DincludeArtifactIds=spymemcached,xmemcached,slf4j-api -DoutputDirectory="$work/java" \
         >"$work/logs/jars.log" 2>&1
 fi
-one_killed() { # options
+under_faults() { # options
     PORT=$((port + 20)) $python $scripts/failover/run.py "$@"
 }
 locks() { # options
@@ -97,7 +99,7 @@ if [[ ${ONLY:-} == locks ]]; then
     locks "$@"
     exit
 elif [[ -n ${ONLY:-} ]]; then
-    one_killed --only "$ONLY" "$@"
+    under_faults --only "$ONLY" "$@"
     exit
 fi
 
@@ -240,11 +242,11 @@ done
 echo
 echo "$table"
 
-# ---- with one of three nodes killed
+# ---- under faults
 
 stop
 echo
-one_killed "$@" || bad=1
+under_faults "$@" || bad=1
 echo
 locks "$@" || bad=1
 exit $bad

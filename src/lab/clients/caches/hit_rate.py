@@ -18,8 +18,9 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "failover"))
+from clients import ROOT, WORK  # noqa: E402
+from cluster import PORT, Cluster  # noqa: E402
 from pymemcache.client.base import Client  # noqa: E402
-from run import PORT, ROOT, WORK, Cluster  # noqa: E402
 
 MIB = 17
 KEYS_AT_ONCE = 100

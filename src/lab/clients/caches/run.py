@@ -19,8 +19,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "failover"))
-from clients import Client, copy, debian  # noqa: E402
-from run import PORT, ROOT, SCRIPTS, WORK, Cluster, Process, stats  # noqa: E402
+from clients import ROOT, SCRIPTS, WORK, Client, copy, debian  # noqa: E402
+from cluster import PORT, Cluster, stats  # noqa: E402
+from process import Process  # noqa: E402
 
 MIB = 1 << 20
 MEMORY_BYTES = 20 * MIB

@@ -1,7 +1,6 @@
 import java.io.IOException;
 import net.spy.memcached.AddrUtil;
 import net.spy.memcached.ConnectionFactoryBuilder;
-import net.spy.memcached.FailureMode;
 import net.spy.memcached.MemcachedClient;
 
 final class Spymemcached {
@@ -11,10 +10,7 @@ final class Spymemcached {
         }
         // page: begin
         MemcachedClient cache = new MemcachedClient(
-                new ConnectionFactoryBuilder()
-                        .setFailureMode(FailureMode.Redistribute)
-                        .setOpTimeout(6000)
-                        .build(),
+                new ConnectionFactoryBuilder().setOpTimeout(6000).build(),
                 AddrUtil.getAddresses("10.0.0.1:11211 10.0.0.2:11211 10.0.0.3:11211"));
         // page: end
         return cache;
@@ -26,6 +22,16 @@ final class Spymemcached {
             @Override
             public boolean set(String key, String value) throws Exception {
                 return client.set(key, 0, value).get();
+            }
+
+            @Override
+            public boolean add(String key, String value) throws Exception {
+                return client.add(key, 0, value).get();
+            }
+
+            @Override
+            public long incr(String key) throws Exception {
+                return client.incr(key, 1);
             }
 
             @Override

@@ -2,10 +2,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 
-/** Carries out on a client what the trial says, line by line: set KEY VALUE, get KEY. */
+/** Executes the commands of users.py with a client library. */
 final class Trial {
     interface Cache {
         boolean set(String key, String value) throws Exception;
+
+        boolean add(String key, String value) throws Exception;
+
+        long incr(String key) throws Exception;
 
         Object get(String key) throws Exception;
     }
@@ -17,7 +21,11 @@ final class Trial {
             String answer;
             try {
                 if (words[0].equals("set")) {
-                    answer = cache.set(words[1], words[2]) ? "ok" : "error not stored";
+                    answer = cache.set(words[1], words[2]) ? "ok" : "refused";
+                } else if (words[0].equals("add")) {
+                    answer = cache.add(words[1], words[2]) ? "ok" : "refused";
+                } else if (words[0].equals("incr")) {
+                    answer = cache.incr(words[1]) > 0 ? "ok" : "refused";
                 } else {
                     Object found = cache.get(words[1]);
                     answer = found == null ? "miss" : "value " + found;

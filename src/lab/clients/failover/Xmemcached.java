@@ -12,7 +12,6 @@ final class Xmemcached {
         // page: begin
         XMemcachedClientBuilder builder = new XMemcachedClientBuilder(
                 AddrUtil.getAddresses("10.0.0.1:11211 10.0.0.2:11211 10.0.0.3:11211"));
-        builder.setFailureMode(false); // other nodes take over from one that fails
         builder.setConnectTimeout(1000);
         builder.setOpTimeout(6000);
         MemcachedClient cache = builder.build();
@@ -26,6 +25,16 @@ final class Xmemcached {
             @Override
             public boolean set(String key, String value) throws Exception {
                 return client.set(key, 0, value);
+            }
+
+            @Override
+            public boolean add(String key, String value) throws Exception {
+                return client.add(key, 0, value);
+            }
+
+            @Override
+            public long incr(String key) throws Exception {
+                return client.incr(key, 1);
             }
 
             @Override

@@ -2,12 +2,17 @@
 import os
 import shutil
 import subprocess
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, field
 from pathlib import Path
 
 SOURCE = Path(__file__).resolve().parent
+ROOT = SOURCE.parents[3]
+WORK = ROOT / "target/clients/failover"
+SCRIPTS = WORK / "scripts"
 PYTHON = "/usr/bin/python3"  # the one that Debian installs packages for
 JARS = "../../java/*"
+USES = ("sessions", "locks", "counters")
 
 
 @dataclass
@@ -16,18 +21,19 @@ class Client:
     script: str
     version: str  # a command that prints it, and fails if the client is not there
     settings: str = ""  # the file that has them, if that is not the script
-    prefix: str = ""  # what the client puts before a key; None if only the client knows
-    application: bool = False  # whether its row is in the table of applications, and its settings are for HAProxy
-    advised: bool = True  # whether there are settings with which no write is undone
+    prefix: str | None = ""  # what the client puts before a key; None if only the client knows
+    uses: tuple[str, ...] = USES
+    # For each use, what goes wrong with any settings. The table shows it even if a run was lucky, and the test tolerates it.
+    flaws: dict[str, set[str]] = field(default_factory=dict)
 
-    def file_name(self):
+    def file_name(self) -> str:
         return (self.settings or self.script).rpartition(".")[0]
 
-    def find_version(self, scripts):
+    def find_version(self, scripts: Path) -> str:
         found = subprocess.run(self.version, shell=True, capture_output=True, text=True, cwd=scripts, env=ENVIRONMENT)
         return found.stdout.strip() if found.returncode == 0 else ""
 
-    def command(self, mode):
+    def command(self, mode: str) -> list[str]:
         stem, _, kind = self.script.rpartition(".")
         starts = {
             "py": [PYTHON, self.script],
@@ -41,7 +47,7 @@ class Client:
         }
         return [*starts[kind], mode]
 
-    def environment(self, mode):
+    def environment(self, mode: str) -> dict[str, str]:
         if not self.settings:
             return ENVIRONMENT
         # a colon: besides the directory that PHP reads anyway
@@ -52,82 +58,88 @@ ENVIRONMENT = {
     **os.environ,
     "GO111MODULE": "off",
     "GOPATH": "/usr/share/gocode",
-    "NODE_PATH": str(SOURCE.parents[3] / "target/clients/node_modules"),
+    "NODE_PATH": str(ROOT / "target/clients/node_modules"),
     "PYTHONDONTWRITEBYTECODE": "1",
 }
 for name in ("MEMCACHE_SERVERS", "MEMCACHE_USERNAME", "MEMCACHE_PASSWORD"):
     ENVIRONMENT.pop(name, None)
 
 
-def debian(package):
+def debian(package: str) -> str:
     return f"dpkg-query -W -f '${{source:Upstream-Version}}' {package}"
 
 
-def npm(package):
+def npm(package: str) -> str:
     return f"node -p 'require(\"{package}/package.json\").version'"
 
 
-def jar(name):
+def jar(name: str) -> str:
     return f"ls {JARS} | sed -n 's/.*{name}-\\([0-9.]*\\)\\.jar/\\1/p' | grep ."
 
 
-def php(extension):
+def php(extension: str) -> str:
     return f"php -r '$v = phpversion(\"{extension}\"); echo $v; exit($v ? 0 : 1);'"
 
 
-def python(module, version):
+def python(module: str, version: str) -> str:
     return f"{PYTHON} -c 'import {module}; print({version})'"
 
 
-def ruby(library, version):
+def ruby(library: str, version: str) -> str:
     return f"ruby -e 'require %q({library}); require %q(dalli); puts {version}'"
 
 
-def perl(module):
+def perl(module: str) -> str:
     return f"perl -M{module} -e 'print {module}->VERSION'"
 
 
+SESSIONS = ("sessions",)
+LOSES_SESSIONS = {"sessions": {"lost", "undone"}}
+HIDES_ERRORS = {"locks": {"refused"}}  # add returns the same for an error as for a key that exists
 CLIENTS = [
-    Client("php-memcached", "php_memcached_client.php", php("memcached")),
+    Client("Django", "django_client.py", python("django, pymemcache", "django.__version__"), prefix=":1:"),
+    Client("Flask-Caching", "flask_caching_client.py", debian("python3-flask-caching"), prefix="flask_cache_"),
+    Client("Laravel", "laravel_client.php", debian("php-illuminate-cache"), flaws=HIDES_ERRORS),
+    Client("OpenStack oslo.cache", "oslo_cache_client.py", debian("python3-oslo.cache"), uses=SESSIONS),
     Client(
         "PHP sessions",
         "php_sessions.php",
         php("memcached"),
-        settings="php_sessions_memcached.ini",
+        "php_sessions_memcached.ini",
         prefix="memc.sess.key.",
-        application=True,
+        uses=SESSIONS,
+        flaws={"sessions": {"lost"}},  # libmemcached reports an error of a get as a miss
     ),
-    Client("PECL memcache", "php_memcache_client.php", php("memcache")),
     Client(
         "PHP sessions by PECL memcache",
         "php_sessions.php",
         php("memcache"),
-        settings="php_sessions_memcache.ini",
-        advised=False,
+        "php_sessions_memcache.ini",
+        uses=SESSIONS,
+        flaws=LOSES_SESSIONS,
     ),
-    Client("Laravel", "laravel_client.php", debian("php-illuminate-cache"), application=True),
-    Client("Symfony Cache", "symfony_cache.php", debian("php-symfony-cache"), prefix=None, application=True, advised=False),
-    Client("Flask-Caching", "flask_caching_client.py", debian("python3-flask-caching"), prefix="flask_cache_", application=True),
-    Client("OpenStack oslo.cache", "oslo_cache_client.py", debian("python3-oslo.cache"), application=True),
+    Client("Rails", "rails_client.rb", ruby("active_support", "ActiveSupport.version"), flaws=HIDES_ERRORS),
+    Client("Symfony Cache", "symfony_cache.php", debian("php-symfony-cache"), prefix=None, uses=SESSIONS, flaws=LOSES_SESSIONS),
+    Client("php-memcached", "php_memcached_client.php", php("memcached")),
+    Client("PECL memcache", "php_memcache_client.php", php("memcache"), flaws=HIDES_ERRORS),
     Client("pymemcache", "pymemcache_client.py", python("pymemcache", "pymemcache.__version__")),
-    Client("Django", "django_client.py", python("django, pymemcache", "django.__version__"), prefix=":1:", application=True),
     Client("pylibmc", "pylibmc_client.py", python("pylibmc", "pylibmc.__version__")),
-    Client("python-memcached", "python_memcached_client.py", python("memcache", "memcache.__version__")),
+    Client("python-memcached", "python_memcached_client.py", python("memcache", "memcache.__version__"), flaws=HIDES_ERRORS),
     Client("Dalli", "dalli_client.rb", ruby("dalli", "Dalli::VERSION")),
-    Client("Rails", "rails_client.rb", ruby("active_support", "ActiveSupport.version"), application=True),
+    Client("Dalli with retries and safe forms", "dalli_safe_forms.rb", ruby("dalli", "Dalli::VERSION")),
     Client("memjs", "memjs_client.js", npm("memjs")),
     Client("memcached of npm", "npm_memcached_client.js", npm("memcached")),
     Client("memcache-client", "memcache_client_client.js", npm("memcache-client")),
     Client("spymemcached", "Spymemcached.java", jar("spymemcached")),
     Client("xmemcached", "Xmemcached.java", jar("xmemcached")),
     Client("gomemcache", "gomemcache.go", debian("golang-github-bradfitz-gomemcache-dev")),
-    Client("Cache::Memcached", "cache_memcached.pl", perl("Cache::Memcached")),
+    Client("Cache::Memcached", "cache_memcached.pl", perl("Cache::Memcached"), flaws=HIDES_ERRORS),
     Client("Cache::Memcached::Fast", "cache_memcached_fast.pl", perl("Cache::Memcached::Fast")),
     Client("libmemcached", "libmemcached.c", debian("libmemcached-dev")),
 ]
 
 
-def copy(files, scripts, port):
+def copy(files: Iterable[Path], scripts: Path, port: int) -> None:
     """Copies scripts into an empty directory, with this machine's addresses in place of those that the pages show."""
     shutil.rmtree(scripts, ignore_errors=True)
     scripts.mkdir(parents=True)
@@ -137,9 +149,9 @@ def copy(files, scripts, port):
             (scripts / file.name).write_text(text)
 
 
-def prepare(scripts, port):
+def prepare(scripts: Path, port: int) -> None:
     """Copies the scripts and compiles them."""
-    copy(SOURCE.iterdir(), scripts, port)
+    copy([*SOURCE.iterdir(), ROOT / "deploy/haproxy.cfg"], scripts, port)
     for client in CLIENTS:
         if client.settings:
             for mode, suffix in (("defaults", "_defaults"), ("right", "")):

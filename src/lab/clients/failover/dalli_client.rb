@@ -6,8 +6,13 @@ if ARGV[0] == 'defaults'
   client = Dalli::Client.new(['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'])
 else
   # page: begin
-  client = Dalli::Client.new(['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'], socket_timeout: 6)
+  client = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6, socket_max_failures: 1, down_retry_delay: 0.5) # HAProxy
   # page: end
 end
 
-serve(->(key, value) { client.set(key, value, nil, raw: true) }, ->(key) { client.get(key, raw: true) })
+serve(
+  set: ->(key, value) { client.set(key, value, nil, raw: true) },
+  add: ->(key, value) { client.add(key, value, nil, raw: true) },
+  incr: ->(key) { client.incr(key) },
+  get: ->(key) { client.get(key, raw: true) }
+)

@@ -26,4 +26,4 @@ django.setup()
 from django.core.cache import cache  # noqa: E402: the settings come first
 
 # set gives nothing back, and an exception if it fails
-serve(lambda key, value: cache.set(key, value, None) is None, cache.get)
+serve(lambda key, value: cache.set(key, value, None) is None, cache.get, lambda key, value: cache.add(key, value, None), cache.incr)

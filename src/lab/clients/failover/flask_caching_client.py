@@ -5,6 +5,7 @@ from flask_caching import Cache
 from trial import serve
 
 CACHE_TYPE = "MemcachedCache"
+CACHE_DEFAULT_TIMEOUT = 0  # no value may expire during the test
 if sys.argv[1] == "defaults":
     CACHE_MEMCACHED_SERVERS = ["10.0.0.1:11211", "10.0.0.2:11211", "10.0.0.3:11211"]
 else:
@@ -13,4 +14,4 @@ else:
 app = Flask(__name__)
 app.config.from_object(__name__)
 cache = Cache(app)
-serve(cache.set, cache.get)
+serve(cache.set, cache.get, cache.add, cache.cache.inc)

@@ -21,23 +21,36 @@ func client(settings string) *memcache.Client {
 	return cache
 }
 
+func execute(cache *memcache.Client, words []string) (string, error) {
+	switch words[0] {
+	case "set":
+		return "ok", cache.Set(&memcache.Item{Key: words[1], Value: []byte(words[2])})
+	case "add":
+		return "ok", cache.Add(&memcache.Item{Key: words[1], Value: []byte(words[2])})
+	case "incr":
+		_, err := cache.Increment(words[1], 1)
+		return "ok", err
+	}
+	item, err := cache.Get(words[1])
+	if err != nil {
+		return "", err
+	}
+	return "value " + string(item.Value), nil
+}
+
 func main() {
 	cache := client(os.Args[1])
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		words := strings.Fields(lines.Text())
-		if words[0] == "set" {
-			if err := cache.Set(&memcache.Item{Key: words[1], Value: []byte(words[2])}); err != nil {
-				fmt.Println("error", err)
-			} else {
-				fmt.Println("ok")
-			}
-		} else if item, err := cache.Get(words[1]); err == memcache.ErrCacheMiss {
+		switch answer, err := execute(cache, strings.Fields(lines.Text())); err {
+		case nil:
+			fmt.Println(answer)
+		case memcache.ErrCacheMiss:
 			fmt.Println("miss")
-		} else if err != nil {
-			fmt.Println("error", err)
-		} else {
-			fmt.Println("value", string(item.Value))
+		case memcache.ErrNotStored:
+			fmt.Println("refused")
+		default:
+			fmt.Printf("error %q\n", err)
 		}
 	}
 }

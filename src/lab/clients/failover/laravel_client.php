@@ -34,9 +34,9 @@ function cache($settings)
     return new Illuminate\Cache\Repository(new Illuminate\Cache\MemcachedStore($memcached, ''));
 }
 
-serve(
-    fn($key, $value) => cache($argv[1])->forever($key, $value),
-    // it has the same answer for a miss and for an error
-    fn($key) => cache($argv[1])->get($key),
-    fn() => 'not stored'
-);
+serve(fn($command, $key, $value) => match ($command) {
+    'set' => cache($argv[1])->forever($key, $value),
+    'add' => cache($argv[1])->lock($key, 3600, $value)->get(),
+    'incr' => cache($argv[1])->increment($key),
+    'get' => cache($argv[1])->get($key),
+});

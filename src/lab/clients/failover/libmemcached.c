@@ -9,7 +9,6 @@ static memcached_st *client(const char *settings)
         const char *servers = "--SERVER=10.0.0.1:11211 --SERVER=10.0.0.2:11211 --SERVER=10.0.0.3:11211";
         return memcached(servers, strlen(servers));
     }
-    // page: begin
     const char *servers = "--SERVER=10.0.0.1:11211 --SERVER=10.0.0.2:11211 --SERVER=10.0.0.3:11211";
     memcached_st *cache = memcached(servers, strlen(servers));
     // without this one, a dead node is not left out
@@ -17,10 +16,9 @@ static memcached_st *client(const char *settings)
     memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_REMOVE_FAILED_SERVERS, 1);
     memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_SERVER_FAILURE_LIMIT, 1);
     memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_RETRY_TIMEOUT, 1);
-    memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_DEAD_TIMEOUT, 60);
+    memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_DEAD_TIMEOUT, 10);
     memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_CONNECT_TIMEOUT, 1000);
     memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_POLL_TIMEOUT, 6000);
-    // page: end
     return cache;
 }
 
@@ -33,25 +31,31 @@ int main(int count, char **arguments)
     }
     char line[1000], key[300], value[300];
     while (fgets(line, sizeof line, stdin) != NULL) {
-        memcached_return_t result;
-        if (sscanf(line, "set %299s %299s", key, value) == 2) {
+        memcached_return_t result = MEMCACHED_FAILURE;
+        char *found = NULL;
+        size_t length = 0;
+        uint32_t flags;
+        uint64_t count;
+        if (sscanf(line, "set %299s %299s", key, value) == 2)
             result = memcached_set(cache, key, strlen(key), value, strlen(value), 0, 0);
-            if (result == MEMCACHED_SUCCESS)
-                printf("ok\n");
-        } else if (sscanf(line, "get %299s", key) == 1) {
-            size_t length;
-            uint32_t flags;
-            char *found = memcached_get(cache, key, strlen(key), &length, &flags, &result);
-            if (result == MEMCACHED_SUCCESS)
-                printf("value %.*s\n", (int) length, found);
-            else if (result == MEMCACHED_NOTFOUND)
-                printf("miss\n");
-            free(found);
-        } else {
-            result = MEMCACHED_FAILURE;
-        }
-        if (result != MEMCACHED_SUCCESS && result != MEMCACHED_NOTFOUND)
+        else if (sscanf(line, "add %299s %299s", key, value) == 2)
+            result = memcached_add(cache, key, strlen(key), value, strlen(value), 0, 0);
+        else if (sscanf(line, "incr %299s", key) == 1)
+            result = memcached_increment(cache, key, strlen(key), 1, &count);
+        else if (sscanf(line, "get %299s", key) == 1)
+            found = memcached_get(cache, key, strlen(key), &length, &flags, &result);
+
+        if (found != NULL)
+            printf("value %.*s\n", (int) length, found);
+        else if (result == MEMCACHED_SUCCESS)
+            printf("ok\n");
+        else if (result == MEMCACHED_NOTFOUND)
+            printf("miss\n");
+        else if (result == MEMCACHED_NOTSTORED)
+            printf("refused\n");
+        else
             printf("error %s\n", memcached_strerror(cache, result));
+        free(found);
         fflush(stdout);
     }
     return 0;

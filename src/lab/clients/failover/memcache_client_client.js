@@ -9,15 +9,19 @@ function client(settings) {
   // page: begin
   const servers = ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'].map((server) => ({ server, maxConnections: 2 }));
   const cache = new MemcacheClient({
-    server: { servers, config: { failedServerOutTime: 30000 } },
+    server: { servers, config: { failedServerOutTime: 10000 } },
     connectTimeout: 1000,
     cmdTimeout: 6000,
-  });
-  // without a lifetime, a value expires after a minute
-  const set = (key, value, lifetime = 0) => cache.set(key, value, { lifetime });
+  }); // give each write a lifetime (0: forever), or its value expires after a minute
   // page: end
-  return { set, get: (key) => cache.get(key) };
+  return cache;
 }
 
 const cache = client(process.argv[2]);
-serve((key, value) => cache.set(key, value), async (key) => (await cache.get(key))?.value);
+const refusal = (error) => (error.message === 'NOT_STORED' ? false : Promise.reject(error));
+serve({
+  set: (key, value) => cache.set(key, value, { lifetime: 0 }),
+  add: (key, value) => cache.add(key, value, { lifetime: 0 }).catch(refusal),
+  incr: (key) => cache.incr(key, 1),
+  get: async (key) => (await cache.get(key))?.value,
+});

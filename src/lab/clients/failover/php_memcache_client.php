@@ -11,19 +11,15 @@ function client($settings)
         return $cache;
     }
     // page: begin
-    ini_set('memcache.redundancy', 1);  // or in php.ini
-    ini_set('memcache.allow_failover', 1);
+    ini_set('memcache.allow_failover', 0);  // or in php.ini
     $cache = new Memcache();
-    foreach (['10.0.0.1', '10.0.0.2', '10.0.0.3'] as $node) {
-        $cache->addServer($node, 11211, true, 1, 6, 60);  // persistent, weight 1, timeout 6 s, retried after 60 s
-    }
+    $cache->addServer('127.0.0.1', 11211, false, 1, 6, 0);  // HAProxy, not persistent, weight 1, timeout 6 s, never left out
     // page: end
     return $cache;
 }
 
-serve(
-    fn($key, $value) => client($argv[1])->set($key, $value),
-    // it has the same answer for a miss and for an error
-    fn($key) => (($value = client($argv[1])->get($key)) === false ? null : $value),
-    fn() => error_get_last()['message'] ?? 'not stored'
-);
+serve(fn($command, $key, $value) => match ($command) {
+    'set', 'add' => client($argv[1])->$command($key, $value),
+    'incr' => client($argv[1])->increment($key),
+    'get' => client($argv[1])->get($key),
+});

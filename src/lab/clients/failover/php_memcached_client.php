@@ -17,7 +17,7 @@ function client($settings)
             Memcached::OPT_REMOVE_FAILED_SERVERS => true,
             Memcached::OPT_SERVER_FAILURE_LIMIT => 1,
             Memcached::OPT_RETRY_TIMEOUT => 1,
-            Memcached::OPT_DEAD_TIMEOUT => 60,
+            Memcached::OPT_DEAD_TIMEOUT => 10,
             Memcached::OPT_CONNECT_TIMEOUT => 1000,
             Memcached::OPT_POLL_TIMEOUT => 6000,
         ]);
@@ -27,13 +27,15 @@ function client($settings)
     return $cache;
 }
 
-serve(
-    fn($key, $value) => ($cache = client($argv[1]))->set($key, $value) ?: ($GLOBALS['last'] = $cache->getResultMessage()) && false,
-    function ($key) use ($argv) {
-        $cache = client($argv[1]);
-        $value = $cache->get($key);
-        $GLOBALS['last'] = $cache->getResultMessage();
-        return $cache->getResultCode() === Memcached::RES_NOTFOUND ? null : $value;
-    },
-    fn() => $GLOBALS['last']
-);
+serve(function ($command, $key, $value) use ($argv) {
+    $cache = client($argv[1]);
+    $result = match ($command) {
+        'set', 'add' => $cache->$command($key, $value),
+        'incr' => $cache->increment($key),
+        'get' => $cache->get($key),
+    };
+    if (!in_array($cache->getResultCode(), [Memcached::RES_SUCCESS, Memcached::RES_NOTFOUND, Memcached::RES_NOTSTORED])) {
+        throw new RuntimeException($cache->getResultMessage());
+    }
+    return $result;
+});

@@ -1,11 +1,11 @@
 <?php
-// Sessions as php.ini has them: each line is a session's name, and a request that counts one up in it.
+// Sessions as php.ini has them: each line "incr NAME" is a request that counts one up in this session.
 foreach (['use_cookies' => 0, 'use_only_cookies' => 0, 'cache_limiter' => '', 'use_strict_mode' => 0] as $name => $value) {
     ini_set("session.$name", $value);
 }
 
 while (($line = fgets(STDIN)) !== false) {
-    session_id(trim($line));
+    session_id(explode(' ', trim($line))[1]);
     error_clear_last();
     $answer = null;
     if (@session_start()) {

@@ -9,8 +9,13 @@ config = Settings.new
 if ARGV[0] == 'defaults'
   config.cache_store = :mem_cache_store, '10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'
 else
-  config.cache_store = :mem_cache_store, '127.0.0.1:11211', { socket_timeout: 6 }
+  config.cache_store = :mem_cache_store, '127.0.0.1:11211', { socket_timeout: 6, socket_max_failures: 1, down_retry_delay: 0.5 }
 end
 
 cache = ActiveSupport::Cache.lookup_store(*config.cache_store)
-serve(->(key, value) { cache.write(key, value, raw: true) }, ->(key) { cache.read(key, raw: true) })
+serve(
+  set: ->(key, value) { cache.write(key, value, raw: true) },
+  add: ->(key, value) { cache.write(key, value, raw: true, unless_exist: true) },
+  incr: ->(key) { cache.increment(key) },
+  get: ->(key) { cache.read(key, raw: true) }
+)

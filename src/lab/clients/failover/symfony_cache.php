@@ -9,18 +9,15 @@ function cache($settings)
     $provider = match ($settings) {
         'defaults' => ['memcached://10.0.0.1:11211', 'memcached://10.0.0.2:11211', 'memcached://10.0.0.3:11211'],
         'right' => 'memcached://127.0.0.1:11211?poll_timeout=6000',
-        'survivor' => 'memcached://10.0.0.2:11211?poll_timeout=6000',
+        'inspector' => 'memcached://10.0.0.2:11211?poll_timeout=6000',
     };
     return new MemcachedAdapter(MemcachedAdapter::createConnection($provider));
 }
 
 // the adapter would print a warning for each error
 error_reporting(E_ALL & ~E_USER_WARNING);
-serve(
-    function ($key, $value) use ($argv) {
-        $cache = cache($argv[1]);
-        return $cache->save($cache->getItem($key)->set($value));
-    },
-    fn($key) => cache($argv[1])->getItem($key)->get(),
-    fn() => 'not stored'
-);
+serve(function ($command, $key, $value) use ($argv) {
+    $cache = cache($argv[1]);
+    $item = $cache->getItem($key);
+    return $command === 'get' ? $item->get() : $cache->save($item->set($value));
+});

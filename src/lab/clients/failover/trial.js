@@ -1,14 +1,14 @@
-// Carries out on a client what the trial says, line by line: set KEY VALUE, get KEY. Both give promises; get null for a miss.
+// Executes the commands of users.py with a client library. Each function returns a promise; get gives null for a miss.
 const readline = require('readline');
 
-exports.serve = async (set, get) => {
+exports.serve = async ({ get, ...writes }) => {
   process.on('uncaughtException', (error) => console.error(error));
   for await (const line of readline.createInterface({ input: process.stdin })) {
     const [command, key, value] = line.split(' ');
     let answer;
     try {
-      if (command === 'set') {
-        answer = (await set(key, value)) ? 'ok' : 'error not stored';
+      if (command !== 'get') {
+        answer = (await writes[command](key, value)) ? 'ok' : 'refused';
       } else {
         const found = await get(key);
         answer = found === null || found === undefined ? 'miss' : `value ${found}`;

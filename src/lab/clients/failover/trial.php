@@ -1,15 +1,15 @@
 <?php
-// Carries out on a client what the trial says, line by line: set KEY VALUE, get KEY. Each line is a request of its own, as a web
-// server would have it. $put gives true if the value is stored, $get a string, null for a miss, false for an error.
-function serve(callable $put, callable $get, callable $error)
+// Executes the commands of users.py with a client library. Each line is a request of its own, as in a web server.
+// $execute takes the words of a line. It returns false or null for a miss or a refusal, and may throw an exception.
+function serve(callable $execute)
 {
     while (($line = fgets(STDIN)) !== false) {
-        $words = explode(' ', trim($line));
-        if ($words[0] === 'set') {
-            $answer = $put($words[1], $words[2]) ? 'ok' : 'error ' . $error();
-        } else {
-            $found = $get($words[1]);
-            $answer = $found === null ? 'miss' : ($found === false ? 'error ' . $error() : "value $found");
+        [$command, $key, $value] = explode(' ', trim($line)) + [2 => null];
+        try {
+            $result = $execute($command, $key, $value);
+            $answer = $command === 'get' ? ($result ? "value $result" : 'miss') : ($result ? 'ok' : 'refused');
+        } catch (Exception $e) {
+            $answer = 'error ' . $e->getMessage();
         }
         fwrite(STDOUT, str_replace("\n", ' ', $answer) . "\n");
     }

@@ -1,4 +1,4 @@
-# Carries out on a client what the trial says, line by line: set KEY VALUE, get KEY.
+# Executes the commands of users.py with a client library.
 package trial;
 use strict;
 use warnings;
@@ -8,8 +8,9 @@ sub serve {
     $| = 1;
     while (my $line = <STDIN>) {
         my ($command, $key, $value) = split ' ', $line;
-        if ($command eq 'set') {
-            print $cache->set($key, $value) ? "ok\n" : "error not stored\n";
+        if ($command ne 'get') {
+            my $result = $cache->$command($key, $value || 1);
+            print $result ? "ok\n" : defined $result ? "refused\n" : "error\n";
         } else {
             my $found = $cache->get($key);
             print defined $found ? "value $found\n" : "miss\n";    # it has the same answer for an error

@@ -1,13 +1,14 @@
-"""Carries out on a client what the trial says, line by line: set KEY VALUE, get KEY."""
+"""Executes the commands of users.py with a client library."""
 import sys
 
 
-def serve(put, get):
+def serve(put, get, add=None, incr=None):
+    writes = {"set": put, "add": add, "incr": lambda key: incr(key, 1)}
     for line in sys.stdin:
         command, key, *value = line.split()
         try:
-            if command == "set":
-                answer = "ok" if put(key, value[0]) else "error not stored"
+            if command in writes:
+                answer = "ok" if writes[command](key, *value) else "refused"
             else:
                 found = get(key)
                 answer = "miss" if found is None else "value " + (found.decode() if isinstance(found, bytes) else found)

@@ -1,11 +1,11 @@
-# Carries out on a client what the trial says, line by line: set KEY VALUE, get KEY.
-def serve(set, get)
+# Executes the commands of users.py with a client library.
+def serve(get:, **writes)
   $stdout.sync = true
   while (line = $stdin.gets)
-    command, key, value = line.split
+    command, key, *value = line.split
     begin
-      if command == 'set'
-        puts set.call(key, value) ? 'ok' : 'error not stored'
+      if command != 'get'
+        puts writes.fetch(command.to_sym).call(key, *value) ? 'ok' : 'refused'
       else
         found = get.call(key)
         puts found ? "value #{found}" : 'miss'

@@ -18,8 +18,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "failover"))
-from clients import ENVIRONMENT, JARS, Client, copy, debian, jar  # noqa: E402
-from run import PORT, ROOT, SCRIPTS, WORK, Cluster, LoadBalancer, Process  # noqa: E402
+from clients import ENVIRONMENT, JARS, ROOT, SCRIPTS, WORK, Client, copy, debian, jar  # noqa: E402
+from cluster import PORT, Cluster, LoadBalancer  # noqa: E402
+from process import Process  # noqa: E402
 
 PAGE = ROOT / "docs/locks.md"
 LOCKS = 20
@@ -154,7 +155,7 @@ def main():
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     arguments.add_argument("--write", action="store_true", help="put the table into docs/locks.md")
     options = arguments.parse_args()
-    copy([*HERE.iterdir(), HERE.parent / "failover/haproxy.cfg"], SCRIPTS, PORT)
+    copy([*HERE.iterdir(), ROOT / "deploy/haproxy.cfg"], SCRIPTS, PORT)
     missing = [library for library in LIBRARIES if not library.find_version(SCRIPTS)]
     for library in missing:
         print(f"{library.name} is left out, because it is not installed. As root, this command tries to install it.", file=sys.stderr)

@@ -23,7 +23,7 @@ class ClientsPageTest {
     private static final Pattern MARKED =
             Pattern.compile("^[^\n]*page: begin\n(.*?)^[^\n]*page: end$", Pattern.DOTALL | Pattern.MULTILINE);
 
-    /** A row in the table of applications: a link to the program, the version, and the settings. */
+    /** A row in the table of applications: a link to the program, and the settings. */
     private static final Pattern APPLICATION =
             Pattern.compile("(?m)^\\| \\[[^]]+]\\((\\.\\./src/\\S+)\\)[^|]*\\|([^|]+)\\|");
 

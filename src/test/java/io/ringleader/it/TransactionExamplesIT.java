@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example programs in docs/transactions.md work with the libraries for which they are written. */
+/** The example programs in docs/transactions.md and docs/locks.md work with their libraries. */
 @Timeout(60)
 class TransactionExamplesIT {
     @RegisterExtension
@@ -38,10 +38,11 @@ class TransactionExamplesIT {
         cluster = ProcessCluster.started(PROCESSES, Map.of());
     }
 
-    private static String example(String language) throws IOException {
-        String page = Files.readString(Path.of("docs/transactions.md"));
-        Matcher example =
-                Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(page);
+    /** Returns the first block of code after an empty line. A block of settings follows a comment instead. */
+    private static String example(String file, String language) throws IOException {
+        String page = Files.readString(Path.of("docs", file));
+        Matcher example = Pattern.compile("\n\n```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(page);
         assertThat(example.find()).as("an example in %s", language).isTrue();
         return example.group(1).replace("11211", Integer.toString(cluster.node(2).clientPort));
     }
@@ -52,7 +53,7 @@ class TransactionExamplesIT {
         Files.writeString(
                 source,
                 "import net.spy.memcached.*;\npublic class Example {\npublic static void run(MemcachedClient client) throws"
-                        + " Exception {\n" + example("java") + "}\n}\n");
+                        + " Exception {\n" + example("transactions.md", "java") + "}\n}\n");
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         int result = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-cp", classPath, source.toString());
@@ -68,17 +69,27 @@ class TransactionExamplesIT {
 
     @Test
     void python() throws Exception {
+        assertThat(runPython("transactions.md")).isZero();
+    }
+
+    @Test
+    void fencingRefusesTheWriteOfAPausedHolder() throws Exception {
+        assertThat(runPython("locks.md")).isZero();
+    }
+
+    private int runPython(String file) throws Exception {
         // Debian installs the library only for its own Python, which may not be the first on the PATH.
         String python = run("python3", "-c", "import pymemcache") == 0 ? "python3" : "/usr/bin/python3";
         assumeTrue(run(python, "-c", "import pymemcache") == 0, "pymemcache is not installed");
-        Path script = Files.writeString(directory.resolve("example.py"), example("python"));
-        assertThat(run(python, script.toString())).isZero();
+        Path script = Files.writeString(directory.resolve("example.py"), example(file, "python"));
+        return run(python, script.toString());
     }
 
     @Test
     void php() throws Exception {
         assumeTrue(run("php", "-r", "exit(class_exists('Memcached') ? 0 : 1);") == 0, "php-memcached is not installed");
-        Path script = Files.writeString(directory.resolve("example.php"), "<?php\n" + example("php"));
+        Path script =
+                Files.writeString(directory.resolve("example.php"), "<?php\n" + example("transactions.md", "php"));
         assertThat(run("php", "-d", "zend.assertions=1", "-d", "assert.exception=1", script.toString()))
                 .isZero();
     }

@@ -1,0 +1,35 @@
+# The lock and the counter of docs/locks.md, with a client that sends a command again after each broken connection.
+require 'dalli'
+require 'securerandom'
+require_relative 'trial'
+
+# page: begin
+def lock(client, key, seconds, token = SecureRandom.uuid)
+  client.add(key, token, seconds, raw: true) || client.get(key, raw: true) == token
+end
+
+def increment(client, key, name = SecureRandom.uuid)
+  100.times do
+    value, id = client.get_cas(key) # gets
+    id = [id].pack('Q').unpack1('Q>') # only with the binary protocol, where Dalli swaps the bytes of the id
+    count = (value.to_i + 1).to_s
+    write = value ? "cas #{key} 0 0 #{count.size} #{id}" : "add #{key} 0 0 #{count.size}"
+    return true if client.append('ringleader:transaction', "once #{name} 600\r\n#{write}\r\n#{count}\r\n")
+  end
+  raise "#{key} has changed during each attempt"
+end
+# page: end
+
+Dalli.logger.level = Logger::FATAL
+client = if ARGV[0] == 'defaults'
+           Dalli::Client.new(['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'])
+         else
+           Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6)
+         end
+
+serve(
+  set: ->(key, value) { client.set(key, value, nil, raw: true) },
+  add: ->(key, token) { lock(client, key, 3600, token) },
+  incr: ->(key) { increment(client, key) },
+  get: ->(key) { client.get(key, raw: true) }
+)
