@@ -77,6 +77,10 @@ class CatchingUpTest {
         cluster.runUntil(cluster::everyPartitionIsLed, SHORT_MILLIS, "there is a leader");
         int leader = cluster.leaderOf(0);
         assertThat(cluster.raft(leader).isCaughtUp()).isFalse();
+        // The followers finish later, because a follower that is caught up first may take over.
+        for (int follower : new int[] {1 + leader % 3, 1 + (leader + 1) % 3}) {
+            cluster.stallLoop(follower, "read", READS_MILLIS);
+        }
 
         cluster.runUntil(
                 () -> cluster.raft(leader).isCaughtUp(), READS_MILLIS + 1_000, "the leader has applied its log");
