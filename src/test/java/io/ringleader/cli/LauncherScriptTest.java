@@ -136,6 +136,14 @@ class LauncherScriptTest {
     }
 
     @Test
+    void aLineOfJavaToolOptionsIsNotTakenForTheChoice() throws Exception {
+        Map<String, String> variables = Map.of("JAVA_HOME", home, "JAVA_TOOL_OPTIONS", "-Da=1\n-Xms16m\n-Db=2");
+
+        assertThat(run(script, variables, "-m", "64", "--data", directory + "/new").output)
+                .containsPattern("<-Xmx2..m>");
+    }
+
+    @Test
     void noNodeStartsIfItsHeapCannotBeChosen() throws Exception {
         Result result = run(script, Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", "-Xmx1x"), "-m", "64");
 
