@@ -4,11 +4,11 @@ require 'securerandom'
 require_relative 'trial'
 
 # page: begin
-def lock(client, key, seconds, token = SecureRandom.uuid)
+def lock(client, key, seconds, token)
   client.add(key, token, seconds, raw: true) || client.get(key, raw: true) == token
 end
 
-def increment(client, key, name = SecureRandom.uuid)
+def increment(client, key, name)
   100.times do
     value, id = client.get_cas(key) # gets
     id = [id].pack('Q').unpack1('Q>') # only with the binary protocol, where Dalli swaps the bytes of the id
@@ -30,6 +30,6 @@ client = if ARGV[0] == 'defaults'
 serve(
   set: ->(key, value) { client.set(key, value, nil, raw: true) },
   add: ->(key, token) { lock(client, key, 3600, token) },
-  incr: ->(key) { increment(client, key) },
+  incr: ->(key) { increment(client, key, SecureRandom.uuid) },
   get: ->(key) { client.get(key, raw: true) }
 )

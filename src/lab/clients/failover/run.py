@@ -31,6 +31,7 @@ LONGEST_PAUSE_SECONDS = 0.3
 REST_SECONDS = 13  # two timeouts of the recipes: a library may send an old command when it has been idle for one
 LEAST_KEYS_OF_USER = 10
 PARTITIONS = 64  # a node has only a few batches in flight for each partition
+PAGE_COLUMNS = 5  # the page shows the verdicts, but not the counts
 HEADER = "| client | version | sessions | locks | counters | failed | longest wait, s | wrong with the recipe | wrong with the defaults |"
 
 
@@ -171,7 +172,7 @@ def row(version: str, recipe: Trial, defaults: Trial) -> str:
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     arguments.add_argument("--only", default="", metavar="REGEX", help="clients whose names have this in them")
-    arguments.add_argument("--write", action="store_true", help="put the settings and what was seen into docs/clients.md")
+    arguments.add_argument("--write", action="store_true", help="put the settings and the verdicts into docs/clients.md")
     options = arguments.parse_args()
     os.environ["PATH"] += ":/usr/sbin"  # for nft and haproxy
     prepare(SCRIPTS, PORT)
@@ -194,7 +195,7 @@ def main() -> None:
     if options.write:
         page.write_settings()
         for each in rows:
-            page.write_row(each)
+            page.write_row(" | ".join(each.split(" | ")[:PAGE_COLUMNS]) + " |")
     failures = [trial.client.name for trial in recipes if not trial.passes()]
     if failures:
         sys.exit(f"These recipes have wrong results, or hardly work: {', '.join(failures)}. See their logs in {WORK}.")
