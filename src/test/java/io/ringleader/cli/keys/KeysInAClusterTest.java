@@ -91,8 +91,10 @@ class KeysInAClusterTest {
         for (int sixth = 1; sixth < 6; sixth++) {
             long beganMillis = cluster.nowMillis();
             list("k");
+            long listMillis = cluster.nowMillis() - beganMillis;
+            cluster.runMillis(1_000); // otherwise the next list would first give transactions their turn
             int leader = cluster.leaderOf(7);
-            cluster.world().after((cluster.nowMillis() - beganMillis) * sixth / 6, () -> cluster.kill(leader));
+            cluster.world().after(listMillis * sixth / 6, () -> cluster.kill(leader));
             assertThat(list("k")).hasSameSizeAs(stored).doesNotHaveDuplicates();
             cluster.runUntil(() -> !cluster.isUp(leader), 10_000, "the node is dead");
             cluster.start(leader);
