@@ -51,7 +51,7 @@ public final class Invariant {
         }
     }
 
-    /** Returns whether costly rules are checked. */
+    /** Returns whether costly rules are checked. Hot code asks this, because the lambda of an audit may allocate. */
     public static boolean isAudited() {
         return IS_TESTED || Marks.isSimulated();
     }

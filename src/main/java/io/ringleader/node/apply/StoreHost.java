@@ -133,6 +133,9 @@ public final class StoreHost {
     private final ResultSender resultSender;
     private final LoopRef<? extends Ticks> raft;
     private final TreeMap<Integer, Slot> slots = new TreeMap<>();
+    /** The stores of the slots, for the fast look-up that each read needs. */
+    private final PartitionStore[] byPartition;
+
     /** The sum of the counters of all stores that were deleted or replaced since the process started. */
     private final StoreCounters ofRemoved = new StoreCounters();
 
@@ -164,6 +167,7 @@ public final class StoreHost {
             ResultSender resultSender,
             LoopRef<? extends Ticks> raft) {
         this.partitions = partitions;
+        byPartition = new PartitionStore[partitions];
         this.loop = loop;
         this.clock = clock;
         times = new PartitionTimes(partitions, clock);
@@ -181,8 +185,7 @@ public final class StoreHost {
     }
 
     private PartitionStore storeOf(int partition) {
-        Slot slot = slots.get(partition);
-        return slot == null ? null : slot.store;
+        return partition >= 0 && partition < partitions ? byPartition[partition] : null;
     }
 
     /** Adds a partition with its state. Called on the store loop, or before the loop starts. */
@@ -193,6 +196,7 @@ public final class StoreHost {
         slot.appliedTerm = appliedTerm;
         times.restored(partition, store.stateTimeMillis());
         slots.put(partition, slot);
+        byPartition[partition] = store;
         cache.add(store);
         heap.add(store);
         itemSum += store.itemCount();
@@ -215,6 +219,7 @@ public final class StoreHost {
 
     /** Drops a partition whose replica was deleted. */
     public void remove(int partition) {
+        byPartition[partition] = null;
         Slot slot = slots.remove(partition);
         cache.remove(partition);
         heap.remove(partition);
@@ -237,8 +242,8 @@ public final class StoreHost {
 
     /** Returns the last entry that the partition has applied; 0 without a replica. Simulations may call this, too. */
     public long appliedIndex(int partition) {
-        Slot slot = slots.get(partition);
-        return slot == null ? 0 : slot.store.appliedIndex();
+        PartitionStore store = storeOf(partition);
+        return store == null ? 0 : store.appliedIndex();
     }
 
     /**

@@ -136,8 +136,12 @@ final class HealthReports {
 
     /** Returns those of the nodes whose disks are full, in ascending order. */
     List<Integer> fullDisks(List<Integer> nodes, long nowNanos) {
-        List<Integer> full = new ArrayList<>(nodes);
-        full.removeIf(node -> !of(node, nowNanos).diskFull());
+        List<Integer> full = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (of(nodes.get(i), nowNanos).diskFull()) {
+                full.add(nodes.get(i));
+            }
+        }
         full.sort(null);
         return full;
     }

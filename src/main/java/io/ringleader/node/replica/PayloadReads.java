@@ -35,8 +35,8 @@ final class PayloadReads {
     }
 
     static boolean areInMemory(List<Entry> entries) {
-        for (Entry entry : entries) {
-            if (!entry.isInMemory()) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (!entries.get(i).isInMemory()) {
                 return false;
             }
         }

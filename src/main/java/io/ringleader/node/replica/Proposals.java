@@ -16,6 +16,7 @@ import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.MalformedBytesException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -24,6 +25,9 @@ import java.util.TreeMap;
 final class Proposals {
     /** An entry counts at most this much in addition to its payload: in Raft, and as a {@link Proposal}. */
     private static final int ENTRY_BYTES = 64 + Proposal.BYTES;
+
+    /** A loop over this list allocates no iterator, unlike a loop over {@code List.of()}. */
+    private static final List<BatchRequest> NONE = Collections.emptyList();
 
     /** What the leader writes into the header of a batch, so that all replicas decide alike. */
     record Header(long partitionMaxBytes, int itemMaxBytes, long mostFreeBytes) {}
@@ -39,7 +43,7 @@ final class Proposals {
     /**
      * Requests whose entries may never be committed, because this node lost the leadership after it had proposed them.
      */
-    private List<BatchRequest> orphans = List.of();
+    private List<BatchRequest> orphans = NONE;
 
     /**
      * The requests that have arrived before this new leader {@linkplain #knowsTime knows the time}. There is at most
@@ -148,6 +152,9 @@ final class Proposals {
 
     /** Returns the size of the requests that wait until this leader {@linkplain #knowsTime knows the time}. */
     long earlyBytes() {
+        if (early.isEmpty()) {
+            return 0; // saves an iterator for each message
+        }
         long bytes = 0;
         for (BatchRequest request : early.values()) {
             bytes += request.bytes().length;
@@ -160,7 +167,7 @@ final class Proposals {
      */
     List<BatchRequest> takeEarly() {
         if (early.isEmpty() || (raft.isLeader() && !knowsTime())) {
-            return List.of();
+            return NONE;
         }
         List<BatchRequest> taken = List.copyOf(early.values());
         early.clear();
@@ -307,7 +314,7 @@ final class Proposals {
     List<BatchRequest> takeOrphans() {
         orphanThoseOfOtherTerms();
         List<BatchRequest> taken = orphans;
-        orphans = List.of();
+        orphans = NONE;
         return taken;
     }
 

@@ -1,7 +1,7 @@
 package io.ringleader.node.routing;
 
-import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.loop.Clock;
@@ -216,12 +216,18 @@ final class PartitionQueue {
         require(next.sequence >= fencingSequence, "a new batch fences off all batches with an unknown outcome");
         require(next.channel < SessionNumbers.CHANNELS, "at most one batch for each channel is in flight");
         expect(next.commandCount() <= MAX_COMMANDS, "a batch has a limited number of commands");
+        if (isAudited()) {
+            auditOrder(next);
+        }
+        inFlight.add(next);
+    }
+
+    private void auditOrder(Batch next) {
         for (Batch batch : inFlight) {
             require(batch.channel != next.channel, "each batch in flight has its own channel");
-            audit(() -> !hasClientOf(next.waitingHandlers(), Stream.of(batch)), "no batch can overtake its own client");
+            require(!hasClientOf(next.waitingHandlers(), Stream.of(batch)), "no batch can overtake its own client");
         }
-        audit(() -> !passesDeferred(next), "no read passes a deferred read of its client");
-        inFlight.add(next);
+        require(!passesDeferred(next), "no read passes a deferred read of its client");
     }
 
     private boolean passesDeferred(Batch next) {
