@@ -60,7 +60,7 @@ public final class Simulation {
      * If a node refuses twice because its files are damaged, it gets an empty directory, so the third start succeeds.
      */
     private static final int STARTS = 3;
-    /** A client that was told to stop may still wait for this many commands, one after the other. */
+    /** A client that was told to stop may still wait for this many answers, one after the other. */
     private static final int COMMANDS_IN_A_ROW = 32;
 
     private static final long TRANSFER_MILLIS = 7_000;
@@ -267,7 +267,8 @@ public final class Simulation {
 
     private void stopClients() {
         clients.forEach(Clients::stop);
-        long maxMillis = COMMANDS_IN_A_ROW * (plan.cluster.commandTimeoutMillis + CONNECTED_MILLIS);
+        long maxMillis = COMMANDS_IN_A_ROW * (plan.cluster.commandTimeoutMillis + CONNECTED_MILLIS)
+                + answers.longestPipelineMillis();
         for (Clients each : clients) {
             cluster.runUntil(
                     each::isAnswered,

@@ -59,6 +59,7 @@ public final class Answers {
     private final Refusals refusals;
     private long acknowledged;
     private long judgedStrictly;
+    private int silentMax;
 
     /** The nodes that must serve all commands, each with the number of its starts at the time of the promise. */
     private Map<Integer, Integer> promised = Map.of();
@@ -77,6 +78,19 @@ public final class Answers {
     /** Returns the number of commands that were answered without an error. */
     public long acknowledged() {
         return acknowledged;
+    }
+
+    /**
+     * Returns how long a healthy cluster may need for the longest pipeline of commands without an answer so far. Suppose
+     * several pipelines change the same keys: they form no runs, so each command waits for its own commit.
+     */
+    public long longestPipelineMillis() {
+        return commitsMillis(silentMax);
+    }
+
+    /** A commit waits for the sync that is under way, and then for its own sync. */
+    private long commitsMillis(int commits) {
+        return commits * (COMMIT_MILLIS + 2 * load.syncMillis);
     }
 
     /** From now on, these nodes must serve each command within this time, as long as they are in the ring. */
@@ -138,6 +152,7 @@ public final class Answers {
             hasBegunTransaction |= text.startsWith("begin");
             if (isAnswered) {
                 waiting.add(new Asked(text, silent, cluster.nowMillis()));
+                silentMax = Math.max(silentMax, silent);
                 silent = 0;
             }
             onCommand.accept(node);
@@ -199,7 +214,7 @@ public final class Answers {
         }
 
         private long promisedMillis(Asked asked) {
-            return waitMaxMillis + asked.silent * (COMMIT_MILLIS + 2 * load.syncMillis);
+            return waitMaxMillis + commitsMillis(asked.silent);
         }
 
         /** Returns whether the error names a limit that the clients of this run can exceed. */
