@@ -13,6 +13,10 @@ import io.ringleader.mark.Marks;
 final class Departure {
     /** Below the shortest usual timeout of client libraries, which is 500 ms. */
     static final long WAIT_NANOS = 400 * Clock.NANOS_PER_MILLI;
+    /** With so little unread input, a connection can read on without waiting for memory. */
+    private static final int WATCHED_MAX_BYTES = 256;
+
+    private static final int NOT_STALLED = -1;
 
     private final ClientServices services;
     private final CommandQueue queue;
@@ -23,7 +27,12 @@ final class Departure {
     /** The head of the queue when input last arrived. */
     private long head = -1;
 
+    /** How much input waits for room in the queue. */
+    private int stalledBytes = NOT_STALLED;
+
     private boolean hasEnded;
+    /** {@link #WAIT_NANOS} before the end of the connection. */
+    private long longAgoNanos;
 
     Departure(ClientServices services, CommandQueue queue, Steps steps) {
         this.services = services;
@@ -31,27 +40,46 @@ final class Departure {
         this.steps = steps;
     }
 
-    /**
-     * Called before the session reads commands.
-     *
-     * @param wasStalled whether the input has waited for room in the queue
-     */
-    void onInput(long nowNanos, boolean wasStalled) {
+    /** Called before the session reads commands from an input of this size. */
+    void onInput(long nowNanos, int inputBytes) {
+        if (hasEnded || (watchesForEnd() && inputBytes == stalledBytes)) {
+            return; // nothing new has arrived
+        }
         long inputNanos = services.stops().awake.read(nowNanos);
-        if (wasStalled || head != queue.head()) {
+        if (stalledBytes > WATCHED_MAX_BYTES || head != queue.head()) {
             progressNanos = inputNanos;
             head = queue.head();
         }
         queue.stampWith(inputNanos);
     }
 
+    /** Called when the session has read commands, before they begin. */
+    void afterInput(boolean isStalled, int unreadBytes) {
+        stalledBytes = isStalled ? unreadBytes : NOT_STALLED;
+        if (hasEnded) {
+            giveUpAwaitedWrite();
+        }
+    }
+
+    /**
+     * Returns whether the connection is read although its commands wait for room. Suppose the node is cut off, and waiting
+     * writes have used up the memory for commands: the node must still notice the clients that give up.
+     */
+    boolean watchesForEnd() {
+        return stalledBytes != NOT_STALLED && stalledBytes <= WATCHED_MAX_BYTES;
+    }
+
     /** Called when the input ends or the connection is closed. If the client has given up, tells the steps. */
     void onEnd() {
-        if (hasEnded || queue.isEmpty()) {
+        if (hasEnded || (queue.isEmpty() && stalledBytes == NOT_STALLED)) {
             return;
         }
         hasEnded = true;
-        long longAgoNanos = services.stops().awake.read(services.clock().monotonicNanos()) - WAIT_NANOS;
+        longAgoNanos = services.stops().awake.read(services.clock().monotonicNanos()) - WAIT_NANOS;
+        giveUpAwaitedWrite();
+    }
+
+    private void giveUpAwaitedWrite() {
         if (progressNanos > longAgoNanos) {
             return; // Suppose a long script has filled the queue during an election: its end could not arrive earlier.
         }

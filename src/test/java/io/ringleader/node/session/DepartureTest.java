@@ -2,6 +2,7 @@ package io.ringleader.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
@@ -115,13 +116,13 @@ class DepartureTest extends SessionHarness {
 
     @Test
     void aScriptIsServedIfBackpressureHasDelayedItsEnd() {
-        client.says(delete + deleteOther.repeat(100));
+        client.says(delete + deleteOther.repeat(150));
         assertThat(client.reading).isFalse();
         side.answer(repeated(), Result.DELETED);
         client.endsInput();
         side.answer(repeated(), Result.DELETED);
         side.answerAll(asked -> side.answer(asked, Result.DELETED));
-        assertThat(client.heard()).isEqualTo("DELETED\r\n".repeat(101));
+        assertThat(client.heard()).isEqualTo("DELETED\r\n".repeat(151));
     }
 
     @Test
@@ -138,6 +139,38 @@ class DepartureTest extends SessionHarness {
         side.world.runMillis(400);
         client.says(deleteOther).endsInput();
         assertThat(commands(repeated())).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientCanGiveUpAWriteThatHasWaitedForMemory(boolean getsMemoryFirst) {
+        List<Budget.Claim> others = ClientSide.exhaust(side.services.memory().commands);
+        client.says(delete);
+        assertThat(client.reading).as("the node can see the end").isTrue();
+        side.world.runMillis(400);
+        if (getsMemoryFirst) {
+            others.forEach(Budget.Claim::release);
+            endInputAfter(1);
+            side.answer(repeated(), Result.DELETED);
+        } else {
+            client.endsInput();
+            others.forEach(Budget.Claim::release);
+            side.world.runMillis(1);
+        }
+        assertThat(side.asked).isEmpty();
+        assertThat(client.heard()).startsWith("SERVER_ERROR not applied");
+    }
+
+    @Test
+    void aScriptIsServedIfItEndsWhileItWaitsForMemory() {
+        List<Budget.Claim> others = ClientSide.exhaust(side.services.memory().commands);
+        client.says(delete + deleteOther).endsInput();
+        side.world.runMillis(400);
+        others.forEach(Budget.Claim::release);
+        side.world.runMillis(1);
+        side.answerAll(asked -> side.answer(asked, Result.DELETED));
+        assertThat(client.heard()).isEqualTo("DELETED\r\n".repeat(2));
+        assertThat(client.closing).isTrue();
     }
 
     /** Returns a batch with a write of each client. The usual client has given up since. */
