@@ -42,6 +42,7 @@ public record ClusterRecord(RingRecord ring, ClusterSettings settings) {
                         for (long process : settings.startedBefore()) {
                             out.writeLong(process);
                         }
+                        settings.superseded().write(out);
                     }
                     ring.write(out);
                 });
@@ -51,7 +52,9 @@ public record ClusterRecord(RingRecord ring, ClusterSettings settings) {
         if (settings.replaced().isEmpty()) {
             return WITH_SETTINGS_FORMAT;
         }
-        return settings.startedBefore().isEmpty() ? WITH_REPLACED_FORMAT : WITH_PROCESSES_FORMAT;
+        return settings.startedBefore().isEmpty() && settings.superseded().equals(ReplacedValues.NONE)
+                ? WITH_REPLACED_FORMAT
+                : WITH_PROCESSES_FORMAT;
     }
 
     /** @throws IllegalArgumentException if the bytes are not what {@link #encode} makes */
@@ -69,6 +72,9 @@ public record ClusterRecord(RingRecord ring, ClusterSettings settings) {
             List<Long> processes = new ArrayList<>();
             for (int left = format == WITH_PROCESSES_FORMAT ? in.readUnsignedShort() : 0; left > 0; left--) {
                 processes.add(in.readLong());
+            }
+            if (format == WITH_PROCESSES_FORMAT) {
+                settings = settings.withSuperseded(ReplacedValues.read(in));
             }
             return new ClusterRecord(RingRecord.read(in), settings.withStartedBefore(processes));
         });

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param replaced empty until the first {@code apply}, and while the cluster has nodes of release 0.5.0
  * @param startedBefore the processes that had started before the last {@code apply}; empty until an operator applies a file
  *     while all nodes run release 0.7.0 or later
+ * @param superseded the values to which restarts have added a protection since the last {@code apply}
  */
 public record ClusterSettings(
         long version,
@@ -31,7 +32,8 @@ public record ClusterSettings(
         Settings values,
         Optional<Leases> transition,
         Optional<ReplacedValues> replaced,
-        List<Long> startedBefore) {
+        List<Long> startedBefore,
+        ReplacedValues superseded) {
     public static final ClusterSettings NONE = new ClusterSettings(0, 0, Settings.NONE, Optional.empty());
 
     /** The default of the margin for clocks up to release 0.4.0. */
@@ -40,7 +42,7 @@ public record ClusterSettings(
     private static final long SLEWING_PERCENT = 19;
 
     private ClusterSettings(long version, long appliedIn, Settings values, Optional<Leases> transition) {
-        this(version, appliedIn, values, transition, Optional.empty(), List.of());
+        this(version, appliedIn, values, transition, Optional.empty(), List.of(), ReplacedValues.NONE);
     }
 
     /** Returns what a node follows while the cluster has no settings. Earlier releases read the file in the same way. */
@@ -125,15 +127,22 @@ public record ClusterSettings(
     private ClusterSettings remembering(Settings before, Collection<FileSettings> files) {
         List<Settings> former = new ArrayList<>(List.of(before));
         files.forEach(file -> former.add(completing(file.values())));
-        return with(replaced.orElse(ReplacedValues.NONE).with(former, values));
+        return with(superseded.and(replaced.orElse(ReplacedValues.NONE)).with(former, values))
+                .withSuperseded(ReplacedValues.NONE);
     }
 
     ClusterSettings with(ReplacedValues next) {
-        return new ClusterSettings(version, appliedIn, values, transition, Optional.of(next), startedBefore);
+        return new ClusterSettings(
+                version, appliedIn, values, transition, Optional.of(next), startedBefore, superseded);
     }
 
     ClusterSettings withStartedBefore(List<Long> processes) {
-        return new ClusterSettings(version, appliedIn, values, transition, replaced, List.copyOf(processes));
+        return new ClusterSettings(
+                version, appliedIn, values, transition, replaced, List.copyOf(processes), superseded);
+    }
+
+    ClusterSettings withSuperseded(ReplacedValues next) {
+        return new ClusterSettings(version, appliedIn, values, transition, replaced, startedBefore, next);
     }
 
     /**
@@ -143,7 +152,18 @@ public record ClusterSettings(
     public ClusterSettings afterStarts(Collection<NodeStart> all) {
         List<FileSettings> files = NodeStart.filesOf(all);
         boolean mayProtect = all.stream().map(NodeStart::process).noneMatch(startedBefore::contains);
-        return following(mayProtect ? Protection.addedByAll(values, files) : values, files);
+        ClusterSettings next = following(mayProtect ? Protection.addedByAll(values, files) : values, files);
+        Settings unprotected = following(files).values;
+        if (next.equals(this) || next.values.equals(unprotected)) {
+            return next;
+        }
+        // The next apply must also replace the values without the protection. Suppose keep is [a], restarts add b, and
+        // an
+        // operator applies [a, c]: a stale file with [a] must not remove c.
+        return next.with(replaced.orElse(ReplacedValues.NONE))
+                .withSuperseded(ReplacedValues.NONE
+                        .with(List.of(unprotected), next.values)
+                        .and(superseded));
     }
 
     /**
@@ -189,14 +209,15 @@ public record ClusterSettings(
         Leases wanted = leasesOf(next);
         Optional<Leases> honored =
                 wanted.equals(leasesOf(values)) ? transition : Optional.of(leases().honoring(wanted));
-        return new ClusterSettings(version + 1, nextAppliedIn, next, honored, replaced, startedBefore);
+        return new ClusterSettings(version + 1, nextAppliedIn, next, honored, replaced, startedBefore, superseded);
     }
 
     /** Returns the settings after the transition. Call this only when all voters have these settings on disk. */
     public ClusterSettings completed() {
         return transition.isEmpty()
                 ? this
-                : new ClusterSettings(version + 1, appliedIn, values, Optional.empty(), replaced, startedBefore);
+                : new ClusterSettings(
+                        version + 1, appliedIn, values, Optional.empty(), replaced, startedBefore, superseded);
     }
 
     /** Returns the leases that a node with these settings uses and honors. */
@@ -218,7 +239,7 @@ public record ClusterSettings(
                         + " into the file, and use \"ringleader apply\".");
     }
 
-    /** Leaves out {@link #replaced} and {@link #startedBefore}, so that the commands of release 0.5.0 can read {@code stats ring}. */
+    /** Ends after the {@link #transition}, so that the commands of release 0.5.0 can read {@code stats ring}. */
     public byte[] encode() {
         return Binary.encode(this::write);
     }

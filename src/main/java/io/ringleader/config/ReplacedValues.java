@@ -30,6 +30,13 @@ public record ReplacedValues(List<Integer> checksums) {
                         .toList());
     }
 
+    ReplacedValues and(ReplacedValues older) {
+        return new ReplacedValues(Stream.concat(checksums.stream(), older.checksums.stream())
+                .distinct()
+                .limit(MAX)
+                .toList());
+    }
+
     /** Returns whether the change would bring a replaced value back. */
     boolean forbid(Settings.Difference change) {
         return checksums.contains(checksum(change.setting(), change.to()));

@@ -199,6 +199,20 @@ class ClusterSettingsTest {
     }
 
     @Test
+    void anApplyAlsoReplacesTheValueToWhichRestartsHaveAddedAProtection() {
+        Settings first = CACHE.with(Schema.CACHE_KEEP, List.of("page:a"));
+        Settings second = CACHE.with(Schema.CACHE_KEEP, List.of("page:a", "page:c"));
+        List<NodeStart> restarted = List.of(new NodeStart(1, FileSettings.of(KEEPING)));
+        ClusterRecord record = ClusterRecord.decode(KeptBytes.of("cluster record 3"))
+                .with(applied(founded(KEEPING), first).afterStarts(restarted));
+        ClusterSettings now =
+                ClusterRecord.decode(record.encode()).settings().afterApply(FileSettings.wantedBy(second), restarted);
+
+        assertThat(now.afterStarts(List.of(new NodeStart(2, FileSettings.of(first)))))
+                .isEqualTo(now);
+    }
+
+    @Test
     void theFormatOfARecordWithProcessesStays() {
         List<NodeStart> running =
                 List.of(new NodeStart(7, FileSettings.of(INDEX)), new NodeStart(-3, FileSettings.of(CACHE)));

@@ -50,14 +50,19 @@ class SettingsSequencesTest {
     /** @param isLater whether the node has started after the last apply */
     private record Node(long process, String file, boolean isLater) {}
 
-    /** @param overruled the values that were in force or in a running node at an apply, and that no apply has had since */
-    private record State(ClusterSettings settings, List<Node> nodes, Set<Value> overruled, String steps) {
+    /**
+     * @param overruled the values that were in force, unprotected or in a running node at an apply, and that no apply has had since
+     * @param unprotected the values that release 0.6.0 would have had in place of an added protection, since the last apply
+     */
+    private record State(
+            ClusterSettings settings, List<Node> nodes, Set<Value> overruled, Set<Value> unprotected, String steps) {
         /** Leaves out the versions, the ids of processes, and the order of the nodes. */
         Object essence() {
             return List.of(
                     settings.values(),
                     settings.replaced().map(replaced -> Set.copyOf(replaced.checksums())),
                     overruled,
+                    unprotected,
                     nodes.stream()
                             .map(node -> node.file
                                     + node.isLater
@@ -110,11 +115,16 @@ class SettingsSequencesTest {
                 .mapToObj(process -> new Node(process, file, true))
                 .toList();
         return new State(
-                ClusterSettings.founded(NodeStart.filesOf(starts(nodes))), nodes, Set.of(), "found with " + file);
+                ClusterSettings.founded(NodeStart.filesOf(starts(nodes))),
+                nodes,
+                Set.of(),
+                Set.of(),
+                "found with " + file);
     }
 
     private static State apply(State before, String file) {
         Set<Value> overruled = new HashSet<>(before.overruled);
+        overruled.addAll(before.unprotected);
         overruled.addAll(valuesOf(before.settings.values()));
         before.nodes.forEach(node -> overruled.addAll(valuesOf(FILES.get(node.file))));
         overruled.removeAll(valuesOf(FILES.get(file)));
@@ -125,6 +135,7 @@ class SettingsSequencesTest {
                         .map(node -> new Node(node.process, node.file, false))
                         .toList(),
                 overruled,
+                Set.of(),
                 before.steps + ", apply " + file);
         after.require(after.settings.values().equals(FILES.get(file)), "an apply puts its file into force");
         return after;
@@ -134,11 +145,12 @@ class SettingsSequencesTest {
         List<Node> nodes = new ArrayList<>(before.nodes);
         nodes.set(node, new Node(++lastProcess, file, true));
         List<NodeStart> starts = starts(nodes);
+        ClusterSettings next = before.settings.afterStarts(starts);
+        Set<Value> unprotected = new HashSet<>(before.unprotected);
+        unprotected.addAll(minus(
+                valuesOf(before.settings.following(NodeStart.filesOf(starts)).values()), valuesOf(next.values())));
         State after = new State(
-                before.settings.afterStarts(starts),
-                nodes,
-                before.overruled,
-                before.steps + ", restart " + (node + 1) + " with " + file);
+                next, nodes, before.overruled, unprotected, before.steps + ", restart " + (node + 1) + " with " + file);
         after.require(after.settings.afterStarts(starts).equals(after.settings), "the settings come to rest");
         if (nodes.stream().allMatch(Node::isLater)) {
             checkCompleteRollout(before.settings, after);
