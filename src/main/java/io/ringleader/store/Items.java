@@ -3,7 +3,9 @@ package io.ringleader.store;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.budget.BlockPool;
 import io.ringleader.mark.Marks;
+import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
@@ -11,6 +13,7 @@ import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.ItemMarks;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.UnixTimes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -53,10 +56,11 @@ final class Items {
     static final int SWEPT_PER_ENTRY = 512;
 
     /** Protects the hash table, and the pages that may have durable items. */
-    private final CapturePins pins = new CapturePins();
+    private final CapturePins pins;
     /** Protects the pages that have only cached items. A backup may release these pages early. */
-    private final CapturePins cachedPins = new CapturePins();
+    private final CapturePins cachedPins;
 
+    private final Blocks blocks;
     final CachedItems cached = new CachedItems(this);
 
     private ItemPages pages;
@@ -105,26 +109,36 @@ final class Items {
     /** See {@link #takeAwaitedBytes}. */
     private long awaitedBytes;
 
-    Items(int partition, int partitions) {
-        this(partition, partitions, 0, 0, NO_FLUSH);
+    Items(int partition, int partitions, BlockPool pool) {
+        this(partition, partitions, 0, 0, NO_FLUSH, pool);
     }
 
     /**
      * Creates an empty collection with this time, cas counter and planned flush. To restore a snapshot, the caller then
      * {@link #put puts} the items of the snapshot.
      */
-    Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis) {
-        this(partition, partitions, timeMillis, lastCas, flushAtMillis, ItemTable.SHARDS);
+    Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis, BlockPool pool) {
+        this(partition, partitions, timeMillis, lastCas, flushAtMillis, pool, ItemTable.SHARDS);
     }
 
     /**
      * Creates an empty collection for the few items of a transaction. It takes little memory, and cannot be captured.
      */
     static Items few(long timeMillis, long lastCas) {
-        return new Items(0, 1, timeMillis, lastCas, NO_FLUSH, 1);
+        return new Items(0, 1, timeMillis, lastCas, NO_FLUSH, BlockPool.inHeap(), 1);
     }
 
-    private Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis, int shards) {
+    private Items(
+            int partition,
+            int partitions,
+            long timeMillis,
+            long lastCas,
+            long flushAtMillis,
+            BlockPool pool,
+            int shards) {
+        blocks = new Blocks(pool);
+        pins = new CapturePins(blocks);
+        cachedPins = new CapturePins(blocks);
         this.shards = shards;
         this.partition = partition;
         this.partitions = partitions;
@@ -293,7 +307,7 @@ final class Items {
         }
         if (keepsExpiry && !inPlace) {
             expiring.replace(old, itemAt(address));
-        } else if (!keepsExpiry && isIndexed(itemAt(address))) {
+        } else if (!keepsExpiry && draft.expiresAtMillis != Item.NEVER && !draft.isExpiryPending) {
             expiring.add(itemAt(address));
         }
         if (old == 0) {
@@ -306,7 +320,7 @@ final class Items {
     }
 
     private static boolean keepsExpiry(Item old, ItemDraft draft) {
-        return isIndexed(old) && old.expiresAtMillis() == draft.expiresAtMillis;
+        return draft.expiresAtMillis != Item.NEVER && isIndexed(old) && old.expiresAtMillis() == draft.expiresAtMillis;
     }
 
     /**
@@ -344,6 +358,14 @@ final class Items {
             pages.free(from);
             left -= moved.sizeBytes();
         }
+        blocks.returnDropped();
+    }
+
+    /** See {@link PartitionStore#returnBlocks}. */
+    boolean returnBlocks() {
+        long keptBytes = pins.keptBytes() + cachedPins.keptBytes();
+        blocks.returnDropped();
+        return keptBytes == 0;
     }
 
     long surplusBytes() {
@@ -556,7 +578,7 @@ final class Items {
      * Returns the pages for a {@link SnapshotCapture}. The capture also needs a {@link #pin}, so that their items do
      * not change.
      */
-    byte[][] sharePages() {
+    ByteBuffer[] sharePages() {
         return pages.share();
     }
 
@@ -644,10 +666,11 @@ final class Items {
     }
 
     private void forget(Item item, boolean withExpiry) {
-        usedBytes -= item.sizeBytes();
+        long sizeBytes = item.sizeBytes();
+        usedBytes -= sizeBytes;
         expect(usedBytes >= 0, "only counted items are removed");
         fingerprint -= item.fingerprint();
-        freedBytes += item.sizeBytes();
+        freedBytes += sizeBytes;
         cached.onChange(item, -1);
         if (withExpiry && isIndexed(item)) {
             expiring.remove(item);
@@ -659,12 +682,12 @@ final class Items {
     }
 
     /** Removes all items by replacing the collections. Emptying the old collections would take time for each item. */
-    private void clear() {
+    void clear() {
         if (pages != null) {
             pages.dropAll();
             table.dropAll();
         }
-        pages = new ItemPages(pins, cachedPins);
+        pages = new ItemPages(pins, cachedPins, blocks);
         table = new ItemTable(pages, pins, shards);
         expiring = new ExpiryIndex(pages);
         usedBytes = 0;

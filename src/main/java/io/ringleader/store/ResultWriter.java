@@ -81,8 +81,7 @@ public final class ResultWriter {
     /** Appends the result of a LOOK that found an item. */
     static void looked(ByteWriter w, Item item) {
         w.putByte(Result.LOOKED);
-        w.putByte(item.keyLength());
-        w.putBytes(item.data(), item.keyOffset(), item.keyLength());
+        key(w, item);
         w.putInt(item.clientFlags());
         w.putLong(item.cas());
         w.putLong(item.expiresAtMillis());
@@ -107,18 +106,6 @@ public final class ResultWriter {
             byte[] value,
             int valueOffset,
             int valueLength) {
-        beginValue(w, key, keyOffset, keyLength, clientFlags, cas);
-        w.putInt(valueLength);
-        w.putBytes(value, valueOffset, valueLength);
-    }
-
-    static void value(ByteWriter w, Item item) {
-        beginValue(w, item.data(), item.keyOffset(), item.keyLength(), item.clientFlags(), item.cas());
-        w.putInt(item.valueLength());
-        item.writeValueTo(w);
-    }
-
-    private static void beginValue(ByteWriter w, byte[] key, int keyOffset, int keyLength, int clientFlags, long cas) {
         if (keyLength < 1 || keyLength > CommandWriter.MAX_KEY_BYTES) {
             throw new IllegalArgumentException(
                     "A key has 1 to " + CommandWriter.MAX_KEY_BYTES + " bytes, but this one has " + keyLength + ".");
@@ -128,6 +115,17 @@ public final class ResultWriter {
         w.putBytes(key, keyOffset, keyLength);
         w.putInt(clientFlags);
         w.putLong(cas);
+        w.putInt(valueLength);
+        w.putBytes(value, valueOffset, valueLength);
+    }
+
+    static void value(ByteWriter w, Item item) {
+        w.putByte(Result.VALUE);
+        key(w, item);
+        w.putInt(item.clientFlags());
+        w.putLong(item.cas());
+        w.putInt(item.valueLength());
+        item.writeValueTo(w);
     }
 
     /**
@@ -136,14 +134,15 @@ public final class ResultWriter {
     static void needsLog(ByteWriter w, Item item, int idleSeconds) {
         w.putByte(Result.NEEDS_LOG);
         w.putByte(item.hitBefore() ? ResultBits.HIT_BEFORE : 0);
-        w.putByte(item.keyLength());
-        w.putBytes(item.data(), item.keyOffset(), item.keyLength());
+        key(w, item);
         w.putInt(idleSeconds);
     }
 
     /** Appends the result of a fetch. The result contains the value if the bits include {@link ResultBits#VALUE}. */
     static void fetched(ByteWriter w, int bits, Item item, long ttlSeconds, int idleSeconds) {
-        key(w, bits, item.data(), item.keyOffset(), item.keyLength());
+        w.putByte(Result.ITEM);
+        w.putByte(bits);
+        key(w, item);
         rest(w, item.clientFlags(), item.cas(), ttlSeconds, item.valueLength(), idleSeconds);
         if ((bits & ResultBits.VALUE) != 0) {
             w.putInt(item.valueLength());
@@ -176,6 +175,11 @@ public final class ResultWriter {
     static void counted(ByteWriter w, int bits, ItemDraft made, long ttlSeconds, long number) {
         changed(w, bits | ResultBits.NUMBER, made, ttlSeconds);
         w.putLong(number);
+    }
+
+    private static void key(ByteWriter w, Item item) {
+        w.putByte(item.keyLength());
+        w.putBytes(item.data(), item.keyOffset(), item.keyLength());
     }
 
     private static void key(ByteWriter w, int bits, byte[] bytes, int offset, int length) {

@@ -336,8 +336,8 @@ public final class RunExecutor {
 
     private static Item savedItem(PartReader old) {
         ItemDraft draft = draftOf(old, new ItemDraft(), 0);
-        byte[] cell = new byte[draft.cellBytes()];
-        draft.writeTo(cell, 0, null);
+        ByteBuffer cell = ByteBuffer.allocate(draft.cellBytes());
+        draft.writeTo(cell, 0, null, false);
         return new Item(cell, 0, null);
     }
 

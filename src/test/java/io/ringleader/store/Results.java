@@ -88,7 +88,7 @@ public final class Results {
     public static PartitionStore restore(int partition, byte[] snapshot) {
         ByteArrayInputStream in = new ByteArrayInputStream(snapshot);
         try {
-            return StoreSnapshot.restore(partition, 1, in::read);
+            return StoreSnapshot.restore(partition, 1, in::read, Pools.DIRECT.create(), (heapBytes, itemBytes) -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

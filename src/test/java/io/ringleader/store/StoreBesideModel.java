@@ -20,9 +20,13 @@ public final class StoreBesideModel {
 
     private static final int RESTORED_ONE_IN = 8;
 
-    private PartitionStore store = new PartitionStore(PARTITION);
+    private PartitionStore store;
     private final NaiveStore model = new NaiveStore();
     private final ByteWriter results = new ByteWriter();
+
+    StoreBesideModel(Pools place) {
+        store = new PartitionStore(PARTITION, 1, place.create());
+    }
 
     /**
      * Applies a random log that follows from the seed. Its sessions repeat, skip and delay batches. Sometimes it
@@ -33,7 +37,7 @@ public final class StoreBesideModel {
         JqwikSession.run(() -> {
             List<Step> steps =
                     Step.logs().generator(GENERATOR_SIZE).next(random).value();
-            StoreBesideModel both = new StoreBesideModel();
+            StoreBesideModel both = new StoreBesideModel(Pools.HEAP);
             for (LogEntry entry : LogOfSteps.of(steps)) {
                 both.apply(entry);
                 if (random.nextInt(RESTORED_ONE_IN) == 0) {

@@ -1,5 +1,6 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.ProcessTimes;
 import io.ringleader.cli.common.Version;
@@ -95,14 +96,15 @@ public final class NodeProcess implements AutoCloseable {
                 Descriptors.maxOfProcess(),
                 written.nodes().size() - 1,
                 threads(written).socketLoops());
-        ClusterConfig config = Resources.fit(written, self, descriptors);
+        ClusterConfig config = Resources.fit(written, self, descriptors, isAlone);
+        BlockPool blocks = DirectMemory.newPool();
         DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
         try {
             return Healing.start(
                     config,
                     directory.disk(),
                     SystemClock.INSTANCE,
-                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure));
+                    () -> new NodeProcess(config, self, descriptors, directory, blocks, isAlone, onFailure));
         } catch (ItemHeap.TooSmall e) {
             throw new IOException(Resources.describe(e, written, self), e);
         } catch (IOException e) {
@@ -116,6 +118,7 @@ public final class NodeProcess implements AutoCloseable {
             NodeConfig self,
             Descriptors descriptors,
             DataDirectory directory,
+            BlockPool blocks,
             boolean isAlone,
             LoopFailureHandler onFailure)
             throws IOException {
@@ -153,7 +156,8 @@ public final class NodeProcess implements AutoCloseable {
                 snapshotReaders::execute,
                 this::facts,
                 NodeProcess::exit,
-                Environment.UNOBSERVED);
+                Environment.UNOBSERVED,
+                blocks);
         File data = directory.path().toFile();
         DiskSize.warning(data, DiskSize.roomBytes(data), config.limits()).ifPresent(log::warn);
         try {
@@ -262,13 +266,13 @@ public final class NodeProcess implements AutoCloseable {
                 outputMaxBytes,
                 budgets.requests(),
                 config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                Runtime.getRuntime().maxMemory() / 2,
+                DirectMemory.limitBytes() / 2,
                 budgets.pooledBytes());
     }
 
     /**
      * Returns the limits for the connections of peers. Before the handshake, a connection accepts only short messages.
-     * Java allows as much memory outside the heap as inside, and the output for clients may take half of it.
+     * Output has as much memory outside the heap as the heap may take, and the output for clients may take half of it.
      */
     private static NetLimits peerLimits(ClusterConfig config) {
         Limits limits = config.limits();
@@ -279,7 +283,7 @@ public final class NodeProcess implements AutoCloseable {
                 limits.peerBacklogMaxBytes() + headroomBytes,
                 limits.budgets().frames(),
                 config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                Runtime.getRuntime().maxMemory() * 2 / 5,
+                DirectMemory.limitBytes() * 2 / 5,
                 limits.budgets().pooledBytes());
     }
 
