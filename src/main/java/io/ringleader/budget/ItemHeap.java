@@ -24,9 +24,6 @@ public final class ItemHeap {
         }
     }
 
-    /** Gives out the blocks for all items of the node. */
-    public final BlockPool pool;
-
     private final long maxBytes;
     private final LongSupplier dataBytes;
     private final AtomicLong loadingBytes = new AtomicLong();
@@ -36,14 +33,13 @@ public final class ItemHeap {
      * @param maxBytes the most heap that the items can have without endangering the node
      * @param dataBytes returns about how many bytes of items the node will have when it has caught up
      */
-    public ItemHeap(BlockPool pool, long maxBytes, LongSupplier dataBytes) {
-        this.pool = pool;
+    public ItemHeap(long maxBytes, LongSupplier dataBytes) {
         this.maxBytes = maxBytes;
         this.dataBytes = dataBytes;
     }
 
     public static ItemHeap unlimited() {
-        return new ItemHeap(BlockPool.inHeap(), Long.MAX_VALUE, () -> 0);
+        return new ItemHeap(Long.MAX_VALUE, () -> 0);
     }
 
     /**

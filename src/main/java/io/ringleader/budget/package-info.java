@@ -4,6 +4,6 @@
  *
  * <p>Read {@code Budget} first, then {@code Ledger}. {@code Pace} notices a connection that holds memory without making
  * progress. {@code Regions} computes how much heap an array takes, and {@code ItemHeap} notices that the data of a node
- * does not fit into the heap. {@code BlockPool} gives out the memory for items.
+ * does not fit into the heap.
  */
 package io.ringleader.budget;

@@ -93,15 +93,6 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
         return written.memoryBytes() + written.memoryBytes() / HOLES_SHARE;
     }
 
-    /**
-     * Returns how much of this heap a node with {@code memory_bytes} still needs if the blocks of its items are outside it. The
-     * indexes of tiny items take up to three fifths of their memory, and a backup may keep a second copy.
-     */
-    public long heapBesideBlocks(long heapBytes) {
-        Limits inForce = fit(heapBytes);
-        return heapBytes - inForce.itemHeapBytes() + inForce.loanBytes() + configuredHeapBytes() / 5 * 6;
-    }
-
     private long usualConnections(long heapBytes) {
         return Math.min(written.maxConnections(), heapBytes / HEAP_PER_CONNECTION_BYTES);
     }

@@ -1,6 +1,5 @@
 package io.ringleader.node;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.Network;
@@ -28,7 +27,6 @@ import java.util.random.RandomGenerator;
  * @param shutdown begins an orderly stop of the process and returns immediately; called on the client loop
  * @param observers returns the observer for a partition. The observer is notified of each step of this node's Raft in
  *     that partition, on the raft loop
- * @param blocks the memory for items
  */
 public record Environment(
         Clock clock,
@@ -46,8 +44,7 @@ public record Environment(
         Consumer<Runnable> snapshotReaders,
         Supplier<SortedMap<String, String>> process,
         Runnable shutdown,
-        IntFunction<StepObserver> observers,
-        BlockPool blocks) {
+        IntFunction<StepObserver> observers) {
     /** The value for {@code observers} if nobody observes the steps of Raft. */
     public static final IntFunction<StepObserver> UNOBSERVED = partition -> StepObserver.NONE;
 
@@ -68,7 +65,6 @@ public record Environment(
                 snapshotReaders,
                 process,
                 shutdown,
-                observers,
-                blocks);
+                observers);
     }
 }

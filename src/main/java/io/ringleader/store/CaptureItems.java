@@ -56,6 +56,6 @@ public final class CaptureItems {
     }
 
     private boolean isChangedByRun(Item item) {
-        return !saved.isEmpty() && saved.containsKey(ByteBuffer.wrap(item.key()));
+        return !saved.isEmpty() && saved.containsKey(ByteBuffer.wrap(item.data(), item.keyOffset(), item.keyLength()));
     }
 }

@@ -1,13 +1,7 @@
 package io.ringleader.store;
 
-import static io.ringleader.invariant.Invariant.require;
-
-import io.ringleader.store.command.Blocks;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -16,8 +10,7 @@ import java.util.TreeMap;
  * store may change it. Otherwise the store must write to a new array.
  *
  * <p>A capture that is never released costs only memory: the store leaves its arrays alone and writes to new ones. This
- * class also counts the memory of arrays that the store has dropped, but a capture still reads ({@link #keptBytes}),
- * and keeps the dropped blocks away from the pool until no capture reads them.
+ * class also counts the memory of arrays that the store has dropped, but a capture still reads ({@link #keptBytes}).
  *
  * <p>This class is not thread-safe, but any thread may release a {@link Pin}.
  */
@@ -25,30 +18,17 @@ final class CapturePins {
     static final int NONE = -1;
 
     private final ArrayDeque<Pin> pins = new ArrayDeque<>();
-    private final Blocks blocks;
     private int generation;
     private int newestPinned = NONE;
-
-    /** Dropped arrays and blocks of one generation. */
-    private static final class Kept {
-        long bytes;
-        final List<ByteBuffer> blocks = new ArrayList<>();
-
-        Kept add(Kept other) {
-            bytes += other.bytes;
-            blocks.addAll(other.blocks);
-            return this;
-        }
-    }
 
     /** Protects the arrays that one capture reads. */
     static final class Pin {
         private final int generation;
         /**
-         * The arrays that the store dropped while this was the newest pin in use, by the generation
+         * The arrays that the store dropped while this was the newest pin in use: their total size, by the generation
          * in which they were made. Only the store thread uses this list.
          */
-        private final TreeMap<Integer, Kept> kept = new TreeMap<>();
+        private final TreeMap<Integer, Long> kept = new TreeMap<>();
 
         private final boolean isSlow;
         private volatile boolean released;
@@ -72,13 +52,8 @@ final class CapturePins {
          * protects them, too.
          */
         private void takeOver(Pin newer) {
-            newer.kept.headMap(generation, true).forEach((madeIn, more) -> kept.merge(madeIn, more, Kept::add));
-            newer.kept.headMap(generation, true).clear();
+            newer.kept.headMap(generation, true).forEach((madeIn, bytes) -> kept.merge(madeIn, bytes, Long::sum));
         }
-    }
-
-    CapturePins(Blocks blocks) {
-        this.blocks = blocks;
     }
 
     /**
@@ -133,34 +108,17 @@ final class CapturePins {
     /** Called when the store drops an array. If a capture may still read the array, it counts as kept. */
     void drop(int madeIn, long bytes) {
         if (!mayChange(madeIn)) {
-            keptOf(madeIn).bytes += bytes;
+            pins.peekLast().kept.merge(madeIn, bytes, Long::sum);
         }
-    }
-
-    /** Recycles a block that the store has dropped, as soon as no capture reads it. */
-    void recycle(int madeIn, ByteBuffer block) {
-        if (mayChange(madeIn)) {
-            require(!isPinned(madeIn), "no capture pins a recycled block");
-            blocks.drop(block);
-        } else {
-            keptOf(madeIn).blocks.add(block);
-        }
-    }
-
-    private Kept keptOf(int madeIn) {
-        return pins.peekLast().kept.computeIfAbsent(madeIn, any -> new Kept());
     }
 
     /** Returns the memory of all arrays that the store has dropped, but a capture may still read. */
     long keptBytes() {
-        if (pins.isEmpty()) {
-            return 0;
-        }
         removeReleased();
         long sum = 0;
         for (Pin pin : pins) {
-            for (Kept kept : pin.kept.values()) {
-                sum += kept.bytes;
+            for (long bytes : pin.kept.values()) {
+                sum += bytes;
             }
         }
         return sum;
@@ -180,7 +138,6 @@ final class CapturePins {
             Pin pin = newestFirst.next();
             if (removed != null) {
                 pin.takeOver(removed);
-                recycleKept(removed);
             }
             removed = null;
             if (pin.released) {
@@ -188,19 +145,5 @@ final class CapturePins {
                 removed = pin;
             }
         }
-        if (removed != null) {
-            recycleKept(removed);
-        }
-    }
-
-    /** Newer captures began after the store had dropped these blocks, so only older captures could read them. */
-    private void recycleKept(Pin removed) {
-        removed.kept.forEach((madeIn, kept) -> {
-            require(
-                    pins.stream().noneMatch(pin -> pin.generation >= madeIn && pin.generation < removed.generation),
-                    "no older capture pins the blocks of a released capture");
-            kept.blocks.forEach(blocks::drop);
-        });
-        removed.kept.clear();
     }
 }

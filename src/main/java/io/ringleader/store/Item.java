@@ -1,13 +1,12 @@
 package io.ringleader.store;
 
-import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.ItemMarks;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.Part;
-import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * One stored item. This object has no copy of the item, but reads the item's cell in {@link ItemPages}. Any change in
@@ -57,6 +56,7 @@ public final class Item {
     private static final byte PENDING = 2;
 
     private static final int CACHE_LINE_BYTES = 64;
+    private static final int READ_AHEAD_BYTES = 3 * CACHE_LINE_BYTES;
 
     private static final long MILLIS_PER_SECOND = 1000;
 
@@ -64,34 +64,31 @@ public final class Item {
     private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
     private static final int FRACTIONS = 1 << (Byte.SIZE - COUNT_BITS);
 
-    private static final byte[] NO_BYTES = {};
-
-    private final ByteBuffer page;
+    private final byte[] page;
     private final int at;
     private final long address;
-    /** The first eight bytes of the cell. A command needs both lengths often, and each read of a page checks its bounds. */
-    private final long lengths;
 
     /** Null if the value is in the cell. */
     private final LargeValue large;
 
-    Item(ByteBuffer page, long address, LargeValue large) {
+    Item(byte[] page, long address, LargeValue large) {
         this.large = large;
         this.page = page;
         this.at = ItemPages.offsetOf(address);
         this.address = address;
-        lengths = page.getLong(at);
     }
 
-    /** Writes the header of a live cell. The first four fields take one write, because each write checks its bounds. */
-    static void writeHeader(ByteBuffer page, int at, ItemDraft draft) {
-        int state = draft.isExpiryPending ? PENDING : LIVE;
-        page.putInt(at, draft.keyLength << 24 | (draft.marks & 0xff) << 16 | (draft.access & 0xff) << 8 | state);
-        page.putInt(at + VALUE_LENGTH_AT, draft.valueLength());
-        page.putLong(at + CAS_AT, draft.cas);
-        page.putInt(at + CLIENT_FLAGS_AT, draft.clientFlags);
-        page.putInt(at + ACCESS_SECONDS_AT, draft.accessedAtSeconds);
-        page.putLong(at + EXPIRY_AT, draft.expiresAtMillis);
+    /** Writes the header of a live cell. */
+    static void writeHeader(byte[] page, int at, ItemDraft draft) {
+        page[at] = (byte) draft.keyLength;
+        page[at + MARKS_AT] = (byte) draft.marks;
+        page[at + ACCESSED_AT] = (byte) draft.access;
+        page[at + STATE_AT] = draft.isExpiryPending ? PENDING : LIVE;
+        ByteWriter.setInt(page, at + VALUE_LENGTH_AT, draft.valueLength());
+        ByteWriter.setLong(page, at + CAS_AT, draft.cas);
+        ByteWriter.setInt(page, at + CLIENT_FLAGS_AT, draft.clientFlags);
+        ByteWriter.setInt(page, at + ACCESS_SECONDS_AT, draft.accessedAtSeconds);
+        ByteWriter.setLong(page, at + EXPIRY_AT, draft.expiresAtMillis);
     }
 
     /**
@@ -99,32 +96,33 @@ public final class Item {
      * contain the header, the key and the beginning of the value. Returns the sum of these bytes, see {@link Prefetch}.
      */
     int readAhead() {
-        int last = page.limit() - 1;
-        return keyLength()
-                + page.get(Math.min(at + CACHE_LINE_BYTES, last))
-                + page.get(Math.min(at + 2 * CACHE_LINE_BYTES, last));
+        int sum = 0;
+        for (int line = at; line < Math.min(at + READ_AHEAD_BYTES, page.length); line += CACHE_LINE_BYTES) {
+            sum += page[line];
+        }
+        return sum;
     }
 
     /** Returns the length of a cell that contains its value. */
-    static int cellBytes(ByteBuffer page, int at) {
-        return ItemPages.cellBytes(HEADER_BYTES + (page.get(at) & 0xff) + page.getInt(at + VALUE_LENGTH_AT));
+    static int cellBytes(byte[] page, int at) {
+        return ItemPages.cellBytes(HEADER_BYTES + (page[at] & 0xff) + ByteWriter.getInt(page, at + VALUE_LENGTH_AT));
     }
 
-    static boolean isDead(ByteBuffer page, int at) {
-        return page.get(at + STATE_AT) == DEAD;
+    static boolean isDead(byte[] page, int at) {
+        return page[at + STATE_AT] == DEAD;
     }
 
     boolean isDead() {
         return isDead(page, at);
     }
 
-    static void markDead(ByteBuffer page, int at) {
-        page.put(at + STATE_AT, DEAD);
+    static void markDead(byte[] page, int at) {
+        page[at + STATE_AT] = DEAD;
     }
 
-    static boolean hasKey(ByteBuffer page, int at, byte[] key, int offset, int length) {
+    static boolean hasKey(byte[] page, int at, byte[] key, int offset, int length) {
         int from = at + HEADER_BYTES;
-        return (page.get(at) & 0xff) == length && Blocks.has(page, from, key, offset, length);
+        return (page[at] & 0xff) == length && Arrays.equals(page, from, from + length, key, offset, offset + length);
     }
 
     /** Address in {@link ItemPages}. */
@@ -134,16 +132,16 @@ public final class Item {
 
     /** Whether the item cannot expire yet, see {@link Items#deferNewExpiries}. */
     boolean isExpiryPending() {
-        return page.get(at + STATE_AT) == PENDING;
+        return page[at + STATE_AT] == PENDING;
     }
 
     void setExpiryPending(boolean pending) {
-        page.put(at + STATE_AT, pending ? PENDING : LIVE);
+        page[at + STATE_AT] = pending ? PENDING : LIVE;
     }
 
     void accessedAt(long timeMillis) {
-        page.put(at + ACCESSED_AT, (byte) access(timeMillis, Math.min(COUNT_MAX, accessCount() + 1)));
-        page.putInt(at + ACCESS_SECONDS_AT, seconds(timeMillis));
+        page[at + ACCESSED_AT] = (byte) access(timeMillis, Math.min(COUNT_MAX, accessCount() + 1));
+        ByteWriter.setInt(page, at + ACCESS_SECONDS_AT, seconds(timeMillis));
     }
 
     static int seconds(long timeMillis) {
@@ -164,7 +162,7 @@ public final class Item {
     }
 
     int access() {
-        return page.get(at + ACCESSED_AT) & 0xff;
+        return page[at + ACCESSED_AT] & 0xff;
     }
 
     private int accessCount() {
@@ -188,7 +186,7 @@ public final class Item {
 
     /** When the item was last accessed: the time of the partition in seconds, unsigned. */
     int accessedAtSeconds() {
-        return page.getInt(at + ACCESS_SECONDS_AT);
+        return ByteWriter.getInt(page, at + ACCESS_SECONDS_AT);
     }
 
     /**
@@ -220,7 +218,7 @@ public final class Item {
 
     /** {@link ItemMarks#STALE}, {@link ItemMarks#TAKEN} and {@link ItemMarks#NO_NAME}. */
     int marks() {
-        return page.get(at + MARKS_AT);
+        return page[at + MARKS_AT];
     }
 
     boolean has(int mark) {
@@ -228,16 +226,11 @@ public final class Item {
     }
 
     /**
-     * The page that contains the key at {@link #keyOffset}, and the value at {@link #valueOffset} unless the value is
+     * The array that contains the key at {@link #keyOffset}, and the value at {@link #valueOffset} unless the value is
      * {@link #large}. It also contains other items. The caller must not change it.
      */
-    public ByteBuffer data() {
+    public byte[] data() {
         return page;
-    }
-
-    /** Returns a copy of the key. */
-    public byte[] key() {
-        return Blocks.copyOf(page, keyOffset(), keyLength());
     }
 
     public int keyOffset() {
@@ -245,7 +238,7 @@ public final class Item {
     }
 
     public int keyLength() {
-        return (int) (lengths >>> (Long.SIZE - Byte.SIZE));
+        return page[at] & 0xff;
     }
 
     public int valueOffset() {
@@ -253,7 +246,7 @@ public final class Item {
     }
 
     public int valueLength() {
-        return (int) lengths;
+        return ByteWriter.getInt(page, at + VALUE_LENGTH_AT);
     }
 
     /** Returns null if the value is in the cell. */
@@ -273,15 +266,17 @@ public final class Item {
         if (length != valueLength()) {
             return false;
         }
-        return large == null ? Blocks.has(page, valueOffset(), bytes, offset, length) : large.isAt(bytes, offset);
+        return large == null
+                ? Arrays.equals(page, valueOffset(), valueOffset() + length, bytes, offset, offset + length)
+                : large.isAt(bytes, offset);
     }
 
     public int clientFlags() {
-        return page.getInt(at + CLIENT_FLAGS_AT);
+        return ByteWriter.getInt(page, at + CLIENT_FLAGS_AT);
     }
 
     public long cas() {
-        return page.getLong(at + CAS_AT);
+        return ByteWriter.getLong(page, at + CAS_AT);
     }
 
     /**
@@ -289,7 +284,7 @@ public final class Item {
      * clients cannot see the item. Returns {@link #NEVER} if it never expires.
      */
     public long expiresAtMillis() {
-        return page.getLong(at + EXPIRY_AT);
+        return ByteWriter.getLong(page, at + EXPIRY_AT);
     }
 
     /**
@@ -303,7 +298,7 @@ public final class Item {
 
     /** {@link Hash64} of the key. */
     long hash() {
-        return Hash64.hash(Hash64.SEED, page, keyOffset(), keyLength());
+        return Hash64.hash(page, keyOffset(), keyLength());
     }
 
     /** Returns how many bytes of the partition's memory limit the item takes. */
@@ -332,16 +327,7 @@ public final class Item {
     static int compareKeys(Item a, Item b) {
         int aKey = a.keyOffset();
         int bKey = b.keyOffset();
-        int common = Math.min(a.keyLength(), b.keyLength());
-        int order = 0;
-        int i = 0;
-        for (; order == 0 && i + Long.BYTES <= common; i += Long.BYTES) {
-            order = Long.compareUnsigned(a.page.getLong(aKey + i), b.page.getLong(bKey + i));
-        }
-        for (; order == 0 && i < common; i++) {
-            order = Byte.compareUnsigned(a.page.get(aKey + i), b.page.get(bKey + i));
-        }
-        return order != 0 ? order : a.keyLength() - b.keyLength();
+        return Arrays.compareUnsigned(a.page, aKey, aKey + a.keyLength(), b.page, bKey, bKey + b.keyLength());
     }
 
     /**
@@ -359,8 +345,8 @@ public final class Item {
 
     /** Lets the part store the flags and the value of this item. */
     Part storeBy(Part part, long exptime) {
-        byte[] value = large == null ? Blocks.copyOf(page, valueOffset(), valueLength()) : NO_BYTES;
-        return part.store(clientFlags(), exptime, value, 0, valueLength()).withPieces(large());
+        return part.store(clientFlags(), exptime, data(), valueOffset(), valueLength())
+                .withPieces(large());
     }
 
     /** Lets the part store an {@linkplain Part#exactly exact copy} of this item. */
@@ -380,6 +366,6 @@ public final class Item {
         long seed = Part.hashOfFacts(clientFlags(), cas(), expiresAtMillis, marks());
         return large() == null
                 ? Hash64.hash(seed, data(), valueOffset(), valueLength())
-                : Hash64.hash(seed, NO_BYTES, 0, 0, large());
+                : Hash64.hash(seed, data(), 0, 0, large());
     }
 }

@@ -1,18 +1,15 @@
 package io.ringleader.store;
 
-import static io.ringleader.invariant.Invariant.require;
-
-import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.ItemMarks;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.Part;
-import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Collects the content of an item until {@link Items#put} writes it into the item's cell. The store uses the same draft
- * again for the next item, so a set allocates nothing. This class is not thread-safe.
+ * again for the next item, so a write allocates nothing. This class is not thread-safe.
  */
 final class ItemDraft {
     int keyLength;
@@ -36,42 +33,38 @@ final class ItemDraft {
     /** How many spaces follow the two parts of the value. */
     private int spaces;
 
-    /** Bytes of an array or of a page, or the first bytes of a large value. */
+    /** Bytes of an array, or the first bytes of a large value. */
     private static final class Source {
         private byte[] bytes;
-        private ByteBuffer page;
         private int offset;
         private int length;
         private LargeValue large;
 
         void set(byte[] newBytes, int newOffset, int newLength) {
             bytes = newBytes;
-            page = null;
             offset = newOffset;
             length = newLength;
             large = null;
         }
 
         void setToValueOf(Item item) {
-            set(null, item.valueOffset(), item.valueLength());
-            page = item.data();
+            set(item.data(), item.valueOffset(), item.valueLength());
             large = item.large();
         }
 
-        void copyTo(ByteBuffer target, int at) {
-            require(large == null, "an item that contains a large value is large");
-            if (page != null) {
-                Blocks.copy(page, offset, target, at, length);
-            } else if (length > 0) {
-                target.put(at, bytes, offset, length);
+        void copyTo(byte[] page, int at) {
+            if (large != null) {
+                large.copyTo(page, at);
+            } else if (length > 0 && (bytes != page || offset != at)) {
+                System.arraycopy(bytes, offset, page, at, length);
             }
         }
 
         /** Does nothing if the bytes are already there, for example if a touch keeps a value of 1 MiB. */
         void copyTo(LargeValue target, int at) {
-            if (large == null && length > 0) {
-                target.write(at, page != null ? page : ByteBuffer.wrap(bytes), offset, length);
-            } else if (large != null && (large != target || at != 0)) {
+            if (large == null) {
+                target.write(at, bytes, offset, length);
+            } else if (large != target || at != 0) {
                 large.copyTo(target, at, length);
             }
         }
@@ -107,8 +100,8 @@ final class ItemDraft {
 
     /** Begins with a copy of the item. */
     ItemDraft beginLike(Item item) {
-        key = item.key();
-        keyOffset = 0;
+        key = item.data();
+        keyOffset = item.keyOffset();
         keyLength = item.keyLength();
         clientFlags = item.clientFlags();
         cas = item.cas();
@@ -189,10 +182,10 @@ final class ItemDraft {
         if (valueLength() != Part.DONE.length) {
             return false;
         }
-        ByteBuffer value = ByteBuffer.allocate(Part.DONE.length);
+        byte[] value = new byte[Part.DONE.length];
         first.copyTo(value, 0);
         second.copyTo(value, first.length);
-        return Part.isDone(value.array(), 0, value.capacity());
+        return Part.isDone(value, 0, value.length);
     }
 
     /** See {@link Item#isName}. */
@@ -225,13 +218,10 @@ final class ItemDraft {
      * Writes the item into a cell. This may be the cell of the replaced item, whose value this draft may contain.
      *
      * @param large receives the value; null if the cell receives it
-     * @param hasKey whether the cell already contains the key
      */
-    void writeTo(ByteBuffer page, int at, LargeValue large, boolean hasKey) {
+    void writeTo(byte[] page, int at, LargeValue large) {
         Item.writeHeader(page, at, this);
-        if (!hasKey) {
-            page.put(at + Item.HEADER_BYTES, key, keyOffset, keyLength);
-        }
+        System.arraycopy(key, keyOffset, page, at + Item.HEADER_BYTES, keyLength);
         // Suppose a prepend writes into the old item: the old value must move before the first part overwrites it.
         if (large != null) {
             second.copyTo(large, first.length);
@@ -244,6 +234,6 @@ final class ItemDraft {
         second.copyTo(page, secondAt);
         first.copyTo(page, valueAt);
         int end = secondAt + second.length;
-        Blocks.fill(page, end, end + spaces, (byte) ' ');
+        Arrays.fill(page, end, end + spaces, (byte) ' ');
     }
 }

@@ -2,24 +2,22 @@ package io.ringleader.store;
 
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.Regions;
-import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.LargeValue;
-import java.nio.ByteBuffer;
+import io.ringleader.store.command.SparePieces;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Predicate;
 
 /**
- * Stores the items of a partition in large {@link Blocks}, the pages. A page is filled from the front with cells, and each
- * cell contains one item. So the garbage collector sees only thousands of blocks without references, instead of
+ * Stores the items of a partition in large byte arrays, the pages. A page is filled from the front with cells, and each
+ * cell contains one item. So the garbage collector sees only thousands of arrays without references, instead of
  * millions of objects. The length of a cell is a multiple of {@value #UNIT_BYTES} bytes.
  *
  * <p>When an item is removed, its cell becomes a hole, which is not filled again. When holes take more than an eighth
  * of the memory, the store chooses the page in which holes take the most bytes. It moves the live cells of this page to
  * the newest page ({@link #nextToMove}, {@link #copy}), and drops the old page. So holes never take much memory,
- * whatever the sizes of the items are. Pages with large cells are compacted earlier, because few cells have to move.
+ * whatever the sizes of the items are.
  *
  * <p>A cell that a {@link SnapshotCapture} reads is not overwritten until {@link CapturePins} allow it. The last cell of
  * a page can grow, see {@link #resize}. The first pages are small, so that a partition with few items takes little memory.
@@ -56,9 +54,6 @@ final class ItemPages {
      */
     private static final int MAX_SMALL_PAGE_BYTES = (1 << 18) - 16;
 
-    /** The size of a page is rounded down only if the page has room for this many cells. */
-    private static final int ROUNDED_CELLS = 64;
-
     private static final int UNIT_BYTES = 8;
     private static final int OFFSET_BITS = 17;
     private static final int OFFSET_MASK = (1 << OFFSET_BITS) - 1;
@@ -67,24 +62,18 @@ final class ItemPages {
     private static final int HOLES_SHARE = 8;
     /** A page is compacted only if holes take at least 1 / WORTHWHILE_SHARE of it. */
     private static final int WORTHWHILE_SHARE = 8;
-    /** If holes take more than 1 / FEW_HOLES_SHARE of the memory, only a cheap page is compacted. */
-    private static final int FEW_HOLES_SHARE = 16;
-    /** A page is cheap if holes take 1 / CHEAP_SHARE of it. */
-    private static final int CHEAP_SHARE = 6;
-    /** Only holes of this size lead to a search for a cheap page, because small cells take longer to move for each byte. */
-    private static final int CHEAP_CELL_BYTES = 4 << 10;
-    /** After a vain search for a cheap page, 1 / SEARCH_SHARE of the memory must be freed before the next search. */
-    private static final int SEARCH_SHARE = 512;
+    /** See {@link #isRoomForSpare}. */
+    private static final int SPARE_SHARE = 32;
     /** Value of {@link #filling} if there is no page. Page 0 is never used, so that no cell has the address 0. */
     private static final int NO_PAGE = 0;
 
     private final CapturePins pins;
     private final CapturePins cachedPins;
-    private final Blocks blocks;
+    private final SparePieces spare = new SparePieces();
     /** The pages that have only cached items. */
     private final BitSet onlyCached = new BitSet();
 
-    private ByteBuffer[] pages = new ByteBuffer[4];
+    private byte[][] pages = new byte[4][];
     /** By page: the value of its only item; null if the cells of the page contain their values. */
     private LargeValue[] largeValues = new LargeValue[4];
 
@@ -92,6 +81,14 @@ final class ItemPages {
     private int[] liveBytes = new int[4];
     /** By page: its generation in {@link #pins}, and in {@link #cachedPins}. Both count all captures, so they agree. */
     private int[] madeIn = new int[4];
+
+    /**
+     * The last dropped page that no capture reads. It becomes the next page, because the garbage collector would pause the
+     * node to copy a new page. Null if there is none, see {@link #isRoomForSpare}.
+     */
+    private byte[] dropped;
+    /** False until the next compaction. Suppose a command has removed an item: it may still read the item. */
+    private boolean isDroppedUnused;
 
     private int usedNumbers = 1;
     private int[] freeNumbers = new int[4];
@@ -106,9 +103,6 @@ final class ItemPages {
     /** Whether a slow capture has held up the compaction, and the compaction has not caught up yet. */
     private boolean isBehind;
 
-    /** How many bytes have become large holes since {@link #cheapVictim} has last found no page. */
-    private long freedSinceSearch;
-
     private long allPageBytes;
     /** How much more heap the pages take than {@link #allPageBytes}, see {@link #heapBytes}. */
     private long allExtraBytes;
@@ -121,8 +115,7 @@ final class ItemPages {
      */
     private long allHoleBytes;
 
-    ItemPages(CapturePins pins, CapturePins cachedPins, Blocks blocks) {
-        this.blocks = blocks;
+    ItemPages(CapturePins pins, CapturePins cachedPins) {
         this.pins = pins;
         this.cachedPins = cachedPins;
     }
@@ -132,7 +125,7 @@ final class ItemPages {
         return (bytes + UNIT_BYTES - 1) & -UNIT_BYTES;
     }
 
-    static ByteBuffer pageOf(ByteBuffer[] pages, long address) {
+    static byte[] pageOf(byte[][] pages, long address) {
         return pages[(int) (address >>> OFFSET_BITS)];
     }
 
@@ -140,11 +133,11 @@ final class ItemPages {
         return ((int) address & OFFSET_MASK) * UNIT_BYTES;
     }
 
-    ByteBuffer pageOf(long address) {
+    byte[] pageOf(long address) {
         return pageOf(pages, address);
     }
 
-    static Item itemAt(ByteBuffer[] pages, LargeValue[] largeValues, long address) {
+    static Item itemAt(byte[][] pages, LargeValue[] largeValues, long address) {
         return new Item(pageOf(pages, address), address, largeAt(largeValues, address));
     }
 
@@ -168,7 +161,7 @@ final class ItemPages {
     private long allocateLarge(ItemDraft draft, boolean isCached) {
         int page = add(cellBytes(Item.HEADER_BYTES + draft.keyLength), isCached);
         setLargeLength(page, draft.valueLength());
-        return addCell(page, pages[page].capacity());
+        return addCell(page, pages[page].length);
     }
 
     private void setLargeLength(int page, int length) {
@@ -176,7 +169,7 @@ final class ItemPages {
         if (largeValues[page] == null) {
             largeValues[page] = new LargeValue();
         }
-        largeValues[page].setLength(length, blocks);
+        largeValues[page].setLength(length, spare);
         allExtraBytes += heapBytes(page);
     }
 
@@ -186,7 +179,7 @@ final class ItemPages {
         LargeValue large = largeAt(largeValues, address);
         require(!overwrites || !isPinned(page), "no capture pins an overwritten cell");
         require(large != null || offsetOf(address) + draft.cellBytes() <= filledBytes[page], "an item fits its cell");
-        draft.writeTo(pages[page], offsetOf(address), large, overwrites);
+        draft.writeTo(pages[page], offsetOf(address), large);
     }
 
     private long addCell(int page, int cellBytes) {
@@ -202,13 +195,12 @@ final class ItemPages {
         int page = (int) (address >>> OFFSET_BITS);
         int cellBytes = largeAt(largeValues, address) == null
                 ? Item.cellBytes(pages[page], offsetOf(address))
-                : pages[page].capacity();
+                : pages[page].length;
         require(!Item.isDead(pages[page], offsetOf(address)), "a cell is freed only once");
         Item.markDead(pages[page], offsetOf(address));
         liveBytes[page] -= cellBytes;
         allLiveBytes -= cellBytes;
         allHoleBytes += cellBytes;
-        freedSinceSearch += cellBytes >= CHEAP_CELL_BYTES ? cellBytes : 0;
         if (liveBytes[page] == 0 && !isFilling(page)) {
             dropPage(page);
         }
@@ -270,7 +262,7 @@ final class ItemPages {
         int at = offsetOf(address);
         int oldBytes = Item.cellBytes(pages[page], at);
         boolean mayGrow =
-                at + oldBytes == filledBytes[page] && cellBytes <= Math.min(LARGE_BYTES, pages[page].capacity() - at);
+                at + oldBytes == filledBytes[page] && cellBytes <= Math.min(LARGE_BYTES, pages[page].length - at);
         if (cellBytes < oldBytes || (cellBytes > oldBytes && !mayGrow)) {
             return false;
         }
@@ -283,20 +275,20 @@ final class ItemPages {
     /** Copies a cell of {@link #nextToMove}, and returns the new address. The caller then frees the old cell. */
     long copy(long address, boolean isCached) {
         require(largeAt(largeValues, address) == null, "compaction moves no large value");
-        ByteBuffer from = pageOf(address);
+        byte[] from = pageOf(address);
         int at = offsetOf(address);
         int cellBytes = Item.cellBytes(from, at);
         long copy = addCell(pageFor(cellBytes, isCached), cellBytes);
-        Blocks.copy(from, at, pageOf(copy), offsetOf(copy), cellBytes);
+        System.arraycopy(from, at, pageOf(copy), offsetOf(copy), cellBytes);
         return copy;
     }
 
     /** Returns the next live cell that must be moved before its page can be dropped; 0 if nothing needs to move. */
     long nextToMove() {
+        isDroppedUnused = true;
         if (clearing == 0 && allHoleBytes * HOLES_SHARE > allPageBytes) {
-            clearing = victim(WORTHWHILE_SHARE);
+            clearing = victim();
         } else if (clearing == 0) {
-            clearing = cheapVictim();
             isBehind = false;
         }
         if (clearing != 0) {
@@ -305,18 +297,8 @@ final class ItemPages {
         return clearing;
     }
 
-    /** Returns a page that is cheap to compact although there are few holes; 0 if there is none. */
-    private long cheapVictim() {
-        if (allHoleBytes * FEW_HOLES_SHARE <= allPageBytes || freedSinceSearch < allPageBytes / SEARCH_SHARE) {
-            return 0;
-        }
-        long victim = victim(CHEAP_SHARE);
-        freedSinceSearch = victim == 0 ? 0 : freedSinceSearch;
-        return victim;
-    }
-
-    /** The start of the page in which holes take the most bytes; 0 if they take less than 1 / share of it. */
-    private long victim(int share) {
+    /** The start of the page in which holes take the most bytes; 0 if compacting this page is not worthwhile. */
+    private long victim() {
         int victim = NO_PAGE;
         int most = 0;
         int pinned = pins.newestSlowlyPinned();
@@ -330,7 +312,7 @@ final class ItemPages {
                 most = filledBytes[page] - liveBytes[page];
             }
         }
-        boolean worthwhile = victim != NO_PAGE && (long) most * share >= pages[victim].capacity();
+        boolean worthwhile = victim != NO_PAGE && (long) most * WORTHWHILE_SHARE >= pages[victim].length;
         isBehind = pinned != CapturePins.NONE || (isBehind && worthwhile);
         return worthwhile ? (long) victim << OFFSET_BITS : 0;
     }
@@ -350,7 +332,7 @@ final class ItemPages {
      * Returns all pages by number, for a {@link SnapshotCapture}. The items in them do not change until the capture is
      * released.
      */
-    ByteBuffer[] share() {
+    byte[][] share() {
         return Arrays.copyOf(pages, usedNumbers);
     }
 
@@ -389,32 +371,30 @@ final class ItemPages {
     /** Returns the heap of the page and its large value, including the part of a region that nothing else can use. */
     private long heapBytes(int page) {
         LargeValue large = largeValues[page];
-        return Regions.of(pages[page].capacity()) + (large == null ? 0 : LargeValue.heapBytes(large.length()));
+        return Regions.of(pages[page].length) + (large == null ? 0 : LargeValue.heapBytes(large.length()));
     }
 
     private int pageFor(int cellBytes, boolean isCached) {
         int page = isCached ? fillingCached : filling;
-        if (page != NO_PAGE && pages[page].capacity() - filledBytes[page] >= cellBytes) {
+        if (page != NO_PAGE && pages[page].length - filledBytes[page] >= cellBytes) {
             return page;
         }
         long wanted = Math.max(classBytes(isCached), (long) cellBytes * UNIT_BYTES) / UNIT_BYTES & -UNIT_BYTES;
-        page = add(wanted >= PAGE_BYTES ? PAGE_BYTES : smallPageBytes((int) wanted, cellBytes), isCached);
+        page = add(
+                wanted >= PAGE_BYTES
+                        ? PAGE_BYTES
+                        : (int) Math.min(MAX_SMALL_PAGE_BYTES, Math.max(MIN_PAGE_BYTES, wanted)),
+                isCached);
         stopFilling(isCached);
         fillingCached = isCached ? page : fillingCached;
         filling = isCached ? filling : page;
         return page;
     }
 
-    /** Prefers a size that the pool reuses, unless cells of this size would leave much of such a page unused. */
-    private static int smallPageBytes(int wanted, int cellBytes) {
-        int bytes = Math.min(MAX_SMALL_PAGE_BYTES, Math.max(MIN_PAGE_BYTES, wanted));
-        return cellBytes <= bytes / ROUNDED_CELLS ? BlockPool.roundDown(bytes) : bytes;
-    }
-
     /** Returns the memory of the pages that have only cached items, or of all other pages. */
     private long classBytes(boolean isCached) {
         long cachedBytes =
-                onlyCached.stream().mapToLong(page -> pages[page].capacity()).sum();
+                onlyCached.stream().mapToLong(page -> pages[page].length).sum();
         return isCached ? cachedBytes : allPageBytes - cachedBytes;
     }
 
@@ -429,7 +409,7 @@ final class ItemPages {
             madeIn = Arrays.copyOf(madeIn, 2 * page);
         }
         require(pages[page] == null && liveBytes[page] == 0, "a new page gets an unused number");
-        pages[page] = blocks.take(pageBytes);
+        pages[page] = arrayFor(pageBytes);
         filledBytes[page] = 0;
         madeIn[page] = pins.generation();
         onlyCached.set(page, isCached);
@@ -438,21 +418,28 @@ final class ItemPages {
         return page;
     }
 
+    /** Returns an array with undefined bytes. */
+    private byte[] arrayFor(int pageBytes) {
+        byte[] old = isDroppedUnused ? dropped : null;
+        if (old == null || old.length != pageBytes) {
+            return new byte[pageBytes];
+        }
+        dropped = null;
+        return old;
+    }
+
     /** Called when the store drops all items at once. This object must not be used afterwards. */
     void dropAll() {
         for (int page = 1; page < usedNumbers; page++) {
             if (pages[page] != null) {
-                recycle(page);
+                pinsOf(page).drop(madeIn[page], heapBytes(page));
             }
         }
     }
 
-    private void recycle(int page) {
-        pinsOf(page).drop(madeIn[page], heapBytes(page));
-        pinsOf(page).recycle(madeIn[page], pages[page]);
-        if (largeValues[page] != null) {
-            largeValues[page].forEachPiece(piece -> pinsOf(page).recycle(madeIn[page], piece));
-        }
+    /** A spare page may take the room that {@link #mostBytes} reserves for holes, and a little of the collector's room. */
+    private boolean isRoomForSpare(int bytes) {
+        return bytes <= MIN_PAGE_BYTES + Math.max(0, bytesWithUsualHoles() - allPageBytes) + allPageBytes / SPARE_SHARE;
     }
 
     private boolean isPinned(int page) {
@@ -461,12 +448,22 @@ final class ItemPages {
 
     private void dropPage(int page) {
         require(liveBytes[page] == 0 && !isFilling(page), "a dropped page has no live cells, and gets no new cells");
-        recycle(page);
-        allPageBytes -= pages[page].capacity();
-        allExtraBytes -= heapBytes(page) - pages[page].capacity();
+        pinsOf(page).drop(madeIn[page], heapBytes(page));
+        allPageBytes -= pages[page].length;
+        allExtraBytes -= heapBytes(page) - pages[page].length;
         allHoleBytes -= filledBytes[page];
+        boolean isReusable = pinsOf(page).mayChange(madeIn[page]);
+        require(!isReusable || !isPinned(page), "no capture pins a recycled page or piece");
+        if (largeValues[page] == null && isReusable) {
+            dropped = pages[page];
+            isDroppedUnused = false;
+        }
+        dropped = dropped != null && isRoomForSpare(dropped.length) ? dropped : null;
         pages[page] = null;
-        largeValues[page] = null;
+        if (largeValues[page] != null) {
+            largeValues[page].giveBack(spare, isReusable);
+            largeValues[page] = null;
+        }
         onlyCached.clear(page);
         if (clearing >>> OFFSET_BITS == page) {
             clearing = 0;
@@ -487,7 +484,7 @@ final class ItemPages {
         for (int page = 1; page < usedNumbers; page++) {
             if (pages[page] != null) {
                 cells += recount(page, isCached);
-                pageSum += pages[page].capacity();
+                pageSum += pages[page].length;
                 heapSum += heapBytes(page);
                 liveSum += liveBytes[page];
                 filledSum += filledBytes[page];

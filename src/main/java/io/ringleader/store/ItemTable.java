@@ -305,7 +305,7 @@ final class ItemTable {
             for (long slot : slotsOf(s)) {
                 if (slot != 0) {
                     Item item = pages.itemAt(addressIn(slot));
-                    long found = find(item.key(), 0, item.keyLength(), item.hash());
+                    long found = find(item.data(), item.keyOffset(), item.keyLength(), item.hash());
                     require(found == item.address(), "a search finds each item, and no key has two items");
                     visitor.accept(item);
                     count++;

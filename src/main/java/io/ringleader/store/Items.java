@@ -3,9 +3,7 @@ package io.ringleader.store;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.mark.Marks;
-import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
@@ -13,7 +11,6 @@ import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.ItemMarks;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.UnixTimes;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -56,11 +53,10 @@ final class Items {
     static final int SWEPT_PER_ENTRY = 512;
 
     /** Protects the hash table, and the pages that may have durable items. */
-    private final CapturePins pins;
+    private final CapturePins pins = new CapturePins();
     /** Protects the pages that have only cached items. A backup may release these pages early. */
-    private final CapturePins cachedPins;
+    private final CapturePins cachedPins = new CapturePins();
 
-    private final Blocks blocks;
     final CachedItems cached = new CachedItems(this);
 
     private ItemPages pages;
@@ -109,36 +105,26 @@ final class Items {
     /** See {@link #takeAwaitedBytes}. */
     private long awaitedBytes;
 
-    Items(int partition, int partitions, BlockPool pool) {
-        this(partition, partitions, 0, 0, NO_FLUSH, pool);
+    Items(int partition, int partitions) {
+        this(partition, partitions, 0, 0, NO_FLUSH);
     }
 
     /**
      * Creates an empty collection with this time, cas counter and planned flush. To restore a snapshot, the caller then
      * {@link #put puts} the items of the snapshot.
      */
-    Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis, BlockPool pool) {
-        this(partition, partitions, timeMillis, lastCas, flushAtMillis, pool, ItemTable.SHARDS);
+    Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis) {
+        this(partition, partitions, timeMillis, lastCas, flushAtMillis, ItemTable.SHARDS);
     }
 
     /**
      * Creates an empty collection for the few items of a transaction. It takes little memory, and cannot be captured.
      */
     static Items few(long timeMillis, long lastCas) {
-        return new Items(0, 1, timeMillis, lastCas, NO_FLUSH, BlockPool.inHeap(), 1);
+        return new Items(0, 1, timeMillis, lastCas, NO_FLUSH, 1);
     }
 
-    private Items(
-            int partition,
-            int partitions,
-            long timeMillis,
-            long lastCas,
-            long flushAtMillis,
-            BlockPool pool,
-            int shards) {
-        blocks = new Blocks(pool);
-        pins = new CapturePins(blocks);
-        cachedPins = new CapturePins(blocks);
+    private Items(int partition, int partitions, long timeMillis, long lastCas, long flushAtMillis, int shards) {
         this.shards = shards;
         this.partition = partition;
         this.partitions = partitions;
@@ -307,7 +293,7 @@ final class Items {
         }
         if (keepsExpiry && !inPlace) {
             expiring.replace(old, itemAt(address));
-        } else if (!keepsExpiry && draft.expiresAtMillis != Item.NEVER && !draft.isExpiryPending) {
+        } else if (!keepsExpiry && isIndexed(itemAt(address))) {
             expiring.add(itemAt(address));
         }
         if (old == 0) {
@@ -320,7 +306,7 @@ final class Items {
     }
 
     private static boolean keepsExpiry(Item old, ItemDraft draft) {
-        return draft.expiresAtMillis != Item.NEVER && isIndexed(old) && old.expiresAtMillis() == draft.expiresAtMillis;
+        return isIndexed(old) && old.expiresAtMillis() == draft.expiresAtMillis;
     }
 
     /**
@@ -358,14 +344,6 @@ final class Items {
             pages.free(from);
             left -= moved.sizeBytes();
         }
-        blocks.returnDropped();
-    }
-
-    /** See {@link PartitionStore#returnBlocks}. */
-    boolean returnBlocks() {
-        long keptBytes = pins.keptBytes() + cachedPins.keptBytes();
-        blocks.returnDropped();
-        return keptBytes == 0;
     }
 
     long surplusBytes() {
@@ -578,7 +556,7 @@ final class Items {
      * Returns the pages for a {@link SnapshotCapture}. The capture also needs a {@link #pin}, so that their items do
      * not change.
      */
-    ByteBuffer[] sharePages() {
+    byte[][] sharePages() {
         return pages.share();
     }
 
@@ -666,11 +644,10 @@ final class Items {
     }
 
     private void forget(Item item, boolean withExpiry) {
-        long sizeBytes = item.sizeBytes();
-        usedBytes -= sizeBytes;
+        usedBytes -= item.sizeBytes();
         expect(usedBytes >= 0, "only counted items are removed");
         fingerprint -= item.fingerprint();
-        freedBytes += sizeBytes;
+        freedBytes += item.sizeBytes();
         cached.onChange(item, -1);
         if (withExpiry && isIndexed(item)) {
             expiring.remove(item);
@@ -682,12 +659,12 @@ final class Items {
     }
 
     /** Removes all items by replacing the collections. Emptying the old collections would take time for each item. */
-    void clear() {
+    private void clear() {
         if (pages != null) {
             pages.dropAll();
             table.dropAll();
         }
-        pages = new ItemPages(pins, cachedPins, blocks);
+        pages = new ItemPages(pins, cachedPins);
         table = new ItemTable(pages, pins, shards);
         expiring = new ExpiryIndex(pages);
         usedBytes = 0;

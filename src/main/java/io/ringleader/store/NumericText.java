@@ -1,6 +1,6 @@
 package io.ringleader.store;
 
-import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.LargeValue;
 
 /**
  * Reads the number in an item's value for incr and decr. Like memcached, it follows the rules of C's {@code strtoull}.
@@ -19,28 +19,23 @@ final class NumericText {
     private static final long MAX_TENTH = Long.divideUnsigned(-1L, 10);
 
     private final byte[] digits = new byte[MAX_DIGITS];
-    /** A copy of the first bytes of the last value. */
-    private final byte[] beginning = new byte[3 * MAX_DIGITS];
-
     private long number;
     /** Whether the last text has ended within its number or the white space before it. */
     private boolean reachedEnd;
 
     /** Returns whether the value contains a legal number. If so, {@link #number()} returns this number. */
     boolean parse(Item item) {
-        int length = Math.min(beginning.length, item.valueLength());
-        if (item.large() == null) {
-            item.data().get(item.valueOffset(), beginning, 0, length);
-        } else {
-            item.large().firstPiece().get(0, beginning);
+        LargeValue large = item.large();
+        if (large == null) {
+            return parse(item.data(), item.valueOffset(), item.valueLength());
         }
-        boolean isLegal = parse(beginning, 0, length);
-        if (!reachedEnd || length == item.valueLength()) {
+        boolean isLegal = parse(large.firstPiece(), 0, LargeValue.PIECE_BYTES);
+        if (!reachedEnd) {
             return isLegal;
         }
-        ByteWriter whole = new ByteWriter(item.valueLength()); // the value begins with many spaces or zeros
-        item.writeValueTo(whole);
-        return parse(whole.array(), 0, whole.length());
+        byte[] whole = new byte[large.length()]; // the value begins with thousands of spaces or zeros
+        large.copyTo(whole, 0);
+        return parse(whole, 0, whole.length);
     }
 
     private boolean parse(byte[] text, int offset, int length) {

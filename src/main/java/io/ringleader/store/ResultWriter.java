@@ -81,7 +81,8 @@ public final class ResultWriter {
     /** Appends the result of a LOOK that found an item. */
     static void looked(ByteWriter w, Item item) {
         w.putByte(Result.LOOKED);
-        key(w, item);
+        w.putByte(item.keyLength());
+        w.putBytes(item.data(), item.keyOffset(), item.keyLength());
         w.putInt(item.clientFlags());
         w.putLong(item.cas());
         w.putLong(item.expiresAtMillis());
@@ -106,6 +107,18 @@ public final class ResultWriter {
             byte[] value,
             int valueOffset,
             int valueLength) {
+        beginValue(w, key, keyOffset, keyLength, clientFlags, cas);
+        w.putInt(valueLength);
+        w.putBytes(value, valueOffset, valueLength);
+    }
+
+    static void value(ByteWriter w, Item item) {
+        beginValue(w, item.data(), item.keyOffset(), item.keyLength(), item.clientFlags(), item.cas());
+        w.putInt(item.valueLength());
+        item.writeValueTo(w);
+    }
+
+    private static void beginValue(ByteWriter w, byte[] key, int keyOffset, int keyLength, int clientFlags, long cas) {
         if (keyLength < 1 || keyLength > CommandWriter.MAX_KEY_BYTES) {
             throw new IllegalArgumentException(
                     "A key has 1 to " + CommandWriter.MAX_KEY_BYTES + " bytes, but this one has " + keyLength + ".");
@@ -115,17 +128,6 @@ public final class ResultWriter {
         w.putBytes(key, keyOffset, keyLength);
         w.putInt(clientFlags);
         w.putLong(cas);
-        w.putInt(valueLength);
-        w.putBytes(value, valueOffset, valueLength);
-    }
-
-    static void value(ByteWriter w, Item item) {
-        w.putByte(Result.VALUE);
-        key(w, item);
-        w.putInt(item.clientFlags());
-        w.putLong(item.cas());
-        w.putInt(item.valueLength());
-        item.writeValueTo(w);
     }
 
     /**
@@ -134,15 +136,14 @@ public final class ResultWriter {
     static void needsLog(ByteWriter w, Item item, int idleSeconds) {
         w.putByte(Result.NEEDS_LOG);
         w.putByte(item.hitBefore() ? ResultBits.HIT_BEFORE : 0);
-        key(w, item);
+        w.putByte(item.keyLength());
+        w.putBytes(item.data(), item.keyOffset(), item.keyLength());
         w.putInt(idleSeconds);
     }
 
     /** Appends the result of a fetch. The result contains the value if the bits include {@link ResultBits#VALUE}. */
     static void fetched(ByteWriter w, int bits, Item item, long ttlSeconds, int idleSeconds) {
-        w.putByte(Result.ITEM);
-        w.putByte(bits);
-        key(w, item);
+        key(w, bits, item.data(), item.keyOffset(), item.keyLength());
         rest(w, item.clientFlags(), item.cas(), ttlSeconds, item.valueLength(), idleSeconds);
         if ((bits & ResultBits.VALUE) != 0) {
             w.putInt(item.valueLength());
@@ -175,11 +176,6 @@ public final class ResultWriter {
     static void counted(ByteWriter w, int bits, ItemDraft made, long ttlSeconds, long number) {
         changed(w, bits | ResultBits.NUMBER, made, ttlSeconds);
         w.putLong(number);
-    }
-
-    private static void key(ByteWriter w, Item item) {
-        w.putByte(item.keyLength());
-        w.putBytes(item.data(), item.keyOffset(), item.keyLength());
     }
 
     private static void key(ByteWriter w, int bits, byte[] bytes, int offset, int length) {

@@ -336,8 +336,8 @@ public final class RunExecutor {
 
     private static Item savedItem(PartReader old) {
         ItemDraft draft = draftOf(old, new ItemDraft(), 0);
-        ByteBuffer cell = ByteBuffer.allocate(draft.cellBytes());
-        draft.writeTo(cell, 0, null, false);
+        byte[] cell = new byte[draft.cellBytes()];
+        draft.writeTo(cell, 0, null);
         return new Item(cell, 0, null);
     }
 

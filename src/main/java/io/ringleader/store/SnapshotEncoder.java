@@ -122,14 +122,16 @@ public final class SnapshotEncoder {
         chunk.putByte(item.marks());
         chunk.putInt(item.valueLength());
         int length = item.keyLength() + item.valueLength();
-        // The digest depends on where the chunks end, so both cases must end them as put() does.
-        if (length > StoreSnapshot.CHUNK_BYTES) {
+        // The digest depends on where the chunks end, so all three cases must end them as put() does.
+        if (item.large() == null) {
+            put(item.data(), item.keyOffset(), length, sink);
+        } else if (length > StoreSnapshot.CHUNK_BYTES) {
             flush(sink);
             pieceBytes += length;
-            sink.writeLarge(item.key(), 0, item.keyLength(), item.large());
+            sink.writeLarge(item.data(), item.keyOffset(), item.keyLength(), item.large());
         } else {
             chunk.putBytes(item.data(), item.keyOffset(), item.keyLength());
-            item.writeValueTo(chunk);
+            chunk.putBytes(item.large());
             flushIfFull(sink);
         }
     }

@@ -1,6 +1,5 @@
 package io.ringleader.store;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
@@ -62,7 +61,7 @@ public final class StoreSnapshot {
      * @throws MalformedBytesException if the bytes are not exactly one legal snapshot of that partition
      */
     public static PartitionStore restore(int partition, int partitions, SnapshotSource source) throws IOException {
-        return restore(partition, partitions, source, BlockPool.inHeap(), (heapBytes, itemBytes) -> {});
+        return restore(partition, partitions, source, (heapBytes, itemBytes) -> {});
     }
 
     /** Is notified about once for each MiB while items are restored, and at the end. It may throw an exception. */
@@ -70,9 +69,9 @@ public final class StoreSnapshot {
         void onLoaded(long heapBytes, long itemBytes);
     }
 
-    /** Like {@link #restore(int, int, SnapshotSource)}, but uses this pool, and reports the memory of the items. */
-    public static PartitionStore restore(
-            int partition, int partitions, SnapshotSource source, BlockPool pool, Growth growth) throws IOException {
+    /** Like {@link #restore(int, int, SnapshotSource)}, but reports how much memory the items take. */
+    public static PartitionStore restore(int partition, int partitions, SnapshotSource source, Growth growth)
+            throws IOException {
         SnapshotInput in = new SnapshotInput(source);
         byte[] header = in.read(HEADER_BYTES, "header");
         long magic = ByteWriter.getLong(header, 0);
@@ -105,15 +104,9 @@ public final class StoreSnapshot {
                 (int) in.notNegative("length of transactions", ByteWriter.getInt(in.read(4, "transactions"), 0));
         byte[] transactions = in.read(transactionBytes, "transactions");
         CacheState cacheState = version == CACHE_VERSION ? CacheState.read(in) : null;
-        Items items = new Items(partition, partitions, timeMillis, lastCas, flushAtMillis, pool);
-        try {
-            readItems(in, itemCount, items, growth);
-            in.requireEnd();
-        } catch (IOException | RuntimeException e) {
-            items.clear();
-            items.returnBlocks();
-            throw e;
-        }
+        Items items = new Items(partition, partitions, timeMillis, lastCas, flushAtMillis);
+        readItems(in, itemCount, items, growth);
+        in.requireEnd();
         if (cacheState != null) {
             items.restore(cacheState);
         }

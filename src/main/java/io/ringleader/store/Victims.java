@@ -57,7 +57,7 @@ public final class Victims {
         }
 
         private void add(Item item) {
-            CommandWriter.withNumber(batch, Op.EVICT, item.key(), 0, item.keyLength(), item.cas());
+            CommandWriter.withNumber(batch, Op.EVICT, item.data(), item.keyOffset(), item.keyLength(), item.cas());
             count++;
             itemBytes += item.sizeBytes();
         }

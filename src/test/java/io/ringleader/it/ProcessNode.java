@@ -46,7 +46,6 @@ final class ProcessNode {
     private boolean isOnLargeMachine;
 
     private boolean hasRealCollector;
-    private boolean hasLauncher;
     /** The login that begins every connection. Empty if the cluster has no users. */
     private String login = "";
 
@@ -128,12 +127,6 @@ final class ProcessNode {
         return data.resolveSibling("collector" + id + ".txt");
     }
 
-    /** Starts the jar of this build with bin/ringleader, so that the node sizes itself. */
-    ProcessNode withLauncher() {
-        hasLauncher = true;
-        return this;
-    }
-
     ProcessNode withUnreadLog() {
         unreadLog = true;
         return this;
@@ -159,10 +152,6 @@ final class ProcessNode {
                             "-XX:MaxNewSize=32m",
                             "-XX:+ExitOnOutOfMemoryError",
                             "-Xlog:gc:file=" + collectorLog()));
-        }
-        if (hasLauncher && jar.equals(Processes.JAR)) {
-            String options = "RINGLEADER_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Dringleader.audit=true " + command.get(1);
-            command = ClusterSetup.serve(List.of("env", options, "bin/ringleader"), config, id);
         }
         if (openFiles > 0) {
             command.addAll(0, List.of("sh", "-c", "ulimit -n " + openFiles + " && exec \"$@\"", "sh"));

@@ -24,7 +24,7 @@ class ClusterComparisonTest {
         StoreHost.CaptureTaker damage = (found, capture) -> {
             CaptureItems items = new CaptureItems(capture, 0);
             for (Item item = items.next(); item != null; item = items.next()) {
-                item.data().put(item.valueOffset(), (byte) (item.data().get(item.valueOffset()) ^ 1));
+                item.data()[item.valueOffset()] ^= 1;
                 changed[0]++;
             }
             capture.release();

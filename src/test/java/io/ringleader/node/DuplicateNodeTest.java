@@ -2,7 +2,6 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
@@ -65,8 +64,7 @@ class DuplicateNodeTest {
                 Runnable::run,
                 () -> new TreeMap<>(Map.of("version", "0.0.1")),
                 () -> {},
-                Environment.UNOBSERVED,
-                BlockPool.inHeap());
+                Environment.UNOBSERVED);
         new Node(file, 2, env).start();
     }
 

@@ -2,11 +2,10 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.command.Blocks;
 import org.junit.jupiter.api.Test;
 
 class CapturePinsTest {
-    private final CapturePins pins = new CapturePins(new Blocks(Pools.HEAP.create()));
+    private final CapturePins pins = new CapturePins();
 
     @Test
     void aDroppedArrayCountsUntilTheLastCaptureOfItIsReleased() {

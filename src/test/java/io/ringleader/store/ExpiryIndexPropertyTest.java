@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.store.command.Blocks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +18,7 @@ class ExpiryIndexPropertyTest {
     private static final Comparator<Item> ORDER =
             Comparator.comparingLong(Item::expiresAtMillis).thenComparing(Item::compareKeys);
 
-    private final Blocks blocks = new Blocks(Pools.DIRECT.create());
-    private final ItemPages pages = new ItemPages(new CapturePins(blocks), new CapturePins(blocks), blocks);
+    private final ItemPages pages = new ItemPages(new CapturePins(), new CapturePins());
 
     private Item item(int key, long expiresAtMillis) {
         byte[] bytes = ("key" + key).getBytes(ISO_8859_1);

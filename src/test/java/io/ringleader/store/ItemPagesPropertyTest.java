@@ -20,7 +20,7 @@ import net.jqwik.api.Property;
 class ItemPagesPropertyTest {
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
-    private Items items = new Items(0, 1, Pools.HEAP.create());
+    private final Items items = new Items(0, 1);
     private final ItemDraft draft = new ItemDraft();
 
     private void put(int key, byte[] value, long expiresAtMillis) {
@@ -82,8 +82,7 @@ class ItemPagesPropertyTest {
     }
 
     @Property(tries = 25)
-    void everyItemKeepsItsBytesWhateverHappensToOthers(@ForAll Pools place, @ForAll long seed) {
-        items = new Items(0, 1, place.create());
+    void everyItemKeepsItsBytesWhateverHappensToOthers(@ForAll long seed) {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(1000);
         Map<Integer, byte[]> model = new HashMap<>();
@@ -127,9 +126,9 @@ class ItemPagesPropertyTest {
     }
 
     @Property(tries = 30)
-    void aCaptureKeepsItsBytesUntilItIsReleased(@ForAll Pools place, @ForAll long seed) {
+    void aCaptureKeepsItsBytesUntilItIsReleased(@ForAll long seed) {
         Random random = new Random(seed);
-        StoreDriver driver = new StoreDriver(place.create());
+        StoreDriver driver = new StoreDriver();
         List<SnapshotCapture> captures = new ArrayList<>();
         List<Long> digests = new ArrayList<>();
         for (int step = 0; step < 400; step++) {
@@ -161,7 +160,7 @@ class ItemPagesPropertyTest {
         assertThat(items.visible(keyOf(1), 0, 1).address()).isEqualTo(before.address());
         CapturePins.Pin pin = items.pin(false);
         put(1, new byte[100], Item.NEVER);
-        assertThat(items.itemAt(before.address()).valueLength()).isEqualTo(99);
+        assertThat(before.valueLength()).isEqualTo(99);
         Item after = items.visible(keyOf(1), 0, 1);
         assertThat(after.address()).isNotEqualTo(before.address());
         pin.release();

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.Hash64;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,9 +27,8 @@ class ItemTablePropertyTest {
         return (0x5L << 52) | (key % distinct == 0 ? 0xFFF : (key % distinct) * 0x3FL);
     }
 
-    private final Blocks blocks = new Blocks(Pools.DIRECT.create());
-    private final CapturePins pins = new CapturePins(blocks);
-    private final ItemPages pages = new ItemPages(pins, new CapturePins(blocks), blocks);
+    private final CapturePins pins = new CapturePins();
+    private final ItemPages pages = new ItemPages(pins, new CapturePins());
 
     /** Stores the item in the pages, but in no table. */
     static Item store(ItemPages pages, ItemDraft draft) {

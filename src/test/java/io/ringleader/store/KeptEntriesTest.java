@@ -168,7 +168,7 @@ class KeptEntriesTest {
      * transaction, it stores their results in this way.
      */
     private static Part exact() {
-        Items items = new Items(PARTITION, 1, START_MILLIS, 0, 0, Pools.DIRECT.create());
+        Items items = new Items(PARTITION, 1, START_MILLIS, 0, 0);
         Item item = items.itemAt(items.put(new ItemDraft()
                 .begin(bytes("e"), 0, 1, START_MILLIS)
                 .value(bytes("exact"), 0, 5)

@@ -19,21 +19,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values in pieces take about their size, and neither clients nor other replicas notice the pieces. */
-@ParameterizedClass
-@EnumSource(Pools.class)
 class LargeValueTest {
-    private final StoreDriver driver;
+    private final StoreDriver driver = new StoreDriver().limits(1 << 30, 8 << 20);
     private final Random random = new Random(1);
-
-    LargeValueTest(Pools place) {
-        driver = new StoreDriver(place.create()).limits(1 << 30, 8 << 20);
-    }
 
     private String text(int length) {
         byte[] bytes = new byte[length];
@@ -135,7 +127,8 @@ class LargeValueTest {
         driver.given(set("k", text(100_000)));
         Item item = onlyItem();
         ByteWriter out = new ByteWriter();
-        item.storeExactlyBy(new Part().begin(item.key(), 0, 1), 0, 1).writeTo(out);
+        item.storeExactlyBy(new Part().begin(item.data(), item.keyOffset(), 1), 0, 1)
+                .writeTo(out);
         PartReader part = new PartReader().reset(out.array(), 0, out.length());
         part.next();
 

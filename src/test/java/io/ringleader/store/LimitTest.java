@@ -11,18 +11,10 @@ import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the prefix {@link Op#LIMIT}. */
-@ParameterizedClass
-@EnumSource(Pools.class)
 class LimitTest {
-    private final StoreDriver driver;
-
-    LimitTest(Pools place) {
-        driver = new StoreDriver(place.create()).given(Command.set("k", "12345"));
-    }
+    private final StoreDriver driver = new StoreDriver().given(Command.set("k", "12345"));
 
     private String withLimit(int bytes, Command command) {
         byte[] encoded = Command.encode(List.of(command));

@@ -16,24 +16,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.StoreCounters.Counter;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the edge cases of the classic commands. {@link NaiveStore} states all rules of the commands, and
  * {@link PartitionStorePropertyTest} compares the store with it.
  */
-@ParameterizedClass
-@EnumSource(Pools.class)
 class MemcachedRulesTest {
-    private final StoreDriver store;
-
-    MemcachedRulesTest(Pools place) {
-        store = new StoreDriver(place.create());
-    }
+    private final StoreDriver store = new StoreDriver();
 
     @Test
     void aValueThatIsTooLargeLeavesTheOldOne() {

@@ -2,7 +2,6 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.ringleader.store.command.Blocks;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
@@ -43,7 +42,7 @@ public final class Participant {
     }
 
     Participant(int partition) {
-        store = new PartitionStore(partition, 1, Pools.values()[partition % 2].create());
+        store = new PartitionStore(partition);
     }
 
     static TransactionId id(long number) {
@@ -210,9 +209,8 @@ public final class Participant {
         CaptureItems items = new CaptureItems(capture, 0);
         List<String> found = new ArrayList<>();
         for (Item item = items.next(); item != null; item = items.next()) {
-            String key = new String(item.key(), ISO_8859_1);
-            found.add(key + "="
-                    + new String(Blocks.copyOf(item.data(), item.valueOffset(), item.valueLength()), ISO_8859_1));
+            String key = new String(item.data(), item.keyOffset(), item.keyLength(), ISO_8859_1);
+            found.add(key + "=" + new String(item.data(), item.valueOffset(), item.valueLength(), ISO_8859_1));
         }
         capture.release();
         return found;

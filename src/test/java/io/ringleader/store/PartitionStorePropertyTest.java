@@ -23,8 +23,8 @@ class PartitionStorePropertyTest {
     }
 
     @Property(tries = 1500)
-    void theStoreBehavesLikeTheNaiveModel(@ForAll Pools place, @ForAll("logs") List<Step> steps) {
-        StoreBesideModel both = new StoreBesideModel(place);
+    void theStoreBehavesLikeTheNaiveModel(@ForAll("logs") List<Step> steps) {
+        StoreBesideModel both = new StoreBesideModel();
         LogOfSteps.of(steps).forEach(both::apply);
         assertThat(both.appliedIndex()).isEqualTo(steps.size());
     }

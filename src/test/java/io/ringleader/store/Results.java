@@ -88,7 +88,7 @@ public final class Results {
     public static PartitionStore restore(int partition, byte[] snapshot) {
         ByteArrayInputStream in = new ByteArrayInputStream(snapshot);
         try {
-            return StoreSnapshot.restore(partition, 1, in::read, Pools.DIRECT.create(), (heapBytes, itemBytes) -> {});
+            return StoreSnapshot.restore(partition, 1, in::read);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -20,13 +20,9 @@ public final class StoreBesideModel {
 
     private static final int RESTORED_ONE_IN = 8;
 
-    private PartitionStore store;
+    private PartitionStore store = new PartitionStore(PARTITION);
     private final NaiveStore model = new NaiveStore();
     private final ByteWriter results = new ByteWriter();
-
-    StoreBesideModel(Pools place) {
-        store = new PartitionStore(PARTITION, 1, place.create());
-    }
 
     /**
      * Applies a random log that follows from the seed. Its sessions repeat, skip and delay batches. Sometimes it
@@ -37,7 +33,7 @@ public final class StoreBesideModel {
         JqwikSession.run(() -> {
             List<Step> steps =
                     Step.logs().generator(GENERATOR_SIZE).next(random).value();
-            StoreBesideModel both = new StoreBesideModel(Pools.HEAP);
+            StoreBesideModel both = new StoreBesideModel();
             for (LogEntry entry : LogOfSteps.of(steps)) {
                 both.apply(entry);
                 if (random.nextInt(RESTORED_ONE_IN) == 0) {

@@ -1,6 +1,5 @@
 package io.ringleader.store;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import java.util.List;
@@ -10,20 +9,12 @@ final class StoreDriver {
     static final long START_MILLIS = 1_700_000_000_000L;
     static final int NODE = 1;
 
-    final PartitionStore store;
+    final PartitionStore store = new PartitionStore(7);
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
     private int itemMaxBytes = 1 << 10;
     private long sequence;
-
-    StoreDriver() {
-        this(Pools.DIRECT.create());
-    }
-
-    StoreDriver(BlockPool pool) {
-        store = new PartitionStore(7, 1, pool);
-    }
 
     StoreDriver advanceMillis(long millis) {
         nowMillis += millis;

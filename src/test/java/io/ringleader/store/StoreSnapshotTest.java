@@ -13,19 +13,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-@ParameterizedClass
-@EnumSource(Pools.class)
 class StoreSnapshotTest {
     private static final int HEADER_BYTES = 58;
 
-    private final StoreDriver driver;
-
-    StoreSnapshotTest(Pools place) {
-        driver = new StoreDriver(place.create());
-    }
+    private final StoreDriver driver = new StoreDriver();
 
     @Test
     void aSnapshotRestoresEverything() {

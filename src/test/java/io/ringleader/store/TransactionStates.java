@@ -155,7 +155,7 @@ final class TransactionStates {
     /** The participants that refuse the PREPARE, as bits. */
     private final int refusing;
 
-    private final Items items = new Items(0, 1, TIME, 0, 0, Pools.HEAP.create());
+    private final Items items = new Items(0, 1, TIME, 0, 0);
     private final StoreCounters counters = new StoreCounters();
     private final Set<String> seen = new HashSet<>();
     private final ArrayDeque<State> open = new ArrayDeque<>();

@@ -92,7 +92,7 @@ final class MemoryComparison implements Callable<Integer> {
             print(candidate.name, "resident memory after loading", resident);
             if (isJava) {
                 long heap = heapBytes(pid) - heapBefore;
-                print(candidate.name, "heap after a full collection: the index", heap);
+                print(candidate.name, "heap in use after a full collection", heap);
                 print(candidate.name, "resident memory after the collection", residentBytes(pid) - residentBefore);
             }
         } finally {
@@ -130,8 +130,7 @@ final class MemoryComparison implements Callable<Integer> {
 
     private static long heapBytes(long pid) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Candidate.output(
-                jcmd, Long.toString(pid), "GC.class_histogram"); // GC.run may start only a concurrent collection
+        Candidate.output(jcmd, Long.toString(pid), "GC.run");
         String info = Candidate.output(jcmd, Long.toString(pid), "GC.heap_info");
         Matcher used = USED_KIB.matcher(info == null ? "" : info);
         if (!used.find()) {

@@ -1,6 +1,5 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.Limits;
 import io.ringleader.loop.Loop;
@@ -143,8 +142,7 @@ final class Machine {
                 Runnable::run,
                 () -> new TreeMap<>(Map.of("version", "0.0.1")),
                 shutdown,
-                observers,
-                BlockPool.inHeap());
+                observers);
     }
 
     /** Returns the name of the thread that runs this loop. With fewer than three threads, loops share a thread. */

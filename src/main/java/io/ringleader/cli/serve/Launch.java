@@ -3,19 +3,13 @@ package io.ringleader.cli.serve;
 import static io.ringleader.cli.serve.Machine.MIB;
 
 import io.ringleader.config.ClusterConfig;
-import io.ringleader.config.ConfigException;
-import io.ringleader.config.ConfigFile;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /**
@@ -32,9 +26,6 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
     private static final long SMALL_PAGES_EXTRA_BYTES = 48 * MIB;
     /** Java does not start if one of these flags is above {@code -Xmx}. */
     private static final List<String> LEAST_HEAP_FLAGS = List.of("-Xms", "-XX:InitialHeapSize=", "-XX:MinHeapSize=");
-    /** A user who gives one of these flags has tuned Java for items in the heap. */
-    private static final Pattern TUNING =
-            Pattern.compile("-Xm[ns]|-XX:(\\w*(Heap|New|DirectMemory)Size|-UseG1GC|.*ExplicitGC)");
     /** With this heap, a node can still say how much memory it needs. */
     private static final long HEAP_MIN_BYTES = 24 * MIB;
     /** A larger heap does not shrink below this size. Otherwise G1 would shrink it and let it grow all the time. */
@@ -47,7 +38,7 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
     public static void main(String[] args) {
         List<String> flags =
                 new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        List.of("-XX:MaxRAMPercentage=60", "-XX:MaxNewSize=32m").forEach(flags::remove); // of bin/ringleader
+        flags.remove("-XX:MaxRAMPercentage=60"); // of bin/ringleader
         Launch launch = new Launch(Machine.real(), flags, Runtime.getRuntime().maxMemory());
         Choice choice = launch.choose(MemcachedFlags.asServe(args));
         System.out.print(choice.heapFlags + "\n" + choice.user + "\n");
@@ -59,7 +50,6 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
         Optional<SingleNode> single = serves ? single(args) : Optional.empty();
         List<String> flags = new ArrayList<>();
         long heapBytes = javaHeapBytes;
-        List<String> direct = List.of();
         if (machine.isKnown() && (!serves || has("-XX:MaxRAMPercentage=")) && !hasHeapSize()) {
             // "ringleader local" divides the heap among its nodes, but only without -Xmx.
             flags.add("-XX:MaxRAM=" + machine.memoryBytes());
@@ -68,42 +58,17 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
             Optional<Long> wantedBytes = single.flatMap(Launch::wantedHeapBytes);
             long roomBytes = wantedBytes.isPresent() ? machine.largestHeapBytes() : machine.usualHeapBytes();
             heapBytes = Math.max(leastHeapBytes(), Math.min(wantedBytes.orElse(javaHeapBytes), roomBytes));
-            direct = directFlags(heapBytes / MIB * MIB, args);
-            flags.addAll(direct.isEmpty() ? List.of("-Xmx" + heapBytes / MIB + "m") : direct);
+            flags.add("-Xmx" + heapBytes / MIB + "m");
             if (wantedBytes.isPresent()) {
                 flags.add((heapBytes >= wantedBytes.get() ? Sizing.FULL : Sizing.LIMITED).javaFlag());
             }
         }
-        if (direct.isEmpty()) {
-            flags.add(heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m");
-        }
+        flags.add(heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m");
         return new Choice(
                 String.join(" ", flags),
                 single.filter(node -> !node.printsConfig)
                         .flatMap(node -> node.daemon.user())
                         .orElse(""));
-    }
-
-    /**
-     * Returns the flags for items outside the heap; empty if they must stay in the heap. Java limits the heap and the direct
-     * buffers separately, and garbage can fill both. So the sum of both limits must fit into the machine.
-     *
-     * @param limitBytes the heap that the node would get with items in the heap
-     */
-    private List<String> directFlags(long limitBytes, String[] args) {
-        if (!machine.isKnown()
-                || javaFlags.stream().anyMatch(flag -> TUNING.matcher(flag).lookingAt())) {
-            return List.of();
-        }
-        long bothBytes = Machine.heapWithin(machine.memoryBytes());
-        long heapBytes = Math.min(limitBytes, bothBytes - limitBytes);
-        boolean fits = heapBytes == limitBytes
-                || limitsOfFile(args)
-                        .filter(limits -> limits.heapBesideBlocks(limitBytes) <= heapBytes)
-                        .isPresent();
-        return fits
-                ? DirectMemory.javaFlags(limitBytes, heapBytes, Math.min(2 * limitBytes, bothBytes - heapBytes))
-                : List.of();
     }
 
     private long leastHeapBytes() {
@@ -135,35 +100,6 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
         } catch (CommandLine.ParameterException | IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    /** Returns the limits of a file with {@code memory_bytes}; empty if there is none, or a mistake that {@code serve} will report. */
-    private static Optional<HeapLimits> limitsOfFile(String[] args) {
-        try {
-            Path file = Path.of(valueOf("--config", args));
-            // A pipe can be read only once, and parsing would delay each start.
-            if (!Files.isRegularFile(file) || !Files.readString(file).contains("memory_bytes")) {
-                return Optional.empty();
-            }
-            ClusterConfig config = ConfigFile.parse(ConfigFile.text(file), file);
-            return config.node(Integer.parseInt(valueOf("--node", args)))
-                    .filter(node -> config.limits().memoryBytes() > 0)
-                    .map(node -> HeapLimits.of(config, node.id()));
-        } catch (IOException | ConfigException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Returns an empty text if the option is missing. */
-    private static String valueOf(String option, String[] args) {
-        for (int i = 1; i < args.length; i++) {
-            if (args[i - 1].equals(option)) {
-                return args[i];
-            } else if (args[i].startsWith(option + "=")) {
-                return args[i].substring(option.length() + 1);
-            }
-        }
-        return "";
     }
 
     /** Returns the heap for {@code -m}; empty without {@code -m}, or if the directory may need any heap. */

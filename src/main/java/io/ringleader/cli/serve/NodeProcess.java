@@ -1,6 +1,5 @@
 package io.ringleader.cli.serve;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.ProcessTimes;
 import io.ringleader.cli.common.Version;
@@ -96,15 +95,14 @@ public final class NodeProcess implements AutoCloseable {
                 Descriptors.maxOfProcess(),
                 written.nodes().size() - 1,
                 threads(written).socketLoops());
-        ClusterConfig config = Resources.fit(written, self, descriptors, isAlone);
-        BlockPool blocks = DirectMemory.newPool();
+        ClusterConfig config = Resources.fit(written, self, descriptors);
         DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
         try {
             return Healing.start(
                     config,
                     directory.disk(),
                     SystemClock.INSTANCE,
-                    () -> new NodeProcess(config, self, descriptors, directory, blocks, isAlone, onFailure));
+                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure));
         } catch (ItemHeap.TooSmall e) {
             throw new IOException(Resources.describe(e, written, self), e);
         } catch (IOException e) {
@@ -118,7 +116,6 @@ public final class NodeProcess implements AutoCloseable {
             NodeConfig self,
             Descriptors descriptors,
             DataDirectory directory,
-            BlockPool blocks,
             boolean isAlone,
             LoopFailureHandler onFailure)
             throws IOException {
@@ -156,8 +153,7 @@ public final class NodeProcess implements AutoCloseable {
                 snapshotReaders::execute,
                 this::facts,
                 NodeProcess::exit,
-                Environment.UNOBSERVED,
-                blocks);
+                Environment.UNOBSERVED);
         File data = directory.path().toFile();
         DiskSize.warning(data, DiskSize.roomBytes(data), config.limits()).ifPresent(log::warn);
         try {
@@ -266,13 +262,13 @@ public final class NodeProcess implements AutoCloseable {
                 outputMaxBytes,
                 budgets.requests(),
                 config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                DirectMemory.limitBytes() / 2,
+                Runtime.getRuntime().maxMemory() / 2,
                 budgets.pooledBytes());
     }
 
     /**
      * Returns the limits for the connections of peers. Before the handshake, a connection accepts only short messages.
-     * Output has as much memory outside the heap as the heap may take, and the output for clients may take half of it.
+     * Java allows as much memory outside the heap as inside, and the output for clients may take half of it.
      */
     private static NetLimits peerLimits(ClusterConfig config) {
         Limits limits = config.limits();
@@ -283,7 +279,7 @@ public final class NodeProcess implements AutoCloseable {
                 limits.peerBacklogMaxBytes() + headroomBytes,
                 limits.budgets().frames(),
                 config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                DirectMemory.limitBytes() * 2 / 5,
+                Runtime.getRuntime().maxMemory() * 2 / 5,
                 limits.budgets().pooledBytes());
     }
 

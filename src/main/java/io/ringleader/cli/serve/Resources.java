@@ -27,15 +27,13 @@ final class Resources {
      * Returns the configuration with its limits lowered to what the heap and the file descriptors of this process
      * allow.
      *
-     * @param isAlone whether the node can have no followers. Then it keeps no applied entries in memory
      * @throws IOException if the node cannot run with so little memory or so few descriptors; the message says what it
      *     needs
      */
-    static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors, boolean isAlone)
-            throws IOException {
+    static ClusterConfig fit(ClusterConfig written, NodeConfig self, Descriptors descriptors) throws IOException {
         Limits limits = toDescriptors(written.limits(), descriptors);
         HeapLimits heap = HeapLimits.of(written.withLimits(limits), self.id());
-        long heapBytes = DirectMemory.limitBytes();
+        long heapBytes = Runtime.getRuntime().maxMemory();
         Sizing sizing = Sizing.ofThisProcess();
         HeapFit fit = new HeapFit(
                 sizing == Sizing.FULL ? heap.withFullTransactions() : heap,
@@ -46,14 +44,13 @@ final class Resources {
         Machine machine = Machine.real();
         Limits inForce = fit.limits(machine);
         log.info(
-                "Items may take {} MiB on this node, and {} clients may connect; the heap may grow to {} MiB{}.",
+                "Items may take {} MiB on this node, and {} clients may connect; the heap may grow to {} MiB.",
                 inForce.memoryBytes() >> 20,
                 inForce.maxConnections(),
-                heapBytes >> 20,
-                DirectMemory.isOn() ? ", including the items outside the heap" : "");
+                heapBytes >> 20);
         fit.warning(machine).ifPresent(log::warn);
         lowered(written.settings(), inForce, heapBytes).forEach(log::warn);
-        return written.withLimits(isAlone ? inForce.with(Limits.Size.LOG_MEMORY, 0) : inForce);
+        return written.withLimits(inForce);
     }
 
     private static String adviceFor(long heapMiB) {
@@ -62,7 +59,7 @@ final class Resources {
 
     /** Says which heap a node needs for its data. */
     static String describe(ItemHeap.TooSmall failure, ClusterConfig written, NodeConfig self) {
-        long presentMiB = DirectMemory.limitBytes() >> 20;
+        long presentMiB = Runtime.getRuntime().maxMemory() >> 20;
         long heapMiB = heapMiBForData(
                 HeapLimits.of(written, self.id()),
                 failure.neededBytes,

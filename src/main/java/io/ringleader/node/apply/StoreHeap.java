@@ -2,7 +2,6 @@ package io.ringleader.node.apply;
 
 import static io.ringleader.invariant.Invariant.expect;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.loop.Clock;
@@ -10,7 +9,6 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
 import io.ringleader.store.PartitionStore;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -31,10 +29,6 @@ public final class StoreHeap {
     private static final long REPORT_MIN_BYTES = 4 << 10;
     /** Readers of captures must leave 1 / SPARE_SHARE of the memory for items free. */
     private static final int SPARE_SHARE = 32;
-    /** If there is room, the pool keeps 1 / POOLED_SHARE as much memory as the items take, and at least the next size. */
-    private static final int POOLED_SHARE = 32;
-
-    private static final long POOLED_LEAST_BYTES = 16 << 20;
 
     /**
      * How much heap the items of all partitions need.
@@ -54,9 +48,6 @@ public final class StoreHeap {
     final CaptureReaders readers = new CaptureReaders();
     private final PeakSizes peaks = new PeakSizes();
     private final Map<Integer, PartitionStore> stores = new TreeMap<>();
-    /** Removed stores whose blocks a capture may still read. */
-    private final List<PartitionStore> closed = new ArrayList<>();
-
     private final StoreCache cache;
     private final LoopRef<? extends StoreHost.Ticks> raft;
     private final BooleanSupplier hasReplayed;
@@ -113,15 +104,8 @@ public final class StoreHeap {
         return all.equals(List.copyOf(stores.values()));
     }
 
-    BlockPool pool() {
-        return heap.pool;
-    }
-
-    /** Closes the store, so that its blocks return to the pool. */
     void remove(int partition) {
-        PartitionStore store = stores.remove(partition);
-        store.close();
-        closed.add(store);
+        stores.remove(partition);
         peaks.forget(partition);
     }
 
@@ -130,7 +114,6 @@ public final class StoreHeap {
     }
 
     void onSnapshot(PartitionStore store) {
-        stores.values().forEach(PartitionStore::returnBlocks); // the room for old versions is for one snapshot
         peaks.forget(store.partition());
         onChanged(store);
     }
@@ -161,7 +144,6 @@ public final class StoreHeap {
         reportedKeptBytes = use.keptBytes();
         expect(use.presentBytes() >= 0 && use.keptBytes() >= 0, "no store frees more heap than it has taken");
         heap.onStored(sum(PartitionStore::itemHeapBytes), reportedSum);
-        heap.pool.keepAtMost(pooledMaxBytes(use));
         cache.report();
         whenUsed.accept(use.presentBytes() + Math.max(0, use.oldBytes() - itemHeapBytes / HeapLimits.LOG_SHARE));
         if (hasReplayed.getAsBoolean()) {
@@ -170,19 +152,7 @@ public final class StoreHeap {
         raft.run(ticks -> ticks.onSizes(sizes, use));
     }
 
-    /** Spare blocks take a little of the collector's room. Outside the heap, they also get a quarter of the free room. */
-    private long pooledMaxBytes(HeapUse use) {
-        long wantedBytes = use.presentBytes() / POOLED_SHARE;
-        long freeBytes = heap.pool.isDirect() ? Math.max(0, itemHeapBytes - use.presentBytes() - use.keptBytes()) : 0;
-        return itemHeapBytes == 0
-                ? wantedBytes
-                : Math.min(Math.max(POOLED_LEAST_BYTES, wantedBytes), freeBytes / 4 + itemHeapBytes / SPARE_SHARE);
-    }
-
-    /** First returns the blocks of released captures, because they no longer count. */
     private HeapUse heapUse() {
-        stores.values().forEach(PartitionStore::returnBlocks);
-        closed.removeIf(PartitionStore::returnBlocks);
         long presentBytes = 0;
         long keptBytes = 0;
         long copyBytes = 0;

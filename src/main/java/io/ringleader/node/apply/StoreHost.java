@@ -205,7 +205,7 @@ public final class StoreHost {
 
     /** Adds an empty partition. */
     public void add(int partition) {
-        add(partition, new PartitionStore(partition, partitions, heap.pool()), 0);
+        add(partition, new PartitionStore(partition, partitions), 0);
     }
 
     /** Called at the start. An earlier process has counted and logged the effects of the entries up to this index. */
@@ -222,10 +222,10 @@ public final class StoreHost {
         byPartition[partition] = null;
         Slot slot = slots.remove(partition);
         cache.remove(partition);
+        heap.remove(partition);
         ofRemoved.add(slot.store.counters());
         itemSum -= slot.store.itemCount();
         byteSum -= slot.store.usedBytes();
-        heap.remove(partition);
     }
 
     /** Hides the partition from lists of keys and from backups, or shows it again. */

@@ -178,7 +178,7 @@ public class SnapshotKeeper {
     public PartitionStore load(int partition, SnapshotPoint point, ItemHeap.Loading loading) throws IOException {
         try (SnapshotReader reader = files.open(new SnapshotId(partition, point))) {
             try {
-                return StoreSnapshot.restore(partition, partitions, reader::read, heap.pool, loading::onLoaded);
+                return StoreSnapshot.restore(partition, partitions, reader::read, loading::onLoaded);
             } catch (MalformedBytesException e) {
                 throw new IOException(
                         "A snapshot cannot be used: " + reader.file() + ": " + e.getMessage() + " " + OTHER_RELEASE, e);

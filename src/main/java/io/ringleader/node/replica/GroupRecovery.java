@@ -1,6 +1,5 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.SnapshotKeeper;
@@ -42,10 +41,10 @@ public final class GroupRecovery {
      * @param heapMaxBytes the most heap that the items can have, see {@link ItemHeap}
      * @throws IOException if a snapshot cannot be read
      */
-    public void recover(Recovered recovered, BlockPool pool, long itemHeapBytes, long heapMaxBytes) throws IOException {
+    public void recover(Recovered recovered, long itemHeapBytes, long heapMaxBytes) throws IOException {
         long diskBytes = addGroups(recovered);
         MemoryShares shares = raftHost.shares();
-        ItemHeap heap = new ItemHeap(pool, heapMaxBytes, () -> Math.max(diskBytes, shares.limitBytes()));
+        ItemHeap heap = new ItemHeap(heapMaxBytes, () -> Math.max(diskBytes, shares.limitBytes()));
         snapshots.limitHeap(heap);
         storeHost.heap.limit(itemHeapBytes, heap);
         Map<Integer, Future<PartitionStore>> stores = beginToLoad(recovered, heap);

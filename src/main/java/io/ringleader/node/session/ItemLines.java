@@ -22,7 +22,7 @@ final class ItemLines {
      */
     static boolean metadump(Item item, long expiresAtMillis, ByteWriter out) {
         text("key=", out);
-        key(item.key(), 0, item.keyLength(), out);
+        key(item.data(), item.keyOffset(), item.valueOffset(), out);
         long exp = expiresAtMillis == Item.NEVER ? -1 : expiresAtMillis / MILLIS_PER_SECOND;
         text(
                 " exp=" + exp + " la=0 cas=" + Long.toUnsignedString(item.cas()) + " fetch=no cls=1 size="
@@ -38,7 +38,7 @@ final class ItemLines {
      */
     static boolean cachedump(Item item, long expiresAtMillis, ByteWriter out) {
         for (int i = item.keyOffset(); i < item.valueOffset(); i++) {
-            int b = item.data().get(i) & 0xff;
+            int b = item.data()[i] & 0xff;
             if (b <= ' ' || b == 0x7f) {
                 return false;
             }

@@ -2,7 +2,6 @@ package io.ringleader.store.command;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -85,12 +84,6 @@ public final class ByteWriter {
     public void putBytes(byte[] source, int offset, int count) {
         reserve(count);
         System.arraycopy(source, offset, array, length, count);
-        length += count;
-    }
-
-    public void putBytes(ByteBuffer source, int offset, int count) {
-        reserve(count);
-        source.get(offset, array, length, count);
         length += count;
     }
 

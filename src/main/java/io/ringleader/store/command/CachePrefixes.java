@@ -70,19 +70,6 @@ public final class CachePrefixes {
         return hasPrefix(cached, key, offset, length) && !hasPrefix(kept, key, offset, length);
     }
 
-    public boolean matches(ByteBuffer page, int offset, int length) {
-        return hasPrefix(cached, page, offset, length) && !hasPrefix(kept, page, offset, length);
-    }
-
-    private static boolean hasPrefix(byte[][] prefixes, ByteBuffer page, int offset, int length) {
-        for (byte[] prefix : prefixes) {
-            if (prefix.length <= length && Blocks.has(page, offset, prefix, 0, prefix.length)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private static boolean hasPrefix(byte[][] prefixes, byte[] key, int offset, int length) {
         for (byte[] prefix : prefixes) {
             if (prefix.length <= length

@@ -1,7 +1,5 @@
 package io.ringleader.store.command;
 
-import java.nio.ByteBuffer;
-
 /**
  * A fast 64-bit hash of bytes. It combines every eight bytes with the state, multiplies the result by an odd constant,
  * and combines both halves of the 128-bit product (the construction of wyhash). The hashes decide the order of items in
@@ -35,22 +33,6 @@ public final class Hash64 {
         long tail = 0;
         for (int end = offset + length; at < end; at++) {
             tail = (tail << 8) | (bytes[at] & 0xff);
-        }
-        return mix(mix(state ^ tail, FINAL), MULTIPLIER);
-    }
-
-    /** Returns the same hash as for these bytes in an array. */
-    public static long hash(long seed, ByteBuffer block, int offset, int length) {
-        long state = seed ^ (length * MULTIPLIER);
-        int at = offset;
-        int whole = offset + (length & ~7);
-        while (at < whole) {
-            state = mix(state ^ block.getLong(at), MULTIPLIER);
-            at += Long.BYTES;
-        }
-        long tail = 0;
-        for (int end = offset + length; at < end; at++) {
-            tail = (tail << 8) | (block.get(at) & 0xff);
         }
         return mix(mix(state ^ tail, FINAL), MULTIPLIER);
     }

@@ -2,11 +2,8 @@ package io.ringleader.store.command;
 
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.Regions;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.Consumer;
 
 /**
  * A value in pieces of 16 KiB, so that it takes about its length in the heap. As one array, it could take twice its
@@ -14,13 +11,11 @@ import java.util.function.Consumer;
  * thread-safe.
  */
 public final class LargeValue {
-    public static final int PIECE_BYTES = BlockPool.PIECE_BYTES;
+    public static final int PIECE_BYTES = (16 << 10) - Regions.ARRAY_HEADER_BYTES;
     /** The last piece grows in steps of this size, so that most small appends copy nothing. */
-    private static final int STEP_BYTES = BlockPool.STEP_BYTES;
-    /** A {@link Reader} gets this many bytes at once. */
-    private static final int COPIED_BYTES = 4 << 10;
+    private static final int STEP_BYTES = 512;
 
-    private ByteBuffer[] pieces = {};
+    private byte[][] pieces = {};
     private int length;
 
     /** Receives a value from its first byte to its last. */
@@ -32,35 +27,38 @@ public final class LargeValue {
         return length;
     }
 
-    /** Returns the most memory that the pieces take. Their buffer objects fit into the room of the collector. */
+    /** Returns the most heap that a value of this length takes. */
     public static long heapBytes(int length) {
         return length + STEP_BYTES + (length / PIECE_BYTES + 3L) * (Regions.ARRAY_HEADER_BYTES + Long.BYTES);
     }
 
     /** Cuts the value, or extends it by undefined bytes. */
-    public void setLength(int newLength, Blocks blocks) {
+    public void setLength(int newLength, SparePieces spare) {
         int count = (newLength + PIECE_BYTES - 1) / PIECE_BYTES;
         int firstChanged = Math.max(0, Math.min(count, pieces.length) - 1);
         for (int i = count; i < pieces.length; i++) {
-            blocks.drop(pieces[i]);
+            spare.giveBack(pieces[i], true);
         }
         pieces = count == pieces.length ? pieces : Arrays.copyOf(pieces, count);
         length = newLength;
         for (int i = firstChanged; i < count; i++) {
             int capacity = Math.min(PIECE_BYTES, (lengthOf(i) + STEP_BYTES - 1) & -STEP_BYTES);
             if (pieces[i] == null) {
-                pieces[i] = blocks.take(capacity);
-            } else if (pieces[i].capacity() != capacity) {
-                ByteBuffer old = pieces[i];
-                pieces[i] = blocks.take(capacity);
-                Blocks.copy(old, 0, pieces[i], 0, Math.min(old.capacity(), capacity));
-                blocks.drop(old);
+                pieces[i] = spare.take(capacity);
+            } else if (pieces[i].length != capacity) {
+                byte[] old = pieces[i];
+                pieces[i] = spare.take(capacity);
+                System.arraycopy(old, 0, pieces[i], 0, Math.min(old.length, capacity));
+                spare.giveBack(old, true);
             }
         }
     }
 
-    public void forEachPiece(Consumer<ByteBuffer> action) {
-        Arrays.asList(pieces).forEach(action);
+    /** Called when the store removes this value. The bytes stay as they are until another value takes the pieces. */
+    public void giveBack(SparePieces spare, boolean isReusable) {
+        for (byte[] piece : pieces) {
+            spare.giveBack(piece, isReusable);
+        }
     }
 
     private int lengthOf(int piece) {
@@ -68,19 +66,19 @@ public final class LargeValue {
     }
 
     /** Overwrites {@code count} bytes of this value. Begins with the last piece, for {@link #copyTo(LargeValue, int, int)}. */
-    public void write(int at, ByteBuffer bytes, int offset, int count) {
+    public void write(int at, byte[] bytes, int offset, int count) {
         require(at + count <= length, "a write stays within its large value");
         for (int end = at + count, from; end > at; end = from) {
             int piece = (end - 1) / PIECE_BYTES;
             from = Math.max(at, piece * PIECE_BYTES);
-            Blocks.copy(bytes, offset + from - at, pieces[piece], from - piece * PIECE_BYTES, end - from);
+            System.arraycopy(bytes, offset + from - at, pieces[piece], from - piece * PIECE_BYTES, end - from);
         }
     }
 
     /** Overwrites the value from this position to its end. */
     public void fillFrom(int at, byte filler) {
         for (int i = at / PIECE_BYTES; i < pieces.length; i++) {
-            Blocks.fill(pieces[i], Math.max(0, at - i * PIECE_BYTES), lengthOf(i), filler);
+            Arrays.fill(pieces[i], Math.max(0, at - i * PIECE_BYTES), lengthOf(i), filler);
         }
     }
 
@@ -93,30 +91,25 @@ public final class LargeValue {
 
     public void copyTo(byte[] target, int at) {
         for (int i = 0; i < pieces.length; i++) {
-            pieces[i].get(0, target, at + i * PIECE_BYTES, lengthOf(i));
+            System.arraycopy(pieces[i], 0, target, at + i * PIECE_BYTES, lengthOf(i));
         }
     }
 
     <E extends Exception> void readWith(Reader<E> reader) throws E {
-        byte[] copy = new byte[COPIED_BYTES];
         for (int i = 0; i < pieces.length; i++) {
-            for (int at = 0; at < lengthOf(i); at += COPIED_BYTES) {
-                int count = Math.min(COPIED_BYTES, lengthOf(i) - at);
-                pieces[i].get(at, copy, 0, count);
-                reader.read(copy, 0, count);
-            }
+            reader.read(pieces[i], 0, lengthOf(i));
         }
     }
 
-    /** The caller must not change the piece. */
-    public ByteBuffer firstPiece() {
+    /** The caller must not change the array. */
+    public byte[] firstPiece() {
         return pieces[0];
     }
 
     /** Returns whether the array contains this value at the offset. */
     public boolean isAt(byte[] bytes, int offset) {
         for (int i = 0, from = offset; i < pieces.length; i++, from += PIECE_BYTES) {
-            if (!Blocks.has(pieces[i], 0, bytes, from, lengthOf(i))) {
+            if (!Arrays.equals(pieces[i], 0, lengthOf(i), bytes, from, from + lengthOf(i))) {
                 return false;
             }
         }

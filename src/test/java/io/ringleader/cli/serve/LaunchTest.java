@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The heap that a node gets. */
 class LaunchTest {
     private static final long LARGE_MIB = 100_000;
-    private static final String DIRECT = "-Dringleader.direct=";
 
     @TempDir
     Path data;
@@ -80,51 +79,6 @@ class LaunchTest {
     void theHeapIsNoSmallerThanTheInitialHeapOfTheUser(String flag) {
         assertThat(flags(LARGE_MIB, List.of(flag), "-m 64")).contains("-Xmx512m");
         assertThat(flags(700, List.of(flag), "--config cluster.toml")).contains("-Xmx512m");
-    }
-
-    @Test
-    void itemsAreOutsideTheHeapOnlyIfTheMachineHasRoomForGarbage() {
-        assertThat(flags(3 * 64 + 550, List.of(), "-m 64")).contains(DIRECT);
-        assertThat(flags(3 * 256 + 550, List.of(), "-m 256")).contains(DIRECT);
-        assertThat(flags(3 * 1_024 + 550, List.of(), "-m 1024")).contains(DIRECT);
-        assertThat(flags(1_000, List.of(), "")).doesNotContain(DIRECT);
-        assertThat(flags(614, List.of(), "-m 512")).doesNotContain(DIRECT);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "-Xmx1g",
-                "-Xms1g",
-                "-Xmn99m",
-                "-XX:MaxDirectMemorySize=9m",
-                "-XX:+DisableExplicitGC",
-                "-XX:-UseG1GC"
-            })
-    void itemsStayInAHeapThatTheUserHasTuned(String flag) {
-        assertThat(flags(LARGE_MIB, List.of(flag), "-m 64")).doesNotContain(DIRECT);
-    }
-
-    /** The rule of docs/configuration.md. */
-    @ParameterizedTest
-    @ValueSource(ints = {64, 256, 1_024, 4_096, 65_536})
-    void theHeapAndTheDirectBuffersOfANodeOfAClusterFitItsMachineTogether(int memoryMiB) throws Exception {
-        StringBuilder text = new StringBuilder("[cluster]\nname = 'c'\n[cache]\nprefixes = ['c']\n");
-        text.append("[limits]\nmemory_bytes = ").append(memoryMiB * MIB);
-        for (int id = 1; id <= 3; id++) {
-            text.append("\n[[node]]\nid = N\nclient = '127.0.0.1:700N'\npeer = '127.0.0.1:800N'\ndata = 'dN'"
-                    .replace("N", "" + id));
-        }
-        Path file = Files.writeString(data.resolve("cluster.toml"), text);
-        long machineMiB = 8L * memoryMiB + 2_048;
-        String options = "--node=1 --config " + file;
-
-        String flags = flags(machineMiB, List.of(), options);
-
-        assertThat(flags).contains(DIRECT + machineMiB * 6 / 10 * MIB);
-        long directMiB = Long.parseLong(flags.replaceFirst(".*MaxDirectMemorySize=(\\d+)m.*", "$1"));
-        assertThat(heapMiB(machineMiB, options) + directMiB).isLessThan(machineMiB - 100);
-        assertThat(flags(2L * memoryMiB + 300, List.of(), options)).doesNotContain(DIRECT);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.ringleader.node.status;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.budget.BlockPool;
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
 import io.ringleader.lab.sim.ClusterOptions;
@@ -87,8 +86,7 @@ class StatisticsTest {
                     return new TreeMap<>(Map.of("version", "1.2.3"));
                 },
                 null,
-                null,
-                BlockPool.inHeap());
+                null);
         return new Statistics(
                 new NodeParts(
                         new ClusterOptions().changed(options -> {}),

@@ -65,8 +65,9 @@ public final class FlippedBit {
         return (partition, capture) -> {
             CaptureItems items = new CaptureItems(capture, 0);
             for (Item item = items.next(); item != null; item = items.next()) {
-                if (key.equals(new String(item.key(), StandardCharsets.ISO_8859_1))) {
-                    item.data().put(item.valueOffset(), (byte) (item.data().get(item.valueOffset()) ^ 1));
+                if (key.equals(
+                        new String(item.data(), item.keyOffset(), item.keyLength(), StandardCharsets.ISO_8859_1))) {
+                    item.data()[item.valueOffset()] ^= 1;
                 }
             }
             capture.release();

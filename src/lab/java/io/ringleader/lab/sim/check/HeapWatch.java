@@ -40,8 +40,7 @@ public final class HeapWatch {
 
     /** These fields keep the log and the items, so they may grow with the bytes that a node counts for both. */
     private static final Pattern OF_DATA = Pattern.compile(
-            "(Entry|RaftLog|Payloads|ReleasedEntries|EntryPlaces|LogPositions|ItemPages|LargeValue|ItemTable|ExpiryIndex"
-                    + "|BlockPool|Blocks|Kept)\\..*");
+            "(Entry|RaftLog|Payloads|ReleasedEntries|EntryPlaces|LogPositions|ItemPages|LargeValue|ItemTable|ExpiryIndex)\\..*");
 
     /** A snapshot shares the pages of the items, and the input of simulated connections has no limit. */
     private static final Set<String> MAY_BE_LARGE = Set.of("SnapshotCapture.pages", "VirtualConnection");

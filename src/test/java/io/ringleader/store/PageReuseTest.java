@@ -1,0 +1,48 @@
+package io.ringleader.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.ref.WeakReference;
+import org.junit.jupiter.api.Test;
+
+class PageReuseTest {
+    private final Items items = new Items(0, 1);
+    private final Item first = put('a');
+
+    private Item put(char key) {
+        return items.itemAt(items.put(new ItemDraft().begin(new byte[] {(byte) key}, 0, 1, 0)));
+    }
+
+    @Test
+    void anEmptiedPageTakesTheNextItems() {
+        items.remove(first);
+        items.compact();
+        assertThat(put('b').data()).isSameAs(first.data());
+    }
+
+    @Test
+    void aCommandCanStillReadTheItemThatItHasRemoved() {
+        items.remove(first);
+        assertThat(put('b').data()).isNotSameAs(first.data());
+    }
+
+    @Test
+    void aPageThatACaptureReadsIsNotReused() {
+        items.pin(false);
+        items.remove(first);
+        items.compact();
+        assertThat(put('b').data()).isNotSameAs(first.data());
+    }
+
+    @Test
+    void theCollectorTakesNoSparePage() {
+        Items other = new Items(0, 1);
+        long address = other.put(new ItemDraft().begin(new byte[1], 0, 1, 0));
+        WeakReference<byte[]> page = new WeakReference<>(other.itemAt(address).data());
+        other.remove(other.itemAt(address));
+        other.compact();
+        System.gc();
+        address = other.put(new ItemDraft().begin(new byte[1], 0, 1, 0));
+        assertThat(other.itemAt(address).data()).isSameAs(page.get());
+    }
+}
