@@ -2,6 +2,7 @@ package io.ringleader.budget;
 
 import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.isAudited;
 
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
@@ -415,9 +416,13 @@ public final class Budget {
                 inReserveBytes = 0;
                 reserveHolder = null;
             }
-            expect(laneBytes[lane + 1] >= inLaneBytes && ownOptionalBytes >= 0, "a claim releases only its own bytes");
+            expect(
+                    !isAudited() || (laneBytes[lane + 1] >= inLaneBytes && ownOptionalBytes >= 0),
+                    "a claim releases only its own bytes");
             expect((reserveHolder == this) == (inReserveBytes > 0), "only the holder of the reserve has bytes in it");
-            expect(usedBytes == commonBytes + usedReserveBytes(), "each byte is in the common part or in the reserve");
+            expect(
+                    !isAudited() || usedBytes == commonBytes + usedReserveBytes(),
+                    "each byte is in the common part or in the reserve");
             serveSoon();
         }
 

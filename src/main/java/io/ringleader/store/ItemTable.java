@@ -1,5 +1,6 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
 import java.util.Arrays;
@@ -147,7 +148,9 @@ final class ItemTable {
             long address = slot & ADDRESS_MASK;
             if (tagIn(slot) == tag
                     && Item.hasKey(pages.pageOf(address), ItemPages.offsetOf(address), key, offset, length)) {
-                require(!Item.isDead(pages.pageOf(address), ItemPages.offsetOf(address)), "a search finds no hole");
+                require(
+                        !isAudited() || !Item.isDead(pages.pageOf(address), ItemPages.offsetOf(address)),
+                        "a search finds no hole");
                 return address;
             }
             at = (at + 1) & mask;

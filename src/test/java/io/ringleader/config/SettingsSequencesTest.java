@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * breadth-first, so a failure shows a shortest sequence. A node reads its file only when it starts, so the step "restart with any
  * file" covers all edits.
  */
+@Tag("long")
 class SettingsSequencesTest {
     private static final int NODES = 3;
     private static final List<Setting<Boolean>> FLAGS = List.of(REFUSE_FLUSH_ALL, FLUSH_ONLY_CACHES);
