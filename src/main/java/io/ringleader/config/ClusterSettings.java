@@ -158,8 +158,7 @@ public record ClusterSettings(
             return next;
         }
         // The next apply must also replace the values without the protection. Suppose keep is [a], restarts add b, and
-        // an
-        // operator applies [a, c]: a stale file with [a] must not remove c.
+        // an operator applies [a, c]: a stale file with [a] must not remove c.
         return next.with(replaced.orElse(ReplacedValues.NONE))
                 .withSuperseded(ReplacedValues.NONE
                         .with(List.of(unprotected), next.values)
