@@ -5,7 +5,7 @@ import static io.ringleader.invariant.Invariant.expect;
 /**
  * The free space on the disk of the log, as the log loop last checked it.
  *
- * @param full whether the log can hardly grow. This is true while the log waits, and also if
+ * @param full whether the log can hardly grow. This is true while the log waits, or if
  *     half of the newest segment is used, the disk has no space for another segment, and no old segment can be deleted.
  *     The other half is reserved for terms, votes and records of new snapshots. After new snapshots, the log can delete
  *     old segments

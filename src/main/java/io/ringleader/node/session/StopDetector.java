@@ -31,7 +31,7 @@ public final class StopDetector {
      */
     private static final long CLOSING_NANOS = 1_000_000_000L;
 
-    /** Leaves out all stops, even those that are too short for this class. */
+    /** Leaves out all stops, even stops that are too short for this class. */
     final AwakeClock awake;
 
     private final Loop loop;
