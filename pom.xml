@@ -420,9 +420,9 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
         <configuration>
-          <!-- Of src/lab, the jar has only what "ringleader simulate" needs. -->
+          <!-- Of src/lab, the jar has only what "ringleader bench" and "ringleader simulate" need. -->
           <excludes>
-            <exclude>%regex[io/ringleader/lab/(?!(simulate|sim|spec|linearizability|protocol|trace)\b).+]</exclude>
+            <exclude>%regex[io/ringleader/lab/(?!(bench|simulate|sim|spec|linearizability|protocol|trace)\b).+]</exclude>
             <exclude>META-INF/services/org.teavm.*</exclude>
           </excludes>
           <archive>

@@ -109,7 +109,6 @@ class ArchitectureTest {
         arrows.put("backup", List.of("loop", "raft", "store", "storage", "net", "config", "node.persist"));
         arrows.put("page", List.of());
         arrows.put("http", List.of("loop", "net", "config", "node", "page"));
-        arrows.put("bench", List.of("ring"));
         List<String> belowCli = List.of(
                 "loop", "budget", "ring", "store", "memcached", "storage", "net", "config", "node", "backup", "http");
         arrows.put("cli.common", List.of("loop"));
@@ -121,8 +120,7 @@ class ArchitectureTest {
         arrows.put("cli.recover", and(belowCli, "recovery", "raft", "cli.common", "cli.client"));
         arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
-        arrows.put("cli.bench", List.of("loop", "config", "bench", "cli.common"));
-        arrows.put("cli", and(belowCli, "recovery", "raft", "bench"));
+        arrows.put("cli", and(belowCli, "recovery", "raft"));
         arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());
         arrows.put("lab.linearizability", List.of());
@@ -131,6 +129,7 @@ class ArchitectureTest {
         arrows.put("lab.trace", List.of("raft", "page"));
         arrows.put("lab.sim", and(product, "lab.linearizability", "lab.protocol", "lab.spec", "lab.trace"));
         arrows.put("lab.simulate", and(product, "lab.sim", "lab.trace"));
+        arrows.put("lab.bench", List.of("loop", "ring", "config", "cli.common"));
         List<String> inTheJar = List.copyOf(arrows.keySet());
         arrows.put("lab.script", List.of("raft", "config", "lab.spec"));
         arrows.put("lab.modelcheck", List.of("raft", "lab.spec", "lab.script"));
@@ -170,7 +169,6 @@ class ArchitectureTest {
             "net", List.of("javax.crypto.."),
             "config", List.of("org.tomlj..", "javax.crypto.."),
             "cli", List.of("picocli.."),
-            "bench", List.of("org.HdrHistogram.."),
             "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),
             "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
             "lab.browser", List.of("com.google.gson.."),
@@ -379,7 +377,6 @@ class ArchitectureTest {
                         "io.ringleader.net.tcp.SelectorLoop",
                         "io.ringleader.net.tcp.HostNames",
                         "io.ringleader.storage.disk.GradualDeletion",
-                        "io.ringleader.bench.",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))
@@ -396,7 +393,6 @@ class ArchitectureTest {
                         "io.ringleader.loop.TaskQueue",
                         "io.ringleader.net.tcp.SelectorLoop",
                         "io.ringleader.net.tcp.Acceptor",
-                        "io.ringleader.bench.",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))
@@ -428,7 +424,6 @@ class ArchitectureTest {
                         "io.ringleader.net.",
                         "io.ringleader.http.Lobby",
                         "io.ringleader.lab.sim.Terminal",
-                        "io.ringleader.bench.",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
                         "io.ringleader.cli."))

@@ -2,12 +2,12 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.bench.AnswerKind;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchOptions.Distribution;
-import io.ringleader.bench.BenchOptions.Protocol;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.AnswerKind;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchOptions.Distribution;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.LoadGenerator;
 import java.util.Map;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -1,7 +1,7 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.ClusterSetup;

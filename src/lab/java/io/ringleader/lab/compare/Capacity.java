@@ -1,8 +1,8 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.IncompletePreload;
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.IncompletePreload;
+import io.ringleader.lab.bench.LoadGenerator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

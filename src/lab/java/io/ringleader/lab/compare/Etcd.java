@@ -1,6 +1,6 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -1,11 +1,11 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchOptions.Protocol;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.Latencies;
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.Latencies;
+import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.LatencySvg.Curves;
 import io.ringleader.lab.compare.LatencySvg.Point;

@@ -1,6 +1,6 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
+import io.ringleader.lab.bench.BenchException;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.Application;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchOptions.Protocol;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.Latencies;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.lab.bench.Application;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.Latencies;
 import io.ringleader.lab.compare.Figures.Row;
 import java.util.List;
 import java.util.Map;

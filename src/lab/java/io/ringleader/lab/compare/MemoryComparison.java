@@ -1,7 +1,7 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.common.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;

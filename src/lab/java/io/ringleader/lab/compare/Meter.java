@@ -1,8 +1,8 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.LoadGenerator;
-import io.ringleader.cli.bench.ServerCpu;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.LoadGenerator;
+import io.ringleader.lab.bench.ServerCpu;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.Latencies;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.Latencies;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.LatencySvg.Tails;

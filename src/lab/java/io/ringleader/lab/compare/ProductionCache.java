@@ -1,10 +1,10 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.CommandMix;
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.CommandMix;
+import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
 import java.io.InputStream;

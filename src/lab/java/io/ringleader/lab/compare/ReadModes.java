@@ -1,11 +1,11 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.LoadGenerator;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ReadPolicy.Mode;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.ring.Ring;

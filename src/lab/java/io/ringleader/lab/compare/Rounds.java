@@ -1,10 +1,10 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.Application;
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchResult;
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.Application;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.compare.Figures.Row;
 import io.ringleader.lab.compare.Load.Kind;
 import io.ringleader.lab.compare.Load.Quantity;

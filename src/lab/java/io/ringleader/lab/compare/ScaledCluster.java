@@ -1,6 +1,6 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchOptions.Protocol;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.ring.Layout;
 import java.io.IOException;

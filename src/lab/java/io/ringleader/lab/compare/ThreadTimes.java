@@ -1,6 +1,6 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.LoadGenerator;
+import io.ringleader.lab.bench.LoadGenerator;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

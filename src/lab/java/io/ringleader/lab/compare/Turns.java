@@ -1,6 +1,6 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
+import io.ringleader.lab.bench.BenchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchOptions.Protocol;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.bench.BenchOptions.Protocol;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.ringleader.lab.compare;
 
-import io.ringleader.bench.BenchException;
-import io.ringleader.bench.BenchOptions;
-import io.ringleader.bench.BenchResult;
 import io.ringleader.config.ReadPolicy.Mode;
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchResult;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
 import java.util.ArrayList;

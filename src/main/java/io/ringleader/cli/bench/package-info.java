@@ -1,2 +1,0 @@
-/** The command bench: the options of the load generator in {@code io.ringleader.bench}. */
-package io.ringleader.cli.bench;
