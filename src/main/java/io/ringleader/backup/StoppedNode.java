@@ -1,6 +1,6 @@
 package io.ringleader.backup;
 
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.persist.NodesFile;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.Configuration;
@@ -10,7 +10,7 @@ import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.FirstFormats;
-import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.wal.EntryReader;
@@ -63,9 +63,9 @@ public final class StoppedNode implements Closeable {
      */
     private final boolean isFirst;
 
-    private final NodeRecovery.Seen seen;
+    private final NodeLoader.Seen seen;
     /** How far this node has seen the logs of the other nodes reach. */
-    private final List<LogMark> marks;
+    private final List<LogEnd> logEnds;
 
     private final SnapshotKeeper snapshots;
     private final List<TrashedReplica> trash;
@@ -102,8 +102,8 @@ public final class StoppedNode implements Closeable {
         this.node = node;
         this.lock = lock;
         isFirst = FirstFormats.areIn(disk);
-        seen = isFirst ? FirstFormats.look(disk) : NodeRecovery.look(disk, upToDamage);
-        marks = NodesFile.read(disk).marks();
+        seen = isFirst ? FirstFormats.look(disk) : NodeLoader.look(disk, upToDamage);
+        logEnds = NodesFile.read(disk).logEnds();
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
         trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
     }
@@ -208,9 +208,10 @@ public final class StoppedNode implements Closeable {
         return hasReplica(partition)
                 && (seen.cluster().reverted().getOrDefault(partition, 0L) == serverOf(partition)
                         || nodes.stream()
-                                .flatMap(other -> other.marks.stream())
-                                .filter(mark -> mark.log() == seen.cluster().foundingServer())
-                                .map(mark -> new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()))
+                                .flatMap(other -> other.logEnds.stream())
+                                .filter(logEnd -> logEnd.log() == seen.cluster().foundingServer())
+                                .map(logEnd ->
+                                        new LogPositions.Position(logEnd.segment(), logEnd.salt(), logEnd.offset()))
                                 .anyMatch(position -> seen.log().positions().lacks(position)));
     }
 

@@ -65,7 +65,7 @@ public final class Budget {
     private final Size size;
     private final long smallBytes;
     private final Loop loop;
-    private final long patienceNanos;
+    private final long maxWaitNanos;
     private final Ticker looks;
     private final Set<Claim> waiters = new LinkedHashSet<>();
     private final List<Runnable> whileShort = new ArrayList<>();
@@ -91,13 +91,13 @@ public final class Budget {
 
     private long mostCreditBytes;
 
-    /** @param patienceNanos how long a holder waits until it is {@linkplain Waiter#onOverdue overdue} */
-    public Budget(Size size, Loop loop, long patienceNanos) {
+    /** @param maxWaitNanos how long a holder waits until it is {@linkplain Waiter#onOverdue overdue} */
+    public Budget(Size size, Loop loop, long maxWaitNanos) {
         this.size = size;
         this.loop = loop;
-        this.patienceNanos = patienceNanos;
+        this.maxWaitNanos = maxWaitNanos;
         smallBytes = size.commonBytes() / SMALL_SHARE;
-        looks = new Ticker(loop, patienceNanos / LOOKS, this::look);
+        looks = new Ticker(loop, maxWaitNanos / LOOKS, this::look);
     }
 
     /** Sets the function that says whether a lane is stuck: its holders will not release their bytes soon. */
@@ -124,8 +124,8 @@ public final class Budget {
         return size;
     }
 
-    public long patienceNanos() {
-        return patienceNanos;
+    public long maxWaitNanos() {
+        return maxWaitNanos;
     }
 
     public long usedBytes() {

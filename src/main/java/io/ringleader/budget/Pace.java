@@ -28,6 +28,6 @@ public final class Pace {
             sinceNanos = nowNanos;
             sinceBytes = movedBytes;
         }
-        return nowNanos - sinceNanos >= budget.patienceNanos() * 2 / 5;
+        return nowNanos - sinceNanos >= budget.maxWaitNanos() * 2 / 5;
     }
 }

@@ -114,7 +114,7 @@ public final class HttpPort implements AutoCloseable {
         server.start();
         try {
             long silentNanos = TimeUnit.SECONDS.toNanos(REQUEST_SECONDS);
-            Lobby.Limits limits = new Lobby.Limits(connectionsMax, silentNanos, ReplyWriter.STUCK_NANOS);
+            Lobby.Bounds limits = new Lobby.Bounds(connectionsMax, silentNanos, ReplyWriter.STUCK_NANOS);
             lobby = new Lobby(address.toSocketAddress(), server.getAddress(), limits, clock);
         } catch (IOException | RuntimeException e) {
             server.stop(0);

@@ -37,10 +37,10 @@ final class Lobby implements Runnable, Closeable {
      * @param silentNanos a connection is closed if it sends nothing for this long after it was opened
      * @param stuckNanos a connection is closed if it reads nothing of a reply for this long
      */
-    record Limits(int connections, long silentNanos, long stuckNanos) {}
+    record Bounds(int connections, long silentNanos, long stuckNanos) {}
 
     private final InetSocketAddress server;
-    private final Limits limits;
+    private final Bounds limits;
     private final Clock clock;
     private final ServerSocketChannel listener;
     private final Selector selector;
@@ -50,7 +50,7 @@ final class Lobby implements Runnable, Closeable {
     private final Set<Guest> talking = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
-    Lobby(InetSocketAddress address, InetSocketAddress server, Limits limits, Clock clock) throws IOException {
+    Lobby(InetSocketAddress address, InetSocketAddress server, Bounds limits, Clock clock) throws IOException {
         this.server = server;
         this.limits = limits;
         this.clock = clock;

@@ -92,10 +92,10 @@ public sealed interface Administration {
      *
      * @param noreply whether the client wants no reply
      */
-    record Transact(Step step, boolean noreply) implements Administration {}
+    record Transact(Verb verb, boolean noreply) implements Administration {}
 
     /** What to do with the transaction of a connection. */
-    enum Step {
+    enum Verb {
         BEGIN,
         COMMIT,
         ROLLBACK
@@ -186,9 +186,9 @@ public sealed interface Administration {
                                 : error();
                     case "shutdown" -> new Shutdown(arguments.isEmpty() || arguments.equals(List.of("graceful")));
                     case "watch" -> watch(arguments);
-                    case "begin" -> transact(Step.BEGIN, arguments);
-                    case "commit" -> transact(Step.COMMIT, arguments);
-                    case "rollback" -> transact(Step.ROLLBACK, arguments);
+                    case "begin" -> transact(Verb.BEGIN, arguments);
+                    case "commit" -> transact(Verb.COMMIT, arguments);
+                    case "rollback" -> transact(Verb.ROLLBACK, arguments);
                     case "backup" -> backup(first, arguments);
                     case "recover" ->
                         isOneOf(first, "prepare", "survive", "fence", "continue") && arguments.size() < 8
@@ -247,8 +247,8 @@ public sealed interface Administration {
                 : error();
     }
 
-    private static Administration transact(Step step, List<String> arguments) {
-        return arguments.isEmpty() ? new Transact(step, false) : error();
+    private static Administration transact(Verb verb, List<String> arguments) {
+        return arguments.isEmpty() ? new Transact(verb, false) : error();
     }
 
     private static Administration backup(String first, List<String> arguments) {

@@ -40,7 +40,7 @@ final class BinaryProtocol implements Protocol {
         CLOSED
     }
 
-    private final Limits limits;
+    private final ProtocolLimits limits;
     /** Null if clients need not log in. */
     private final SaslLogin login;
 
@@ -53,7 +53,7 @@ final class BinaryProtocol implements Protocol {
     /** Whether the request that waits for its value is refused, see {@link #refuseValue}. */
     private boolean hasNoRoom;
 
-    BinaryProtocol(Limits limits, Optional<Credentials> credentials) {
+    BinaryProtocol(ProtocolLimits limits, Optional<Credentials> credentials) {
         this.limits = limits;
         login = credentials.map(SaslLogin::new).orElse(null);
     }

@@ -13,7 +13,7 @@ import java.util.ArrayDeque;
 final class LongGet {
     private static final int PIECE_BYTES = (32 << 10) - 16;
 
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final long maxBytes;
     private final ArrayDeque<ByteBuffer> pieces = new ArrayDeque<>();
     /** The key that is arriving. The last key may end with a carriage return. */
@@ -27,7 +27,7 @@ final class LongGet {
     private byte[] error;
 
     /** @param roomBytes see {@link RequestHandler#beginLongGet} */
-    LongGet(Limits limits, long roomBytes, int verbBytes) {
+    LongGet(ProtocolLimits limits, long roomBytes, int verbBytes) {
         this.limits = limits;
         maxBytes = Math.max(roomBytes, limits.getLineMaxBytes());
         lineBytes = verbBytes;

@@ -14,7 +14,7 @@ public interface Protocol {
      *
      * @param credentials users that may log in; empty if clients need not log in
      */
-    static Protocol of(byte firstByte, Limits limits, Optional<Credentials> credentials) {
+    static Protocol of(byte firstByte, ProtocolLimits limits, Optional<Credentials> credentials) {
         if (firstByte == BinaryPacket.REQUEST) {
             return new BinaryProtocol(limits, credentials);
         }
@@ -32,7 +32,7 @@ public interface Protocol {
      *
      * @param in must have an accessible array
      * @return how many bytes this method needs to continue, counted from the new position of {@code in}. This is more
-     *     than {@code in} contains now, and at most {@link Limits#requestMaxBytes}. 0 if the handler has not accepted a
+     *     than {@code in} contains now, and at most {@link ProtocolLimits#requestMaxBytes}. 0 if the handler has not accepted a
      *     request, or if no bytes remain
      */
     int consume(ByteBuffer in, RequestHandler handler);

@@ -42,7 +42,7 @@ public interface RequestHandler {
     boolean beginLocal();
 
     /**
-     * Asks for memory for a get whose line is longer than {@link Limits#getLineMaxBytes}. Returns how long the line may be,
+     * Asks for memory for a get whose line is longer than {@link ProtocolLimits#getLineMaxBytes}. Returns how long the line may be,
      * or {@link #NOT_YET}, or {@link #BUSY}.
      */
     default long beginLongGet() {

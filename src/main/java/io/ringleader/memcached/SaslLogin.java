@@ -35,7 +35,7 @@ final class SaslLogin {
         if (mechanismBytes > MECHANISM_MAX_BYTES) {
             return BinaryStatus.INVALID;
         }
-        return messageBytes > Limits.CREDENTIALS_MAX_BYTES ? BinaryStatus.TOO_LARGE : BinaryStatus.OK;
+        return messageBytes > ProtocolLimits.CREDENTIALS_MAX_BYTES ? BinaryStatus.TOO_LARGE : BinaryStatus.OK;
     }
 
     /** Answers a complete login request. It consists of the name of the mechanism, followed by the message. */

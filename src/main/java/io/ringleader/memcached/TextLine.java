@@ -68,7 +68,7 @@ final class TextLine {
     String closeReason = "";
     Administration administration;
 
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final Words words = new Words();
     private final MetaLine meta = new MetaLine();
     private byte[] array = Words.NO_BYTES;
@@ -76,7 +76,7 @@ final class TextLine {
     private int end;
     private int lineLength;
 
-    TextLine(Limits limits) {
+    TextLine(ProtocolLimits limits) {
         this.limits = limits;
     }
 
@@ -294,7 +294,7 @@ final class TextLine {
         administration = Administration.of(allWords(noreply ? words.count() - 1 : words.count()))
                 .orElse(null);
         if (noreply && administration instanceof Administration.Transact transact) {
-            administration = new Administration.Transact(transact.step(), true);
+            administration = new Administration.Transact(transact.verb(), true);
         }
         return administration != null;
     }

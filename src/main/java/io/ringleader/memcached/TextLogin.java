@@ -64,7 +64,7 @@ final class TextLogin implements Protocol {
             boolean hopeless = newline == end || newline - start < LINE_BYTES_MIN;
             int tokenBytes = hopeless ? -1 : tokenBytes(array, start, newline);
             int lineBytes = newline + 1 - start;
-            boolean login = tokenBytes >= 0 && tokenBytes <= Limits.CREDENTIALS_MAX_BYTES;
+            boolean login = tokenBytes >= 0 && tokenBytes <= ProtocolLimits.CREDENTIALS_MAX_BYTES;
             int neededBytes = login ? lineBytes + tokenBytes + LINE_END_BYTES : lineBytes;
             if (!hopeless && in.remaining() < neededBytes) {
                 return neededBytes;
@@ -138,7 +138,7 @@ final class TextLogin implements Protocol {
                 && words.start(0) == start
                 && Arrays.equals(array, start, start + words.length(0), SET, 0, SET.length)
                 && words.parseUint32(4);
-        int announced = set ? (int) Math.min(words.number(), Limits.CREDENTIALS_MAX_BYTES + 1) : -1;
+        int announced = set ? (int) Math.min(words.number(), ProtocolLimits.CREDENTIALS_MAX_BYTES + 1) : -1;
         words.release();
         return announced;
     }

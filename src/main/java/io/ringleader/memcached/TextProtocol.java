@@ -11,7 +11,7 @@ import java.util.Arrays;
  * <p>The caller keeps the bytes that are not consumed, and passes them again together with the next bytes, perhaps in
  * another array. The work per byte is limited even if the input comes in small pieces, and commands such as get and set
  * usually allocate nothing. The calls to the handler do not depend on how the input is split, with one exception, as in
- * memcached. If more than {@link Limits#lineMaxBytes} of a line have come without its newline, the connection is
+ * memcached. If more than {@link ProtocolLimits#lineMaxBytes} of a line have come without its newline, the connection is
  * closed, unless the line is a get.
  */
 public final class TextProtocol implements Protocol {
@@ -38,7 +38,7 @@ public final class TextProtocol implements Protocol {
     /** If a long get line begins with more spaces than this, the connection is closed, as in memcached. */
     private static final int INDENT_BYTES_MAX = 100;
 
-    private final Limits limits;
+    private final ProtocolLimits limits;
     private final TextLine line;
     private final Request request;
 
@@ -61,7 +61,7 @@ public final class TextProtocol implements Protocol {
     /** Null unless the handler has accepted such a get. */
     private LongGet longGet;
 
-    public TextProtocol(Limits limits) {
+    public TextProtocol(ProtocolLimits limits) {
         this.limits = limits;
         this.line = new TextLine(limits);
         this.request = line.request;

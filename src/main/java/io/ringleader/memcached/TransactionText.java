@@ -42,8 +42,8 @@ public final class TransactionText {
     private final Set<String> keys = new HashSet<>();
     private boolean named;
 
-    public TransactionText(Limits limits) {
-        line = new TextLine(limits.with(Limits.USUAL_RULES));
+    public TransactionText(ProtocolLimits limits) {
+        line = new TextLine(limits.with(ProtocolLimits.USUAL_RULES));
     }
 
     /** Whether this is the key to which transactions are appended. */

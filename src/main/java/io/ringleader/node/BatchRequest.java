@@ -23,8 +23,8 @@ public record BatchRequest(
      * Returns the session that a batch of writes names. Returns 0 for reads, and for a malformed batch that is shorter
      * than its header.
      */
-    public int session() {
-        return write && bytes.length >= CommandBatch.HEADER_BYTES ? CommandBatch.sessionNode(bytes, 0) : 0;
+    public int channelId() {
+        return write && bytes.length >= CommandBatch.HEADER_BYTES ? CommandBatch.channelId(bytes, 0) : 0;
     }
 
     /**

@@ -109,8 +109,8 @@ public record ClusterFile(
         String name = disk.describe(FILE);
         if (!disk.exists(FILE)) {
             requireNoData(disk, name, WriteAheadLog.DIRECTORY);
-            for (String group : disk.list(NodeRecovery.SNAPSHOT_DIRECTORY)) {
-                requireNoData(disk, name, NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group);
+            for (String group : disk.list(NodeLoader.SNAPSHOT_DIRECTORY)) {
+                requireNoData(disk, name, NodeLoader.SNAPSHOT_DIRECTORY + "/" + group);
             }
             return Optional.empty();
         }

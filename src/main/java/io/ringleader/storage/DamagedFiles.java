@@ -161,10 +161,10 @@ public final class DamagedFiles {
                 moveAll(data(), directory, UNFINISHED);
             } else if (disk.exists(directory + UNFINISHED_REPLICAS)) {
                 Set<Integer> groups = new TreeSet<>();
-                for (String group : disk.list(directory + "/" + NodeRecovery.SNAPSHOT_DIRECTORY)) {
+                for (String group : disk.list(directory + "/" + NodeLoader.SNAPSHOT_DIRECTORY)) {
                     groups.add(Integer.valueOf(group));
                 }
-                NodeRecovery.endReplicas(disk, groups, saltSource);
+                NodeLoader.endReplicas(disk, groups, saltSource);
                 List<String> paths = new ArrayList<>();
                 for (int group : groups) {
                     addFiles(snapshotsOf(group), paths);
@@ -202,8 +202,8 @@ public final class DamagedFiles {
      */
     private void syncEarlierMoves(String directory) throws IOException {
         List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY));
-        for (String group : disk.list(directory + "/" + NodeRecovery.SNAPSHOT_DIRECTORY)) {
-            parents.add(NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group);
+        for (String group : disk.list(directory + "/" + NodeLoader.SNAPSHOT_DIRECTORY)) {
+            parents.add(NodeLoader.SNAPSHOT_DIRECTORY + "/" + group);
         }
         for (String parent : parents) {
             for (String end : List.of(directory + "/" + parent, parent)) {
@@ -217,7 +217,7 @@ public final class DamagedFiles {
     }
 
     private static String snapshotsOf(int group) {
-        return NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group;
+        return NodeLoader.SNAPSHOT_DIRECTORY + "/" + group;
     }
 
     private List<String> data() throws IOException {
@@ -229,8 +229,8 @@ public final class DamagedFiles {
             paths.add(NewestSegment.pathFor(WriteAheadLog.DIRECTORY));
         }
         addFiles(WriteAheadLog.DIRECTORY, paths);
-        for (String group : disk.list(NodeRecovery.SNAPSHOT_DIRECTORY)) {
-            addFiles(NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group, paths);
+        for (String group : disk.list(NodeLoader.SNAPSHOT_DIRECTORY)) {
+            addFiles(NodeLoader.SNAPSHOT_DIRECTORY + "/" + group, paths);
         }
         return paths;
     }

@@ -90,11 +90,11 @@ public final class FirstFormats extends ReadOnlyDisk {
         return disk.exists(LAYOUT) && !disk.exists(ClusterFile.FILE);
     }
 
-    /** Does the same as {@link NodeRecovery#look(Disk)}, for a data directory of commit 6e06ac9. */
-    public static NodeRecovery.Seen look(Disk disk) throws IOException {
+    /** Does the same as {@link NodeLoader#look(Disk)}, for a data directory of commit 6e06ac9. */
+    public static NodeLoader.Seen look(Disk disk) throws IOException {
         FirstFormats files = new FirstFormats(disk);
         ClusterFile cluster = new ClusterFile(0, files.partitions, 0, false, new byte[0]);
-        return NodeRecovery.look(files, cluster, new Snapshots(files));
+        return NodeLoader.look(files, cluster, new Snapshots(files));
     }
 
     /**
@@ -198,7 +198,7 @@ public final class FirstFormats extends ReadOnlyDisk {
         private final FirstFormats disk;
 
         Snapshots(FirstFormats disk) {
-            super(disk, NodeRecovery.SNAPSHOT_DIRECTORY, 1 << 16);
+            super(disk, NodeLoader.SNAPSHOT_DIRECTORY, 1 << 16);
             this.disk = disk;
         }
 
@@ -249,11 +249,11 @@ public final class FirstFormats extends ReadOnlyDisk {
     private static final class Snapshot extends SnapshotReader {
         private static final int HEADER_BYTES = 58;
         private static final int STORE_VERSION_AT = 9;
-        private static final int SESSIONS_AT = 46;
+        private static final int CHANNELS_AT = 46;
         private static final byte STORE_VERSION = 3;
         private static final byte SHOWN_STORE_VERSION = 5;
         private static final byte[] NO_RING = new byte[12];
-        private static final int SESSION_BYTES = 24;
+        private static final int LAST_BATCH_BYTES = 24;
         private static final int RESULTS_AT = 20;
         private static final byte[] NO_TRANSACTIONS = new byte[4];
 
@@ -290,10 +290,10 @@ public final class FirstFormats extends ReadOnlyDisk {
                 header[STORE_VERSION_AT] = SHOWN_STORE_VERSION;
                 start.writeBytes(header);
                 start.writeBytes(NO_RING);
-                for (int sessions = ByteBuffer.wrap(header).getInt(SESSIONS_AT); sessions > 0; sessions--) {
-                    byte[] session = old.readNBytes(SESSION_BYTES);
-                    start.writeBytes(session);
-                    start.writeBytes(old.readNBytes(ByteBuffer.wrap(session).getInt(RESULTS_AT)));
+                for (int lastBatches = ByteBuffer.wrap(header).getInt(CHANNELS_AT); lastBatches > 0; lastBatches--) {
+                    byte[] lastBatch = old.readNBytes(LAST_BATCH_BYTES);
+                    start.writeBytes(lastBatch);
+                    start.writeBytes(old.readNBytes(ByteBuffer.wrap(lastBatch).getInt(RESULTS_AT)));
                 }
                 start.writeBytes(NO_TRANSACTIONS);
             } else {

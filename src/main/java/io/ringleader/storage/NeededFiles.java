@@ -42,16 +42,16 @@ final class NeededFiles {
         this.disk = disk;
         disk.list("").forEach(this::add);
         disk.list(WriteAheadLog.DIRECTORY).forEach(name -> add(LOG + name));
-        for (String group : disk.list(NodeRecovery.SNAPSHOT_DIRECTORY)) {
+        for (String group : disk.list(NodeLoader.SNAPSHOT_DIRECTORY)) {
             if (SnapshotFiles.groupOf(group) >= 0) {
-                String directory = NodeRecovery.SNAPSHOT_DIRECTORY + "/" + group;
+                String directory = NodeLoader.SNAPSHOT_DIRECTORY + "/" + group;
                 disk.list(directory).forEach(name -> add(directory + "/" + name));
             }
         }
     }
 
     static Optional<SnapshotId> snapshotAt(String path) {
-        return SnapshotFiles.idAt(NodeRecovery.SNAPSHOT_DIRECTORY, path);
+        return SnapshotFiles.idAt(NodeLoader.SNAPSHOT_DIRECTORY, path);
     }
 
     static String directoryOf(String path) {
@@ -94,7 +94,7 @@ final class NeededFiles {
      * Accepts each file that has not become shorter. Suppose the files come from the image of a container: the recovery
      * writes to some of them, and an overlay file system may then give them new inode numbers.
      */
-    void onRecovered() {
+    void onLoaded() {
         files.keySet().forEach(path -> isGone(path, (before, now) -> now.bytes() >= before.bytes()));
     }
 

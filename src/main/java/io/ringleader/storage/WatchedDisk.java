@@ -48,7 +48,7 @@ public final class WatchedDisk implements Disk {
 
     /** Called after the recovery, which must get the original failures of the disk. */
     public void watch() {
-        needed.onRecovered();
+        needed.onLoaded();
         isWatching = true;
     }
 

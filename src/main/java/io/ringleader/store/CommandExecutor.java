@@ -197,7 +197,7 @@ final class CommandExecutor {
                 .clientFlags(old.clientFlags())
                 .cas(cas)
                 .expiresAtMillis(expiresAtMillis)
-                .marks(old.marks());
+                .attributes(old.attributes());
         // If the new number is not longer than the old text, memcached writes it into the same item, which keeps its
         // hints about earlier accesses. Otherwise memcached makes a new item. No client has read the new item yet, so
         // it does not get the old hints.

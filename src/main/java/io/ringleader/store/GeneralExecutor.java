@@ -3,7 +3,7 @@ package io.ringleader.store;
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
@@ -42,7 +42,7 @@ final class GeneralExecutor {
             ResultWriter.code(results, Result.MISS);
             return;
         }
-        if (c.has(Options.WIN_STALE) && item.has(ItemMarks.STALE) && !item.has(ItemMarks.TAKEN)) {
+        if (c.has(Options.WIN_STALE) && item.has(ItemAttributes.STALE) && !item.has(ItemAttributes.TAKEN)) {
             ResultWriter.needsLog(results, item, item.idleSeconds(nowMillis));
         } else {
             int bits = bitsOf(item) | (returnsValue(c, item) ? ResultBits.VALUE : 0);
@@ -80,8 +80,8 @@ final class GeneralExecutor {
         }
         long nowMillis = items.timeMillis();
         long newExpiry = c.has(Options.TOUCH) ? items.expiryOf(c.exptime()) : item.expiresAtMillis();
-        boolean won = !item.has(ItemMarks.TAKEN)
-                && ((c.has(Options.WIN_STALE) && item.has(ItemMarks.STALE))
+        boolean won = !item.has(ItemAttributes.TAKEN)
+                && ((c.has(Options.WIN_STALE) && item.has(ItemAttributes.STALE))
                         || isToBeRenewed(c, c.has(Options.RECACHE_BEFORE) ? item.expiresAtMillis() : newExpiry));
         long ttlSeconds = Item.ttlSeconds(c.has(Options.TTL_BEFORE) ? item.expiresAtMillis() : newExpiry, nowMillis);
         int bits = bitsOf(item) | (value ? ResultBits.VALUE : 0) | (won ? ResultBits.WON : 0);
@@ -93,7 +93,7 @@ final class GeneralExecutor {
                     item,
                     shared.draftLike(item)
                             .expiresAtMillis(newExpiry)
-                            .marks(won ? item.marks() | ItemMarks.TAKEN : item.marks()));
+                            .attributes(won ? item.attributes() | ItemAttributes.TAKEN : item.attributes()));
         }
     }
 
@@ -113,7 +113,7 @@ final class GeneralExecutor {
             return;
         }
         ItemDraft made =
-                shared.draft(c).cas(nextCas(c)).expiresAtMillis(expiresAtMillis).marks(ItemMarks.TAKEN);
+                shared.draft(c).cas(nextCas(c)).expiresAtMillis(expiresAtMillis).attributes(ItemAttributes.TAKEN);
         made.access = Item.access(items.timeMillis(), c.has(Options.UNSEEN) ? 0 : 1);
         store(c, made);
         boolean value = c.has(Options.VALUE) && !(c.has(Options.COMPARE) && made.cas == c.cas());
@@ -123,8 +123,8 @@ final class GeneralExecutor {
 
     private static int bitsOf(Item item) {
         return (item.hitBefore() ? ResultBits.HIT_BEFORE : 0)
-                | (item.has(ItemMarks.STALE) ? ResultBits.STALE : 0)
-                | (item.has(ItemMarks.TAKEN) ? ResultBits.TAKEN : 0);
+                | (item.has(ItemAttributes.STALE) ? ResultBits.STALE : 0)
+                | (item.has(ItemAttributes.TAKEN) ? ResultBits.TAKEN : 0);
     }
 
     private static boolean returnsValue(CommandReader c, Item item) {
@@ -159,7 +159,7 @@ final class GeneralExecutor {
             refuse(c, old, Result.OUT_OF_MEMORY, results);
             return;
         }
-        int marks = stale ? ItemMarks.STALE | (old.marks() & ItemMarks.TAKEN) : 0;
+        int attributes = stale ? ItemAttributes.STALE | (old.attributes() & ItemAttributes.TAKEN) : 0;
         int clientFlags = joins ? old.clientFlags() : c.clientFlags();
         ItemDraft made = shared.draft(c);
         made = joins ? made.joined(old, c, c.mode() == Op.APPEND) : made.valueOf(c);
@@ -168,7 +168,7 @@ final class GeneralExecutor {
                 items.asPlainValue(made.clientFlags(clientFlags)
                         .cas(nextCas(c))
                         .expiresAtMillis(expiresAtMillis)
-                        .marks(marks)));
+                        .attributes(attributes)));
         if (!Op.isGeneral(c.op())) {
             ResultWriter.code(results, Result.STORED);
             return;
@@ -252,8 +252,8 @@ final class GeneralExecutor {
         ItemDraft kept = empty
                 ? shared.draft(c)
                 : shared.draft(c).valueOf(old).clientFlags(old.clientFlags()).hintsOf(old);
-        int marks = (stale ? ItemMarks.STALE : 0) | (empty ? 0 : old.marks() & ItemMarks.NO_NAME);
-        replace(old, kept.cas(cas).expiresAtMillis(expiresAtMillis).marks(marks));
+        int attributes = (stale ? ItemAttributes.STALE : 0) | (empty ? 0 : old.attributes() & ItemAttributes.NO_NAME);
+        replace(old, kept.cas(cas).expiresAtMillis(expiresAtMillis).attributes(attributes));
         return Result.DELETED;
     }
 

@@ -3,7 +3,7 @@ package io.ringleader.store;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.Hash64;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.Part;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ public final class Item {
 
     static final int HEADER_BYTES = 32;
 
-    private static final int MARKS_AT = 1;
+    private static final int ATTRIBUTES_AT = 1;
     private static final int ACCESSED_AT = 2;
     private static final int STATE_AT = 3;
     private static final int VALUE_LENGTH_AT = 4;
@@ -81,7 +81,7 @@ public final class Item {
     /** Writes the header of a live cell. */
     static void writeHeader(byte[] page, int at, ItemDraft draft) {
         page[at] = (byte) draft.keyLength;
-        page[at + MARKS_AT] = (byte) draft.marks;
+        page[at + ATTRIBUTES_AT] = (byte) draft.attributes;
         page[at + ACCESSED_AT] = (byte) draft.access;
         page[at + STATE_AT] = draft.isExpiryPending ? PENDING : LIVE;
         ByteWriter.setInt(page, at + VALUE_LENGTH_AT, draft.valueLength());
@@ -213,16 +213,16 @@ public final class Item {
 
     /** Returns whether the item may be the name of a transaction. */
     boolean isName() {
-        return isDone() && !has(ItemMarks.NO_NAME);
+        return isDone() && !has(ItemAttributes.NO_NAME);
     }
 
-    /** {@link ItemMarks#STALE}, {@link ItemMarks#TAKEN} and {@link ItemMarks#NO_NAME}. */
-    int marks() {
-        return page[at + MARKS_AT];
+    /** {@link ItemAttributes#STALE}, {@link ItemAttributes#TAKEN} and {@link ItemAttributes#NO_NAME}. */
+    int attributes() {
+        return page[at + ATTRIBUTES_AT];
     }
 
-    boolean has(int mark) {
-        return (marks() & mark) != 0;
+    boolean has(int attribute) {
+        return (attributes() & attribute) != 0;
     }
 
     /**
@@ -351,7 +351,7 @@ public final class Item {
 
     /** Lets the part store an {@linkplain Part#exactly exact copy} of this item. */
     Part storeExactlyBy(Part part, long expiresAtMillis, long exactCas) {
-        return storeBy(part.exactly(marks(), exactCas), expiresAtMillis);
+        return storeBy(part.exactly(attributes(), exactCas), expiresAtMillis);
     }
 
     /**
@@ -363,7 +363,7 @@ public final class Item {
 
     /** Returns a digest like {@link #digest()}, but with this expiry instead of the item's own expiry. */
     long digest(long expiresAtMillis) {
-        long seed = Part.hashOfFacts(clientFlags(), cas(), expiresAtMillis, marks());
+        long seed = Part.hashOfFacts(clientFlags(), cas(), expiresAtMillis, attributes());
         return large() == null
                 ? Hash64.hash(seed, data(), valueOffset(), valueLength())
                 : Hash64.hash(seed, data(), 0, 0, large());

@@ -2,7 +2,7 @@ package io.ringleader.store;
 
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Hash64;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.Part;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ final class ItemDraft {
     int clientFlags;
     long cas;
     long expiresAtMillis;
-    int marks;
+    int attributes;
     /** See {@link Item#access(long, int)}. */
     int access;
 
@@ -82,7 +82,7 @@ final class ItemDraft {
         clientFlags = 0;
         cas = 0;
         expiresAtMillis = Item.NEVER;
-        marks = 0;
+        attributes = 0;
         access = Item.access(timeMillis, 0);
         accessedAtSeconds = Item.seconds(timeMillis);
         return value(null, 0, 0);
@@ -106,7 +106,7 @@ final class ItemDraft {
         clientFlags = item.clientFlags();
         cas = item.cas();
         expiresAtMillis = item.expiresAtMillis();
-        marks = item.marks();
+        attributes = item.attributes();
         return valueOf(item).hintsOf(item);
     }
 
@@ -125,8 +125,8 @@ final class ItemDraft {
         return this;
     }
 
-    ItemDraft marks(int newMarks) {
-        marks = newMarks;
+    ItemDraft attributes(int newAttributes) {
+        attributes = newAttributes;
         return this;
     }
 
@@ -190,7 +190,7 @@ final class ItemDraft {
 
     /** See {@link Item#isName}. */
     boolean isName() {
-        return isDone() && (marks & ItemMarks.NO_NAME) == 0;
+        return isDone() && (attributes & ItemAttributes.NO_NAME) == 0;
     }
 
     /** Seconds until the item expires, rounded up and never negative; -1 if it never expires. */

@@ -1,7 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.store.command.ByteWriter;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.Part;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         out.putByte(item.keyLength());
         out.putInt(item.clientFlags());
         out.putLong(item.expiresAtUnixMillis(aheadMillis));
-        out.putByte((item.has(ItemMarks.STALE) ? STALE : 0) | (item.has(ItemMarks.NO_NAME) ? NO_NAME : 0));
+        out.putByte((item.has(ItemAttributes.STALE) ? STALE : 0) | (item.has(ItemAttributes.NO_NAME) ? NO_NAME : 0));
         out.putInt(item.valueLength());
         out.putBytes(item.data(), item.keyOffset(), item.keyLength());
         item.writeValueTo(out);
@@ -62,7 +62,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         int keyLength = in.getShort() & 0xffff;
         int flags = in.getInt();
         long expiresAtMillis = in.getLong();
-        int marks = in.get();
+        int attributes = in.get();
         int valueLength = in.getInt();
         if (valueLength < 0 || in.remaining() < (long) keyLength + valueLength) {
             throw new MalformedBytesException("An item announces " + keyLength + " + " + valueLength
@@ -71,7 +71,7 @@ public record ItemRecord(byte[] key, int flags, long expiresAtMillis, boolean st
         byte[] key = new byte[keyLength];
         byte[] value = new byte[valueLength];
         in.get(key).get(value);
-        boolean isName = marks == 0 && flags == 0 && Part.isDone(value, 0, valueLength);
-        return new ItemRecord(key, flags, expiresAtMillis, (marks & STALE) != 0, value, isName);
+        boolean isName = attributes == 0 && flags == 0 && Part.isDone(value, 0, valueLength);
+        return new ItemRecord(key, flags, expiresAtMillis, (attributes & STALE) != 0, value, isName);
     }
 }

@@ -8,7 +8,7 @@ import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Hash64;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.UnixTimes;
 import java.util.ArrayList;
@@ -233,11 +233,11 @@ final class Items {
         rules = newRules;
     }
 
-    /** Marks the draft if it could be taken for the name of a transaction, see {@link ItemMarks#NO_NAME}. */
+    /** Marks the draft if it could be taken for the name of a transaction, see {@link ItemAttributes#NO_NAME}. */
     ItemDraft asPlainValue(ItemDraft draft) {
         if (rules >= 2 && draft.isDone()) {
             needsVersion6 = true;
-            draft.marks |= ItemMarks.NO_NAME;
+            draft.attributes |= ItemAttributes.NO_NAME;
         }
         return draft;
     }

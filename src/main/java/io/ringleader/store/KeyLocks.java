@@ -28,20 +28,18 @@ final class KeyLocks {
          */
         final boolean hasSeen;
         /** Until this time, commands outside transactions wait for the key. After this time, they are refused. */
-        final long patienceUntilMillis;
+        final long waitUntilMillis;
         /** The next transaction that holds the same key. */
         Holder next;
 
-        Holder(PartReader part, long patienceUntilMillis) {
+        Holder(PartReader part, long waitUntilMillis) {
             changes = part.changes();
             hasSeen = !changes && part.has(Part.NEEDS_ITEM);
-            this.patienceUntilMillis = patienceUntilMillis;
+            this.waitUntilMillis = waitUntilMillis;
         }
 
         boolean isLike(Holder other) {
-            return changes == other.changes
-                    && hasSeen == other.hasSeen
-                    && patienceUntilMillis == other.patienceUntilMillis;
+            return changes == other.changes && hasSeen == other.hasSeen && waitUntilMillis == other.waitUntilMillis;
         }
     }
 
@@ -55,14 +53,14 @@ final class KeyLocks {
         return byHash.size();
     }
 
-    void lock(PartReader part, long patienceUntilMillis) {
-        Holder holder = new Holder(part, patienceUntilMillis);
+    void lock(PartReader part, long waitUntilMillis) {
+        Holder holder = new Holder(part, waitUntilMillis);
         holder.next = byHash.put(part.hash(), holder);
     }
 
-    /** @param patienceUntilMillis the same value as in the call of {@link #lock} */
-    void unlock(PartReader part, long patienceUntilMillis) {
-        Holder gone = new Holder(part, patienceUntilMillis);
+    /** @param waitUntilMillis the same value as in the call of {@link #lock} */
+    void unlock(PartReader part, long waitUntilMillis) {
+        Holder gone = new Holder(part, waitUntilMillis);
         long hash = part.hash();
         Holder first = byHash.remove(hash);
         require(first != null, "only a locked key is unlocked");
@@ -97,7 +95,7 @@ final class KeyLocks {
      * Returns the time at which commands outside transactions stop waiting for the key and are refused. Call this only
      * for a locked key.
      */
-    long patienceUntilMillis(long hash) {
+    long waitUntilMillis(long hash) {
         return longest(byHash.get(hash));
     }
 
@@ -105,14 +103,14 @@ final class KeyLocks {
      * Returns the time at which a command for all keys, such as flush_all, stops waiting and is refused. Call this only
      * if any key is locked.
      */
-    long patienceUntilMillis() {
+    long waitUntilMillis() {
         return byHash.values().stream().mapToLong(KeyLocks::longest).max().orElseThrow();
     }
 
     private static long longest(Holder first) {
-        long untilMillis = first.patienceUntilMillis;
+        long untilMillis = first.waitUntilMillis;
         for (Holder holder = first.next; holder != null; holder = holder.next) {
-            untilMillis = Math.max(untilMillis, holder.patienceUntilMillis);
+            untilMillis = Math.max(untilMillis, holder.waitUntilMillis);
         }
         return untilMillis;
     }

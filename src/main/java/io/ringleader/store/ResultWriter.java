@@ -86,7 +86,7 @@ public final class ResultWriter {
         w.putInt(item.clientFlags());
         w.putLong(item.cas());
         w.putLong(item.expiresAtMillis());
-        w.putByte(item.marks());
+        w.putByte(item.attributes());
         w.putInt(item.valueLength());
         item.writeValueTo(w);
     }

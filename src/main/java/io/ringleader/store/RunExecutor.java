@@ -264,7 +264,7 @@ public final class RunExecutor {
         // Compare the value, too: a client may have chosen the old cas id for a new value.
         return old.newCas == item.cas()
                 && keepsExpiry(old, item)
-                && old.marks == item.marks()
+                && old.attributes == item.attributes()
                 && old.clientFlags == item.clientFlags()
                 && item.hasValue(old.buffer(), old.valueOffset(), old.valueLength());
     }
@@ -347,7 +347,7 @@ public final class RunExecutor {
                 .clientFlags(old.clientFlags)
                 .cas(old.newCas)
                 .expiresAtMillis(old.exptime)
-                .marks(old.marks);
+                .attributes(old.attributes);
     }
 
     /**

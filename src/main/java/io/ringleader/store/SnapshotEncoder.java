@@ -72,17 +72,17 @@ public final class SnapshotEncoder {
         chunk.putLong(capture.timeMillis);
         chunk.putLong(capture.lastCas);
         chunk.putLong(capture.flushAtMillis);
-        chunk.putInt(capture.sessions.length);
+        chunk.putInt(capture.lastBatches.length);
         chunk.putLong(capture.itemCount);
         chunk.putLong(capture.ring.version());
         chunk.putInt(capture.ring.bytes().length);
         put(capture.ring.bytes(), 0, capture.ring.bytes().length, sink);
-        for (Session session : capture.sessions) {
-            chunk.putInt(session.node());
-            chunk.putLong(session.incarnation());
-            chunk.putLong(session.sequence());
-            chunk.putInt(session.results().length);
-            put(session.results(), 0, session.results().length, sink);
+        for (LastBatch lastBatch : capture.lastBatches) {
+            chunk.putInt(lastBatch.node());
+            chunk.putLong(lastBatch.incarnation());
+            chunk.putLong(lastBatch.sequence());
+            chunk.putInt(lastBatch.results().length);
+            put(lastBatch.results(), 0, lastBatch.results().length, sink);
         }
         chunk.putInt(capture.transactions.length);
         put(capture.transactions, 0, capture.transactions.length, sink);
@@ -119,7 +119,7 @@ public final class SnapshotEncoder {
         chunk.putInt(item.clientFlags());
         chunk.putLong(item.cas());
         chunk.putLong(item.expiresAtMillis());
-        chunk.putByte(item.marks());
+        chunk.putByte(item.attributes());
         chunk.putInt(item.valueLength());
         int length = item.keyLength() + item.valueLength();
         // The digest depends on where the chunks end, so all three cases must end them as put() does.

@@ -1,11 +1,11 @@
 package io.ringleader.store;
 
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.MalformedBytesException;
-import io.ringleader.store.command.SessionNumbers;
 import io.ringleader.store.command.SnapshotInput;
 import io.ringleader.store.command.SnapshotSource;
 import java.io.IOException;
@@ -38,8 +38,8 @@ public final class StoreSnapshot {
     public static final short VERSION = 5;
 
     /**
-     * A partition writes this version once it has flushed its cache, has marked a value as {@link ItemMarks#NO_NAME}, or has
-     * a {@linkplain Sessions session} of a channel above 0.
+     * A partition writes this version once it has flushed its cache, has marked a value as {@link ItemAttributes#NO_NAME}, or has
+     * a {@linkplain DuplicateTable session} of a channel above 0.
      */
     static final short CACHE_VERSION = 6;
 
@@ -47,7 +47,7 @@ public final class StoreSnapshot {
 
     private static final int HEADER_BYTES = 8 + 2 + 4 + 8 + 8 + 8 + 8 + 4 + 8;
     private static final int RING_HEADER_BYTES = 8 + 4;
-    private static final int SESSION_HEADER_BYTES = 4 + 8 + 8 + 4;
+    private static final int LAST_BATCH_HEADER_BYTES = 4 + 8 + 8 + 4;
     private static final int ITEM_HEADER_BYTES = 1 + 4 + 8 + 8 + 1 + 4;
 
     private StoreSnapshot() {}
@@ -95,11 +95,11 @@ public final class StoreSnapshot {
         long lastCas = in.notNegative("cas id", ByteWriter.getLong(header, 30));
         long flushAtMillis = ByteWriter.getLong(header, 38);
         in.require(flushAtMillis >= 0, "pending flush", flushAtMillis);
-        long sessionCount = in.notNegative("number of sessions", ByteWriter.getInt(header, 46));
+        long channelCount = in.notNegative("number of sessions", ByteWriter.getInt(header, 46));
         long itemCount = in.notNegative("number of items", ByteWriter.getLong(header, 50));
 
         StoredRing ring = readRing(in);
-        List<Session> sessions = readSessions(in, sessionCount);
+        List<LastBatch> lastBatches = readLastBatches(in, channelCount);
         int transactionBytes =
                 (int) in.notNegative("length of transactions", ByteWriter.getInt(in.read(4, "transactions"), 0));
         byte[] transactions = in.read(transactionBytes, "transactions");
@@ -111,7 +111,7 @@ public final class StoreSnapshot {
             items.restore(cacheState);
         }
         PartitionStore store = new PartitionStore(partition, appliedIndex, items, ring);
-        store.restoreSessions(sessions);
+        store.restoreLastBatches(lastBatches);
         store.restoreTransactions(transactions);
         return store;
     }
@@ -123,21 +123,21 @@ public final class StoreSnapshot {
         return new StoredRing(version, in.read(length, "ring record"));
     }
 
-    private static List<Session> readSessions(SnapshotInput in, long count) throws IOException {
-        List<Session> sessions = new ArrayList<>();
+    private static List<LastBatch> readLastBatches(SnapshotInput in, long count) throws IOException {
+        List<LastBatch> lastBatches = new ArrayList<>();
         int previousNode = 0;
         for (long i = 0; i < count; i++) {
-            byte[] header = in.read(SESSION_HEADER_BYTES, "session");
+            byte[] header = in.read(LAST_BATCH_HEADER_BYTES, "session");
             int node = ByteWriter.getInt(header, 0);
-            in.require(node > previousNode && SessionNumbers.isLegal(node), "session node", node);
+            in.require(node > previousNode && ChannelIds.isLegal(node), "session node", node);
             long incarnation = in.notNegative("session incarnation", ByteWriter.getLong(header, 4));
             long sequence = in.notNegative("session sequence", ByteWriter.getLong(header, 12));
             int length = (int) in.notNegative("length of results", ByteWriter.getInt(header, 20));
             byte[] results = in.read(length, "results of a session");
-            sessions.add(new Session(node, incarnation, sequence, results));
+            lastBatches.add(new LastBatch(node, incarnation, sequence, results));
             previousNode = node;
         }
-        return sessions;
+        return lastBatches;
     }
 
     private static void readItems(SnapshotInput in, long count, Items items, Growth growth) throws IOException {
@@ -154,8 +154,8 @@ public final class StoreSnapshot {
             int flags = ByteWriter.getInt(header, 1);
             long cas = ByteWriter.getLong(header, 5);
             long expiresAtMillis = in.notNegative("expiry", ByteWriter.getLong(header, 13));
-            int marks = header[21];
-            in.require((marks & ~ItemMarks.ALL) == 0, "mark", marks);
+            int attributes = header[21];
+            in.require((attributes & ~ItemAttributes.ALL) == 0, "mark", attributes);
             int valueLength = (int) in.notNegative("value length", ByteWriter.getInt(header, 22));
             in.require(valueLength <= CommandBatch.MAX_ITEM_MAX_BYTES, "value length", valueLength);
             data = in.read(data, keyLength + valueLength, "key and value");
@@ -164,7 +164,7 @@ public final class StoreSnapshot {
                     .clientFlags(flags)
                     .cas(cas)
                     .expiresAtMillis(expiresAtMillis)
-                    .marks(marks));
+                    .attributes(attributes));
             Item item = items.itemAt(address);
             long rank = ItemTable.rankOf(draft.hash());
             if (rank < previousRank || (rank == previousRank && Item.compareKeys(previous, item) >= 0)) {

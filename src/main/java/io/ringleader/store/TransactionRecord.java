@@ -42,7 +42,7 @@ final class TransactionRecord {
      * Until this time, commands outside transactions wait for the keys of this transaction. After this time, they are
      * refused.
      */
-    long patienceUntilMillis;
+    long waitUntilMillis;
     /**
      * Whether another node has asked for the outcome and was told that this participant has voted YES. Then the
      * coordinator can no longer withdraw the transaction.
@@ -77,7 +77,7 @@ final class TransactionRecord {
         state = end;
         pinned = false;
         isRun = false;
-        patienceUntilMillis = 0;
+        waitUntilMillis = 0;
         reservedBytes = 0;
         parts = NO_PARTS;
     }
@@ -86,7 +86,7 @@ final class TransactionRecord {
         id.writeTo(out);
         out.putByte(state.ordinal());
         out.putLong(timeMillis);
-        out.putLong(patienceUntilMillis);
+        out.putLong(waitUntilMillis);
         out.putByte((pinned ? PINNED : 0) | (isRun ? RUN : 0));
         out.putLong(reservedBytes);
         out.putInt(participants.length);
@@ -101,7 +101,7 @@ final class TransactionRecord {
         TransactionId id = new TransactionId(in.readInt(), in.readLong(), in.readLong());
         State state = State.ofCode(in.readByte());
         TransactionRecord record = new TransactionRecord(id, state, in.readLong());
-        record.patienceUntilMillis = in.readLong();
+        record.waitUntilMillis = in.readLong();
         int bits = in.readByte();
         record.pinned = (bits & PINNED) != 0;
         record.isRun = (bits & RUN) != 0;

@@ -109,7 +109,7 @@ public final class TransactionView {
                     .clientFlags(result.clientFlags())
                     .cas(result.cas())
                     .expiresAtMillis(moved(result.expiresAtMillis(), -aheadMillis))
-                    .marks(result.marks()));
+                    .attributes(result.attributes()));
         }
     }
 

@@ -10,7 +10,7 @@ import io.ringleader.store.TransactionRecord.State;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandReader;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Part;
@@ -69,7 +69,7 @@ final class Transactions {
     private static final int AWAITED_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
     /**
-     * A key for which the plain writes of a {@link Session} wait. Until the partition's time {@code untilMillis}, new
+     * A key for which the plain writes of a {@link LastBatch} wait. Until the partition's time {@code untilMillis}, new
      * transactions cannot lock the key.
      */
     private record Awaited(long hash, long untilMillis) {}
@@ -210,8 +210,7 @@ final class Transactions {
         audit(() -> records.get(id) == null, "a transaction is prepared only once, and never after a refusal");
         audit(() -> isEach(preparedParts, 0, preparedParts.length, this::isFree), "no two locks conflict");
         TransactionRecord record = new TransactionRecord(id, State.PREPARED, items.timeMillis());
-        record.patienceUntilMillis =
-                items.timeMillis() + ByteWriter.getInt(buffer, at + TransactionCommands.PATIENCE_AT);
+        record.waitUntilMillis = items.timeMillis() + ByteWriter.getInt(buffer, at + TransactionCommands.LOCK_WAIT_AT);
         record.participants = TransactionCommands.participants(buffer, at);
         record.parts = preparedParts;
         record.reservedBytes = reservedBytes;
@@ -551,7 +550,7 @@ final class Transactions {
                 .clientFlags(part.clientFlags)
                 .cas(cas)
                 .expiresAtMillis(expiresAtMillis)
-                .marks(part.marks);
+                .attributes(part.attributes);
         boolean isNewValue = part.newCas == 0 && !part.has(Part.ONCE);
         items.put(isNewValue ? items.asPlainValue(draft) : draft);
     }
@@ -609,7 +608,7 @@ final class Transactions {
 
     private static boolean isCached(PartReader part, CachePrefixes cached) {
         boolean isCopyOfName = part.newCas != 0
-                && (part.marks & ItemMarks.NO_NAME) == 0
+                && (part.attributes & ItemAttributes.NO_NAME) == 0
                 && Part.isDone(part.buffer(), part.valueOffset(), part.valueLength());
         return cached.matches(part.buffer(), part.keyOffset, part.keyLength) && !part.has(Part.ONCE) && !isCopyOfName;
     }
@@ -621,7 +620,7 @@ final class Transactions {
         if (record.state == State.PREPARED) {
             parts.reset(record.parts, 0, record.parts.length);
             while (parts.next()) {
-                locks.lock(parts, record.patienceUntilMillis);
+                locks.lock(parts, record.waitUntilMillis);
             }
             prepared.add(record.parts.length);
             items.reserve(record.reservedBytes);
@@ -632,7 +631,7 @@ final class Transactions {
         expect(record.state == State.PREPARED, "only a prepared transaction has locks");
         parts.reset(record.parts, 0, record.parts.length);
         while (parts.next()) {
-            locks.unlock(parts, record.patienceUntilMillis);
+            locks.unlock(parts, record.waitUntilMillis);
         }
         prepared.add(-record.parts.length);
         items.reserve(-record.reservedBytes);
@@ -661,8 +660,8 @@ final class Transactions {
      * Returns the time at which plain commands stop waiting for this key (or for all keys) and are refused. Call this
      * only for a locked key.
      */
-    long patienceUntilMillis(long hash) {
-        return hash == ALL_KEYS ? locks.patienceUntilMillis() : locks.patienceUntilMillis(hash);
+    long waitUntilMillis(long hash) {
+        return hash == ALL_KEYS ? locks.waitUntilMillis() : locks.waitUntilMillis(hash);
     }
 
     /**

@@ -70,7 +70,7 @@ public final class Victims {
         /** Returns the entry that removes the victims. */
         public byte[] payload(long timeMillis) {
             byte[] payload = CommandBatch.stamp(batch.array(), 0, batch.length(), timeMillis, 0, 0);
-            CommandBatch.session(payload, 0, 0, 0, count);
+            CommandBatch.identify(payload, 0, 0, 0, count);
             return payload;
         }
     }

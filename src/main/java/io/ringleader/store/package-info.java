@@ -7,7 +7,7 @@
  * <p>Read {@code store.command} first, and then four layers from the bottom up. {@code Items} keeps each {@code Item}
  * in {@code ItemPages}, finds it by the {@code ItemTable}, and lets it expire by the {@code ExpiryIndex}.
  * {@code CommandExecutor} executes one command. {@code Transactions} locks keys and votes. {@code PartitionStore}
- * applies an entry once ({@code Sessions}), and {@code SnapshotCapture} and {@code StoreSnapshot} save and load the
+ * applies an entry once ({@code DuplicateTable}), and {@code SnapshotCapture} and {@code StoreSnapshot} save and load the
  * state.
  */
 package io.ringleader.store;

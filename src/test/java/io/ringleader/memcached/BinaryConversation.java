@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** One connection that uses the binary protocol with a partition. The test gives the requests and the exact answers. */
 final class BinaryConversation {
-    static final Limits LIMITS = Limits.ofItemMaxBytes(1000);
+    static final ProtocolLimits LIMITS = ProtocolLimits.ofItemMaxBytes(1000);
     static final long ROOMY_BYTES = 1 << 20;
 
     final ExecutingHandler handler;

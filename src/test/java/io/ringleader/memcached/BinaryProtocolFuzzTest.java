@@ -20,7 +20,7 @@ import net.jqwik.api.Provide;
  * each step.)
  */
 class BinaryProtocolFuzzTest {
-    private static final Limits LIMITS = new Limits(5, 20, 60, 120, 2);
+    private static final ProtocolLimits LIMITS = new ProtocolLimits(5, 20, 60, 120, 2);
     private static final Optional<Credentials> NOBODY = Optional.empty();
     private static final Optional<Credentials> SOMEBODY = Optional.of(new Credentials(Map.of("u", "p")));
 

@@ -51,7 +51,7 @@ final class ExecutingHandler extends RecordingHandler {
         batch.clear();
         CommandBatch.begin(batch);
         request.encode(batch);
-        CommandBatch.session(batch.array(), SESSION_NODE, 1, ++sequence, 1);
+        CommandBatch.identify(batch.array(), SESSION_NODE, 1, ++sequence, 1);
         byte[] entry = CommandBatch.stamp(batch.array(), 0, batch.length(), nowMillis, partitionMaxBytes, itemMaxBytes);
         results.clear();
         store.apply(store.appliedIndex() + 1, entry, results);

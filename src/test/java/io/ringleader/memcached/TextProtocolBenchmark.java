@@ -17,7 +17,7 @@ public class TextProtocolBenchmark {
     @Param({"get", "set", "mg", "ms"})
     public String command;
 
-    private final TextProtocol protocol = new TextProtocol(Limits.ofItemMaxBytes(1 << 20));
+    private final TextProtocol protocol = new TextProtocol(ProtocolLimits.ofItemMaxBytes(1 << 20));
     private final LastKey handler = new LastKey();
     private ByteBuffer in;
 

@@ -32,7 +32,10 @@ class TextProtocolCostTest {
     void aValueOfAMebibyteThatTricklesInIsReadInLinearTime() {
         Counter counter = new Counter();
         String line = "set a 0 0 " + MIB + " noreply" + " x".repeat(900) + "\r\n";
-        trickle(new TextProtocol(Limits.ofItemMaxBytes(MIB)), Wire.bytes(line + "\n".repeat(MIB) + "\r\n"), counter);
+        trickle(
+                new TextProtocol(ProtocolLimits.ofItemMaxBytes(MIB)),
+                Wire.bytes(line + "\n".repeat(MIB) + "\r\n"),
+                counter);
         assertThat(counter.commands).isEqualTo(1);
     }
 
@@ -40,7 +43,7 @@ class TextProtocolCostTest {
     void aGetLineOfAMebibyteThatTricklesInIsReadInLinearTime() {
         Counter counter = new Counter();
         trickle(
-                new TextProtocol(Limits.ofItemMaxBytes(MIB)),
+                new TextProtocol(ProtocolLimits.ofItemMaxBytes(MIB)),
                 Wire.bytes("get " + "k ".repeat(MIB / 2 - 3) + "\r\n"),
                 counter);
         assertThat(counter.commands).isEqualTo(MIB / 2 - 3);
@@ -52,7 +55,7 @@ class TextProtocolCostTest {
         counter.refusalsPerBurst = 50;
         byte[] input = Wire.bytes("get " + "k ".repeat(MIB / 2 - 3) + "\r\n");
         ByteBuffer in = ByteBuffer.wrap(input);
-        TextProtocol protocol = new TextProtocol(Limits.ofItemMaxBytes(MIB));
+        TextProtocol protocol = new TextProtocol(ProtocolLimits.ofItemMaxBytes(MIB));
         while (in.hasRemaining()) {
             protocol.consume(in, counter);
         }
@@ -63,7 +66,7 @@ class TextProtocolCostTest {
     void aLineOfByteOrderMarksIsReadInLinearTime() {
         Counter counter = new Counter();
         int marks = 4 * MIB;
-        Limits limits = new Limits(250, MIB, 2048, 16 * MIB, 3);
+        ProtocolLimits limits = new ProtocolLimits(250, MIB, 2048, 16 * MIB, 3);
         byte[] input = Wire.bytes("\u00ef\u00bb\u00bf".repeat(marks) + "delete a\r\n");
         new TextProtocol(limits).consume(ByteBuffer.wrap(input), counter);
         assertThat(counter.commands).isEqualTo(1);
@@ -75,7 +78,7 @@ class TextProtocolCostTest {
                 Wire.bytes("set key 1 2 5\r\nvalue\r\nget a b c\r\ncas key 1 2 5 77 noreply\r\nvalue\r\nincr n 1\r\n"
                         + "gat 10 a\r\ntouch a 5\r\ndelete a\r\nset a x 0 2\r\nhi\r\nfoo\r\nversion\r\n");
         ByteBuffer in = ByteBuffer.wrap(input);
-        TextProtocol protocol = new TextProtocol(Limits.ofItemMaxBytes(MIB));
+        TextProtocol protocol = new TextProtocol(ProtocolLimits.ofItemMaxBytes(MIB));
         Counter counter = new Counter();
         Consumer<Integer> rounds = count -> {
             for (int i = 0; i < count; i++) {

@@ -16,7 +16,7 @@ import net.jqwik.api.Tuple;
  * handler is ready.
  */
 class TextProtocolFragmentationTest {
-    private static final Limits LIMITS = TextProtocolTest.LIMITS;
+    private static final ProtocolLimits LIMITS = TextProtocolTest.LIMITS;
 
     @Property(tries = 2000)
     void randomPiecesGiveTheSameCalls(@ForAll("sessions") String session, @ForAll long seed, @ForAll boolean patient) {

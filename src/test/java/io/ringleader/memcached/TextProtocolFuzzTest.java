@@ -16,7 +16,7 @@ import net.jqwik.api.Provide;
  * {@link RecordingHandler} check each step.)
  */
 class TextProtocolFuzzTest {
-    private static final Limits LIMITS = new Limits(5, 20, 60, 120, 2);
+    private static final ProtocolLimits LIMITS = new ProtocolLimits(5, 20, 60, 120, 2);
 
     @Property(tries = 3000)
     void arbitraryBytesAreSurvived(@ForAll byte[] input, @ForAll long seed) {
@@ -66,7 +66,7 @@ class TextProtocolFuzzTest {
         }
         String input = line + (random.nextBoolean() ? "\r" : "") + "\nversion\r\n";
         RecordingHandler usual = new RecordingHandler();
-        new Wire(new Limits(5, 20, 60, 1_000, 2), usual, false).feed(input);
+        new Wire(new ProtocolLimits(5, 20, 60, 1_000, 2), usual, false).feed(input);
         RecordingHandler roomy = new RecordingHandler() {
             @Override
             public long beginLongGet() {

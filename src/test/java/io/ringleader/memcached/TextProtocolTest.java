@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * says otherwise.
  */
 class TextProtocolTest {
-    static final Limits LIMITS = new Limits(250, 1000, 2048, 1 << 16, 3);
+    static final ProtocolLimits LIMITS = new ProtocolLimits(250, 1000, 2048, 1 << 16, 3);
 
     private static final String FORMAT = "CLIENT_ERROR bad command line format";
     private static final String CHUNK = "CLIENT_ERROR bad data chunk";
@@ -270,7 +270,7 @@ class TextProtocolTest {
         return TABLE.stream().map(row -> (String) row.get()[0]).toList();
     }
 
-    private static List<String> callsOf(Limits limits, String... pieces) {
+    private static List<String> callsOf(ProtocolLimits limits, String... pieces) {
         RecordingHandler handler = new RecordingHandler();
         Wire wire = new Wire(limits, handler, false);
         for (String piece : pieces) {
@@ -372,7 +372,7 @@ class TextProtocolTest {
             public void endOfKeys() {}
         };
         byte[] line = Wire.bytes("set a 0 0 1001 noreply\r\n");
-        new TextProtocol(LIMITS.with(() -> new Limits.Rules(true, false, CachePrefixes.NONE)))
+        new TextProtocol(LIMITS.with(() -> new ProtocolLimits.Rules(true, false, CachePrefixes.NONE)))
                 .consume(ByteBuffer.wrap(line), handler);
         assertThat(reports).containsExactly(false);
     }

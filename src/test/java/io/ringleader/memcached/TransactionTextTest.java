@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class TransactionTextTest {
-    private final TransactionText text = new TransactionText(Limits.ofItemMaxBytes(100));
+    private final TransactionText text = new TransactionText(ProtocolLimits.ofItemMaxBytes(100));
     /** The keys that were read, in their order. An exclamation mark follows the name of the transaction. */
     private final List<String> keys = new ArrayList<>();
 

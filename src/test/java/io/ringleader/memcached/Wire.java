@@ -14,7 +14,7 @@ final class Wire {
 
     private final Protocol protocol;
     private final RecordingHandler handler;
-    private final Limits limits;
+    private final ProtocolLimits limits;
     /**
      * If true, the reader is called only when all bytes that it needs have arrived. If false, it is called after every
      * piece.
@@ -24,11 +24,11 @@ final class Wire {
     private byte[] pending = new byte[0];
     private int needed;
 
-    Wire(Limits limits, RecordingHandler handler, boolean patient) {
+    Wire(ProtocolLimits limits, RecordingHandler handler, boolean patient) {
         this(limits, new TextProtocol(limits), handler, patient);
     }
 
-    Wire(Limits limits, Protocol protocol, RecordingHandler handler, boolean patient) {
+    Wire(ProtocolLimits limits, Protocol protocol, RecordingHandler handler, boolean patient) {
         this.limits = limits;
         this.protocol = protocol;
         this.handler = handler;

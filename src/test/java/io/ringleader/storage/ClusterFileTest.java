@@ -75,7 +75,7 @@ class ClusterFileTest {
 
     @Test
     void dataWithoutTheFileIsRefused() throws IOException {
-        WriteAheadLog log = NodeRecovery.open(disk, new WriteAheadLog.Options(8192, 1), 100, new Random(1))
+        WriteAheadLog log = NodeLoader.open(disk, new WriteAheadLog.Options(8192, 1), 100, new Random(1))
                 .log();
         assertThat(ClusterFile.read(disk)).as("nothing is written yet").isEmpty();
         persist(log, 0, new Created(1, Configuration.NONE));

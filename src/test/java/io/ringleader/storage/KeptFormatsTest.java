@@ -41,7 +41,7 @@ class KeptFormatsTest {
         MemoryDisk disk = new MemoryDisk(1);
         new Identity("orchard", 3, 1_700_000_000_000L).write(disk, "identity");
         new ClusterFile(77, 16, SERVER, true, new byte[] {1, 2, 3}).write(disk);
-        NodeRecovery.Recovered node = NodeRecovery.open(disk, OPTIONS, 100, () -> 0x0123_4567_89AB_CDEFL);
+        NodeLoader.Loaded node = NodeLoader.open(disk, OPTIONS, 100, () -> 0x0123_4567_89AB_CDEFL);
         WriteAheadLog log = node.log();
         log.append(1, new Created(SERVER, VOTERS));
         log.append(1, new HardState(8, SERVER));
@@ -94,7 +94,7 @@ class KeptFormatsTest {
         assertThat(found(kept).groups()).isEqualTo(found(own).groups()).containsOnlyKeys(1);
     }
 
-    private static NodeRecovery.Recovered found(MemoryDisk disk) throws IOException {
-        return NodeRecovery.open(disk, OPTIONS, 100, () -> 1);
+    private static NodeLoader.Loaded found(MemoryDisk disk) throws IOException {
+        return NodeLoader.open(disk, OPTIONS, 100, () -> 1);
     }
 }

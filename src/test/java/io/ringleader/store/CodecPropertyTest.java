@@ -70,9 +70,9 @@ class CodecPropertyTest {
         assertThat(CommandBatch.timeMillis(stamped, 0)).isEqualTo(timeMillis);
         assertThat(CommandBatch.partitionMaxBytes(stamped, 0)).isEqualTo(partitionMaxBytes);
         assertThat(CommandBatch.itemMaxBytes(stamped, 0)).isEqualTo(itemMaxBytes);
-        assertThat(CommandBatch.sessionNode(stamped, 0)).isEqualTo(node);
-        assertThat(CommandBatch.sessionIncarnation(stamped, 0)).isEqualTo(incarnation);
-        assertThat(CommandBatch.sessionSequence(inside, 3)).isEqualTo(sequence);
+        assertThat(CommandBatch.channelId(stamped, 0)).isEqualTo(node);
+        assertThat(CommandBatch.incarnation(stamped, 0)).isEqualTo(incarnation);
+        assertThat(CommandBatch.sequence(inside, 3)).isEqualTo(sequence);
         assertThat(CommandBatch.commandCount(stamped, 0)).isEqualTo(commands.size());
         assertThat(Arrays.copyOfRange(stamped, CommandBatch.HEADER_BYTES, stamped.length))
                 .isEqualTo(Command.encode(commands));

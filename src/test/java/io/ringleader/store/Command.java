@@ -139,7 +139,7 @@ public record Command(
         ByteWriter w = new ByteWriter();
         CommandBatch.begin(w);
         commands.accept(w);
-        CommandBatch.session(w.array(), node, incarnation, sequence, count);
+        CommandBatch.identify(w.array(), node, incarnation, sequence, count);
         return w.toByteArray();
     }
 

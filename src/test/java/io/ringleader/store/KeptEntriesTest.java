@@ -8,8 +8,8 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.ItemCommand;
-import io.ringleader.store.command.ItemMarks;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Part;
@@ -175,7 +175,7 @@ class KeptEntriesTest {
                 .clientFlags(3)
                 .cas(4_000)
                 .expiresAtMillis(START_MILLIS + 100_000)
-                .marks(ItemMarks.STALE)));
+                .attributes(ItemAttributes.STALE)));
         return item.storeExactlyBy(part("e"), item.expiresAtMillis(), item.cas());
     }
 
@@ -201,7 +201,7 @@ class KeptEntriesTest {
 
     private static byte[] entry(String name, long index) {
         byte[] command = KeptBytes.of("command " + name);
-        int session = Op.isOfTransaction(command[0]) ? CommandBatch.TRANSACTION_SESSIONS + NODE : NODE;
+        int session = Op.isOfTransaction(command[0]) ? CommandBatch.TRANSACTION_CHANNELS + NODE : NODE;
         byte[] batch = Command.batch(session, INCARNATION, index, 1, out -> out.putBytes(command, 0, command.length));
         return Command.stamped(batch, START_MILLIS + 1_000 * index);
     }

@@ -23,7 +23,7 @@ class LimitTest {
         CommandWriter.limit(out, bytes);
         out.putBytes(encoded, 0, encoded.length);
         byte[] batch = out.toByteArray();
-        CommandBatch.session(batch, 2, 1, 1, 1);
+        CommandBatch.identify(batch, 2, 1, 1, 1);
         ByteWriter results = new ByteWriter();
         byte[] entry = CommandBatch.stamp(batch, 0, batch.length, driver.nowMillis(), 1 << 20, 1 << 10);
         driver.store.apply(driver.store.appliedIndex() + 1, entry, results);

@@ -38,7 +38,7 @@ class MalformedInputPropertyTest {
     void randomCommandsBehindALegalHeaderAreRefusedOrApplied(@ForAll byte[] bytes, @ForAll byte count) {
         byte[] batch = Arrays.copyOf(Command.batch(1, 1, 1, List.of()), CommandBatch.HEADER_BYTES + bytes.length);
         System.arraycopy(bytes, 0, batch, CommandBatch.HEADER_BYTES, bytes.length);
-        CommandBatch.session(batch, 1, 1, 1, count);
+        CommandBatch.identify(batch, 1, 1, 1, count);
         refuseOrApply(new PartitionStore(1), batch);
     }
 

@@ -114,7 +114,7 @@ public final class Participant {
         ByteWriter encoded = new ByteWriter();
         List.of(commands).forEach(command -> command.writeTo(encoded));
         apply(
-                CommandBatch.TRANSACTION_SESSIONS + COORDINATOR,
+                CommandBatch.TRANSACTION_CHANNELS + COORDINATOR,
                 1,
                 out -> TransactionCommands.run(out, id(number), 0, PATIENCE_MILLIS, participants, encoded));
         ResultReader reader = firstResult();
@@ -140,7 +140,7 @@ public final class Participant {
     }
 
     private String entry(Consumer<ByteWriter> command) {
-        apply(CommandBatch.TRANSACTION_SESSIONS + COORDINATOR, 1, command);
+        apply(CommandBatch.TRANSACTION_CHANNELS + COORDINATOR, 1, command);
         ResultReader reader = firstResult();
         return Vote.name(reader.vote()) + (reader.part() < 0 ? "" : " " + reader.part());
     }

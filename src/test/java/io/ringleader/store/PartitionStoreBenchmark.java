@@ -55,7 +55,7 @@ public class PartitionStoreBenchmark {
                 CommandWriter.get(writer, key, 0, key.length);
             }
         }
-        CommandBatch.session(writer.array(), 0, 0, 0, COMMANDS);
+        CommandBatch.identify(writer.array(), 0, 0, 0, COMMANDS);
         return CommandBatch.stamp(writer.array(), 0, writer.length(), 1_000_000, MEMORY_BYTES, 1 << 20);
     }
 
@@ -66,7 +66,7 @@ public class PartitionStoreBenchmark {
         results.clear();
         next = next + 1 == BATCHES ? 0 : next + 1;
         index++;
-        CommandBatch.session(sets[next], 1, 1, index, COMMANDS);
+        CommandBatch.identify(sets[next], 1, 1, index, COMMANDS);
         store.apply(index, sets[next], results);
         return results.length();
     }

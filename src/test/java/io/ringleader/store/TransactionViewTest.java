@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.command.ByteWriter;
-import io.ringleader.store.command.ItemMarks;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Part;
@@ -53,7 +53,7 @@ class TransactionViewTest {
         run(Command.set("k", 0, 100, "v"));
         run(general(Op.REMOVE, Options.STALE, 0));
         PartReader part = part();
-        assertThat(part.marks).isEqualTo(ItemMarks.STALE);
+        assertThat(part.attributes).isEqualTo(ItemAttributes.STALE);
         assertThat(part.exptime).isEqualTo(NOW_MILLIS + 100_000 + AHEAD_MILLIS);
     }
 

@@ -73,7 +73,7 @@ final class StoreStalls {
             CommandWriter.set(writer, key, 0, key.length, 0, 0, value, 0, value.length);
         }
         long index = store.appliedIndex() + 1;
-        CommandBatch.session(writer.array(), 1, 1, index, COMMANDS);
+        CommandBatch.identify(writer.array(), 1, 1, index, COMMANDS);
         byte[] entry = CommandBatch.stamp(writer.array(), 0, writer.length(), 1_000_000, Long.MAX_VALUE, 1 << 20);
         results.clear();
         long begun = System.nanoTime();

@@ -189,7 +189,7 @@ final class ScriptRecorder implements NodeEvents {
         happening.add(new TraceEvent.Life(next(node), node.id, Phase.START, ""));
         HardState state = node.disk.hardState();
         SnapshotPoint snapshot = node.disk.snapshot();
-        happening.add(new TraceEvent.Recovered(
+        happening.add(new TraceEvent.Loaded(
                 next(node),
                 node.id,
                 PARTITION,

@@ -5,7 +5,7 @@ import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.persist.NodesFile;
-import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.wal.LogPositions;
 import java.io.IOException;
@@ -32,7 +32,7 @@ public record MachineSnapshot(
     public static MachineSnapshot of(SimCluster cluster, int node) {
         MemoryDisk disk = cluster.disk(node).copy(0);
         try {
-            NodeRecovery.Seen seen = NodeRecovery.look(disk);
+            NodeLoader.Seen seen = NodeLoader.look(disk);
             StoppedNode stopped = read(cluster, node);
             return new MachineSnapshot(
                     cluster.member(node),
@@ -68,9 +68,10 @@ public record MachineSnapshot(
     /** Returns whether the disk of another node has the mark of a later state of the log. */
     public boolean isOlderThanMarkOn(MemoryDisk other) {
         boolean isSettled = other.exists(NodesFile.NAME) && !other.exists(NodesFile.NAME + Disk.TEMPORARY_SUFFIX);
-        String marks = isSettled ? new String(other.content(NodesFile.NAME), StandardCharsets.UTF_8) : "";
-        return NodesFile.marksIn(marks).stream()
-                .anyMatch(mark -> mark.log() == log
-                        && positions.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset())));
+        String logEnds = isSettled ? new String(other.content(NodesFile.NAME), StandardCharsets.UTF_8) : "";
+        return NodesFile.logEndsIn(logEnds).stream()
+                .anyMatch(logEnd -> logEnd.log() == log
+                        && positions.lacks(
+                                new LogPositions.Position(logEnd.segment(), logEnd.salt(), logEnd.offset())));
     }
 }

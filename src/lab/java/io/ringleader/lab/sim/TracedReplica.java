@@ -48,7 +48,7 @@ final class TracedReplica implements StepObserver {
     @Override
     public void started(Raft raft, Effects pending) {
         SnapshotPoint snapshot = raft.snapshot();
-        tracing.record(new TraceEvent.Recovered(
+        tracing.record(new TraceEvent.Loaded(
                 tracing.nowNanos(),
                 machine.id,
                 partition,

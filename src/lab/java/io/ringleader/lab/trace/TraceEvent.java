@@ -43,7 +43,7 @@ public sealed interface TraceEvent {
     record Life(long atNanos, int node, Phase phase, String detail) implements TraceEvent {}
 
     /** A replica starts with the state that it found on its disk. Its log ends with entry {@code lastIndex}. */
-    record Recovered(
+    record Loaded(
             long atNanos,
             int node,
             int partition,

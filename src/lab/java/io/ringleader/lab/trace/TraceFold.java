@@ -77,7 +77,7 @@ final class TraceFold {
             applied = Math.max(applied, index);
         }
 
-        void recover(TraceEvent.Recovered found) {
+        void recover(TraceEvent.Loaded found) {
             term = found.term();
             vote = found.vote();
             role = Role.FOLLOWER;
@@ -90,8 +90,7 @@ final class TraceFold {
         }
 
         void addEvents(long at, int node, int partition, boolean up, List<TraceEvent> out) {
-            out.add(new TraceEvent.Recovered(
-                    at, node, partition, term, vote, snapshotIndex, snapshotTerm, snapshotIndex));
+            out.add(new TraceEvent.Loaded(at, node, partition, term, vote, snapshotIndex, snapshotTerm, snapshotIndex));
             for (Map.Entry<Long, Long> run : terms.entrySet()) {
                 Long next = terms.higherKey(run.getKey());
                 long to = next == null ? lastIndex : next - 1;
@@ -144,7 +143,7 @@ final class TraceFold {
     }
 
     private void addToReplica(TraceEvent event) {
-        if (event instanceof TraceEvent.Recovered found) {
+        if (event instanceof TraceEvent.Loaded found) {
             replica(found.node(), found.partition()).recover(found);
         } else if (event instanceof TraceEvent.RoleChanged change) {
             Replica replica = replica(change.node(), change.partition());

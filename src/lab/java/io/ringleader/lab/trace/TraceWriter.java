@@ -21,7 +21,7 @@ public final class TraceWriter {
     static final Map<Class<?>, String> WORDS = Map.ofEntries(
             entry(TraceEvent.Run.class, "run"),
             entry(TraceEvent.Life.class, "life"),
-            entry(TraceEvent.Recovered.class, "recover"),
+            entry(TraceEvent.Loaded.class, "recover"),
             entry(TraceEvent.RoleChanged.class, "role"),
             entry(TraceEvent.TermChanged.class, "term"),
             entry(TraceEvent.Sent.class, "send"),

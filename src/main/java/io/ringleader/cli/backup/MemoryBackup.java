@@ -117,7 +117,7 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
     private Optional<State> load(int partition, List<String> warnings) {
         for (NodeReport replica : replicas(partition)) {
             NodeTarget node = cluster.nodes().get(reports.indexOf(replica));
-            try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.PATIENT_MILLIS)) {
+            try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS)) {
                 long aheadMillis = numberAfter("STATE ", connection.ask("backup " + partition + " state"));
                 PartitionStore store =
                         StoreSnapshot.restore(partition, cluster.ring().partitions(), new Pieces(connection)::read);

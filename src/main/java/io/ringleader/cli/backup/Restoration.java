@@ -11,7 +11,7 @@ import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
-import io.ringleader.cli.common.Progress;
+import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.store.ItemRecord;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 public final class Restoration {
     private static final int TIMEOUT_MILLIS = 2_000;
     /** How long to keep trying while no node accepts the items. An election takes a second or two. */
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final long MAX_WAIT_NANOS = 60_000_000_000L;
 
     /**
      * After these replies, the command tries again, because the problem may be over soon. For example, a partition may
@@ -128,7 +128,7 @@ public final class Restoration {
         }
         requireSuitable();
         try (cluster) {
-            Progress progress = new Progress("restore");
+            ProgressBar progress = new ProgressBar("restore");
             long casAbove = CasGap.above(summary.lastCas(), outside.random());
             exchange(connection -> require("OK", connection.ask("backup raise " + casAbove)));
             BackupReader.read(backup, item -> {
@@ -276,7 +276,7 @@ public final class Restoration {
         long beganNanos = outside.monotonicNanos();
         try {
             return cluster.ask(call, (attempts, problem) -> {
-                boolean triesAgain = !isRefused && outside.monotonicNanos() - beganNanos <= PATIENCE_NANOS;
+                boolean triesAgain = !isRefused && outside.monotonicNanos() - beganNanos <= MAX_WAIT_NANOS;
                 if (triesAgain) {
                     terminal.println("The restore tries again. " + problem + ".");
                 }

@@ -10,7 +10,7 @@ import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
-import io.ringleader.cli.common.Progress;
+import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Reason;
 import io.ringleader.store.KeyRecord;
@@ -351,7 +351,7 @@ public final class RunningCluster {
     }
 
     private NodeConnection connect(NodeTarget node) throws IOException {
-        return new NodeConnection(node, login, NodeConnection.PATIENT_MILLIS);
+        return new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS);
     }
 
     /** Lets the replica capture its items, and adds it to the {@link #sources}. */
@@ -393,7 +393,7 @@ public final class RunningCluster {
                 .mapToLong(replicas -> replicas.peek().items())
                 .sum();
         OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20);
-        Progress progress = new Progress(job.name());
+        ProgressBar progress = new ProgressBar(job.name());
         PartitionWriter backup = job.writer().apply(out);
         backup.begin(cluster, wallMillis);
         Runnable shown = () -> progress.show(Math.min(backup.items(), expected - 1), expected, backup.items());

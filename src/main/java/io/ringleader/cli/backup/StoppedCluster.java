@@ -3,7 +3,7 @@ package io.ringleader.cli.backup;
 import io.ringleader.backup.BackupWriter;
 import io.ringleader.backup.StoppedNode;
 import io.ringleader.backup.TrashedReplica;
-import io.ringleader.cli.common.Progress;
+import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
@@ -96,7 +96,7 @@ public final class StoppedCluster {
     private long backUp(String cluster, int partitions, Chooser chooser, BackupWriter backup, PrintWriter terminal)
             throws IOException {
         backup.begin(cluster, System.currentTimeMillis());
-        Progress progress = new Progress("backup");
+        ProgressBar progress = new ProgressBar("backup");
         LastVotes votes = new LastVotes();
         List<Moment> undecided = new ArrayList<>();
         List<Integer> withoutMajority = new ArrayList<>();

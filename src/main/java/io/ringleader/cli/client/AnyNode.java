@@ -23,7 +23,7 @@ public final class AnyNode implements Closeable {
         T ask(NodeConnection node) throws IOException;
     }
 
-    public interface Patience {
+    public interface RetryPolicy {
         /** Whether to try again after this number of failed attempts. The problem names the node. */
         boolean triesAgain(int attempts, String problem);
     }
@@ -43,18 +43,18 @@ public final class AnyNode implements Closeable {
     }
 
     /** @throws IOException with the last problem, if the patience has ended */
-    public <T> T ask(Call<T> call, Patience patience) throws IOException, InterruptedException {
+    public <T> T ask(Call<T> call, RetryPolicy retries) throws IOException, InterruptedException {
         for (int attempts = 1; true; attempts++) {
             try {
                 if (connection == null) {
                     target = choice.next();
-                    connection = new NodeConnection(target, login, NodeConnection.PATIENT_MILLIS);
+                    connection = new NodeConnection(target, login, NodeConnection.LONG_TIMEOUT_MILLIS);
                 }
                 return call.ask(connection);
             } catch (IOException e) {
                 String problem = (target == null ? "" : target.name() + ": ") + Reason.of(e);
                 close();
-                if (!patience.triesAgain(attempts, problem)) {
+                if (!retries.triesAgain(attempts, problem)) {
                     throw new IOException(problem, e);
                 }
                 outside.sleep(PAUSE_MILLIS);

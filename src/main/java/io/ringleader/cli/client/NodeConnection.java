@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 public final class NodeConnection implements Closeable {
     /** Timeout for commands that move data. */
-    public static final int PATIENT_MILLIS = 30_000;
+    public static final int LONG_TIMEOUT_MILLIS = 30_000;
 
     private static final String UNAUTHENTICATED = "CLIENT_ERROR unauthenticated";
     private static final int BUFFER_BYTES = 64 << 10;

@@ -38,9 +38,9 @@ public final class Input {
         return !isStandardInput() && Files.isRegularFile(path) && !path.startsWith("/dev");
     }
 
-    /** Returns the size before decompression, or {@link Progress#UNKNOWN}. */
+    /** Returns the size before decompression, or {@link ProgressBar#UNKNOWN}. */
     public long size() throws IOException {
-        return isFile() ? Files.size(path) : Progress.UNKNOWN;
+        return isFile() ? Files.size(path) : ProgressBar.UNKNOWN;
     }
 
     /** Returns how many bytes of the {@link #size} have been read. */

@@ -2,7 +2,7 @@
  * What all commands share: their base class, errors, tables, progress bars and the version.
  *
  * <p>Read {@code Subcommand} first, which is the base class, with {@code CommandFailedException}. You can read the
- * other classes in any order. {@code PlainWriter}, {@code TextTable} and {@code Progress} write to the terminal,
+ * other classes in any order. {@code PlainWriter}, {@code TextTable} and {@code ProgressBar} write to the terminal,
  * {@code Input} and {@code Spool} handle files and pipes, and {@code Version}, {@code LogSettings} and
  * {@code ProcessTimes} are about the process.
  */

@@ -5,7 +5,7 @@ import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Input;
-import io.ringleader.cli.common.Progress;
+import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
@@ -69,7 +69,7 @@ public final class ImportCommand extends Subcommand {
         }
         Optional<NodeTarget> address = address();
         ImportTally tally = new ImportTally();
-        Progress progress = new Progress("import");
+        ProgressBar progress = new ProgressBar("import");
         try (ImportBatches batches = new ImportBatches(config.ring())) {
             Optional<Memcached> memcached =
                     address.isPresent() ? Optional.of(Memcached.at(address.get())) : Optional.empty();

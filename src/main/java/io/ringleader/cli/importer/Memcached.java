@@ -50,7 +50,7 @@ record Memcached(NodeTarget target, String version, long startedSeconds, long be
     }
 
     private static NodeConnection open(NodeTarget target) throws IOException {
-        return new NodeConnection(target, Optional.empty(), NodeConnection.PATIENT_MILLIS);
+        return new NodeConnection(target, Optional.empty(), NodeConnection.LONG_TIMEOUT_MILLIS);
     }
 
     private static long startedSeconds(Map<String, String> stats) throws IOException {

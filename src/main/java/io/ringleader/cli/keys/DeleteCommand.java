@@ -2,7 +2,7 @@ package io.ringleader.cli.keys;
 
 import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.client.Members;
-import io.ringleader.cli.common.Progress;
+import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class DeleteCommand extends Subcommand {
             if (!isConfirmed) {
                 requireYes("Delete them? This cannot be undone.", "nothing was deleted");
             }
-            Progress progress = new Progress("delete");
+            ProgressBar progress = new ProgressBar("delete");
             new Deletion(members, found.nodes(), err()).run(keys, done -> progress.show(done, count, done));
             out().printf(Locale.ROOT, "Deleted %,d %s.%n", count, count == 1 ? "key" : "keys");
             return ExitCode.OK;

@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
 final class Deletion {
     private static final int TIMEOUT_MILLIS = 2_000;
     /** How long to keep trying while no node deletes the keys. An election takes a second or two. */
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final long MAX_WAIT_NANOS = 60_000_000_000L;
     /** The command sends this many keys before it reads the replies. Other clients wait for at most so many keys. */
     private static final int WINDOW_KEYS = 1_000;
 
@@ -74,7 +74,7 @@ final class Deletion {
     }
 
     private boolean triesAgain(long beganNanos, String problem) {
-        boolean triesAgain = members.outside().monotonicNanos() - beganNanos <= PATIENCE_NANOS;
+        boolean triesAgain = members.outside().monotonicNanos() - beganNanos <= MAX_WAIT_NANOS;
         if (triesAgain) {
             terminal.println("The deletion tries again. " + problem + ".");
         }

@@ -35,7 +35,7 @@ import picocli.CommandLine.ExitCode;
         },
         mixinStandardHelpOptions = true)
 public final class PrepareCommand extends Subcommand {
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long MAX_WAIT_SECONDS = 120;
     private static final long LOOK_MILLIS = 50;
 
     private final Path jar = Path.of(System.getProperty("java.class.path")).toAbsolutePath();
@@ -81,7 +81,7 @@ public final class PrepareCommand extends Subcommand {
                 "--data=" + work.resolve("data"),
                 "--exit-with-parent");
         try {
-            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS);
             while (node.isAlive() && System.nanoTime() - deadlineNanos < 0 && !answers(address)) {
                 Thread.sleep(LOOK_MILLIS);
             }
@@ -92,8 +92,8 @@ public final class PrepareCommand extends Subcommand {
     }
 
     private static boolean answers(InetSocketAddress address) throws IOException {
-        try (NodeConnection node =
-                new NodeConnection(new NodeTarget(1, "", address), Optional.empty(), NodeConnection.PATIENT_MILLIS)) {
+        try (NodeConnection node = new NodeConnection(
+                new NodeTarget(1, "", address), Optional.empty(), NodeConnection.LONG_TIMEOUT_MILLIS)) {
             node.ask("set key 0 0 1\r\n1");
             return true;
         } catch (ConnectException e) {
@@ -112,7 +112,7 @@ public final class PrepareCommand extends Subcommand {
     }
 
     private static void awaitSuccess(Process process, Path work) throws IOException, InterruptedException {
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        if (!process.waitFor(MAX_WAIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
             process.destroyForcibly().waitFor();
             throw new IOException(Files.readAllLines(work.resolve("log")).stream()
                     .reduce("Java has failed.", (earlier, later) -> later));

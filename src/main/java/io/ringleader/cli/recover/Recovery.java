@@ -164,7 +164,7 @@ public final class Recovery {
     private void order(int id, RecoveryOrder step) {
         String problem;
         try (NodeConnection node =
-                new NodeConnection(targets.get(id), members.login(), NodeConnection.PATIENT_MILLIS)) {
+                new NodeConnection(targets.get(id), members.login(), NodeConnection.LONG_TIMEOUT_MILLIS)) {
             String reply = node.ask(step.line(config.name(), config.peerSecret()));
             if (reply.equals("OK")) {
                 return;

@@ -253,7 +253,7 @@ public final class NodeProcess implements AutoCloseable {
     private static NetLimits clientLimits(ClusterConfig config, int connectionsBeyondClients) {
         Limits limits = config.limits();
         Budgets budgets = limits.budgets();
-        int requestMaxBytes = io.ringleader.memcached.Limits.ofItemMaxBytes((int) limits.itemMaxBytes())
+        int requestMaxBytes = io.ringleader.memcached.ProtocolLimits.ofItemMaxBytes((int) limits.itemMaxBytes())
                 .requestMaxBytes();
         long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
         return NetLimits.of(

@@ -47,7 +47,7 @@ public final class AddressBook {
     private final Map<Integer, List<InetSocketAddress>> ofRings = new HashMap<>();
 
     /** By node: the last mark of each of its logs. The mark that came last is at the end. */
-    private final SortedMap<Integer, List<LogMark>> marks = new TreeMap<>();
+    private final SortedMap<Integer, List<LogEnd>> logEnds = new TreeMap<>();
 
     /**
      * Returns a new incarnation for this process: a random number above {@code known}. Called if an earlier process of
@@ -72,12 +72,12 @@ public final class AddressBook {
     }
 
     /** Returns the marks of all nodes. */
-    public List<LogMark> marks() {
-        return marks.values().stream().flatMap(List::stream).toList();
+    public List<LogEnd> logEnds() {
+        return logEnds.values().stream().flatMap(List::stream).toList();
     }
 
-    List<LogMark> marksOf(int node) {
-        return List.copyOf(marks.getOrDefault(node, List.of()));
+    List<LogEnd> logEndsOf(int node) {
+        return List.copyOf(logEnds.getOrDefault(node, List.of()));
     }
 
     /**
@@ -85,15 +85,15 @@ public final class AddressBook {
      *
      * @param replaces whether the mark replaces an earlier mark of the same log
      */
-    public boolean remember(LogMark mark, boolean replaces) {
-        if (!entries.containsKey(mark.node())) {
+    public boolean remember(LogEnd logEnd, boolean replaces) {
+        if (!entries.containsKey(logEnd.node())) {
             return false;
         }
-        List<LogMark> known = marks.computeIfAbsent(mark.node(), first -> new ArrayList<>());
-        boolean isNew = known.stream().noneMatch(each -> each.log() == mark.log());
+        List<LogEnd> known = logEnds.computeIfAbsent(logEnd.node(), first -> new ArrayList<>());
+        boolean isNew = known.stream().noneMatch(each -> each.log() == logEnd.log());
         if (replaces || (isNew && known.size() < LOGS_MAX)) {
-            known.removeIf(each -> each.log() == mark.log());
-            known.add(mark);
+            known.removeIf(each -> each.log() == logEnd.log());
+            known.add(logEnd);
             if (known.size() > LOGS_MAX) {
                 known.remove(0);
             }

@@ -78,11 +78,11 @@ final class Admission {
             return new Newest(isActive() ? book.incarnation(node) : 0, false);
         }
         PeerConnection incumbent = owner.incumbent(node);
-        List<LogMark> marks = book.marksOf(node);
+        List<LogEnd> logEnds = book.logEndsOf(node);
         long clone = provenClones.getOrDefault(node, 0L);
         return incumbent == null
-                ? new Newest(book.incarnation(node), false, "", marks, ProcessIds.UNKNOWN, clone)
-                : new Newest(incumbent.incarnation(), true, incumbent.place(), marks, incumbent.ids(), clone);
+                ? new Newest(book.incarnation(node), false, "", logEnds, ProcessIds.UNKNOWN, clone)
+                : new Newest(incumbent.incarnation(), true, incumbent.place(), logEnds, incumbent.ids(), clone);
     }
 
     /** Returns the refusal; empty if both processes may use the connection. */
@@ -115,7 +115,7 @@ final class Admission {
             return refusal(
                     Problem.OUTDATED, "this node knows a newer process of node " + done.peer(), handshake.welcome());
         }
-        done.newestHere().marks().forEach(mark -> owner.remembered(done.peer(), mark));
+        done.newestHere().logEnds().forEach(logEnd -> owner.remembered(done.peer(), logEnd));
         boolean wasTooLow =
                 done.newestHere().incarnation() > told || (told == 0 && book.incarnation(self.nodeId()) > 0);
         if (connection.isDialled() && wasTooLow) {
@@ -184,7 +184,7 @@ final class Admission {
     private boolean isOutdatedCloneOf(Newest other) {
         return !PeerConnection.listensAt(other.place(), self.address())
                 && directoryOf(other) == self.ids().directory()
-                && other.marks().stream().anyMatch(owner::lacks);
+                && other.logEnds().stream().anyMatch(owner::lacks);
     }
 
     /**
@@ -195,10 +195,10 @@ final class Admission {
         if (other.ids().areKnown()) {
             return other.ids().directory();
         }
-        List<LogMark> marks = other.marks();
-        return marks.isEmpty()
+        List<LogEnd> logEnds = other.logEnds();
+        return logEnds.isEmpty()
                 ? self.ids().directory()
-                : marks.get(marks.size() - 1).log();
+                : logEnds.get(logEnds.size() - 1).log();
     }
 
     /** The book learns incarnations of other nodes only through connections, and the data directory keeps them. */

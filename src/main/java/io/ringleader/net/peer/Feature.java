@@ -18,8 +18,8 @@ public enum Feature {
     COMPACT_ITEMS(8),
 
     // ---- release 0.4.0
-    /** Nodes remember the {@link LogMark}s of each other. */
-    LOG_MARKS(9),
+    /** Nodes remember the {@link LogEnd}s of each other. */
+    LOG_ENDS(9),
     /** The handshake has a MAC for the previous secret. */
     TWO_MACS(9),
     /** Nodes report for which version they are ready. */

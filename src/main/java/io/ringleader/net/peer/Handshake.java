@@ -130,7 +130,7 @@ final class Handshake {
      * @param incarnation the incarnation of that process; 0 if node A knows no process of node B
      * @param isConnected whether that process is connected to node A
      * @param place where that process is, for messages; empty if it is not connected, and without {@link Feature#INCUMBENTS}
-     * @param marks the marks of the logs of node B that node A remembers; none without {@link Feature#LOG_MARKS}
+     * @param logEnds the marks of the logs of node B that node A remembers; none without {@link Feature#LOG_ENDS}
      * @param ids the ids of that process, if it is connected
      * @param provenClone the id of the last process of node B that is a {@linkplain Admission proven clone}; 0 if none
      */
@@ -138,7 +138,7 @@ final class Handshake {
             long incarnation,
             boolean isConnected,
             String place,
-            List<LogMark> marks,
+            List<LogEnd> logEnds,
             ProcessIds ids,
             long provenClone) {
         Newest(long incarnation, boolean isConnected) {
@@ -472,13 +472,13 @@ final class Handshake {
             int length = Math.min(place.length, PLACE_MAX_BYTES);
             padded.putLong(self.clusterId().getAsLong()).put((byte) length).put(place, 0, length);
         }
-        if (Feature.LOG_MARKS.isIn(version)) {
-            padded.put((byte) ofPeer.marks().size());
-            for (LogMark mark : ofPeer.marks()) {
-                padded.putLong(mark.log())
-                        .putLong(mark.segment())
-                        .putLong(mark.salt())
-                        .putLong(mark.offset());
+        if (Feature.LOG_ENDS.isIn(version)) {
+            padded.put((byte) ofPeer.logEnds().size());
+            for (LogEnd logEnd : ofPeer.logEnds()) {
+                padded.putLong(logEnd.log())
+                        .putLong(logEnd.segment())
+                        .putLong(logEnd.salt())
+                        .putLong(logEnd.offset());
             }
         }
         if (Feature.RECOVERIES.isIn(version)) {
@@ -518,12 +518,12 @@ final class Handshake {
         ByteBuffer padded = ByteBuffer.wrap(bytes(statement, PADDING_BYTES)); // only zeros without INCUMBENTS
         long clusterId = padded.getLong();
         String place = readable(shortText(padded));
-        List<LogMark> marks = readMarks(padded);
+        List<LogEnd> logEnds = readLogEnds(padded);
         long recoveryTerm = padded.getLong();
         ProcessIds ids = ProcessIds.read(padded);
         ProcessIds idsHere = ProcessIds.read(padded);
         RecoveryId recovery = new RecoveryId(recoveryTerm, padded.getLong());
-        Newest newestHere = new Newest(known, isConnected, place, marks, idsHere, padded.getLong());
+        Newest newestHere = new Newest(known, isConnected, place, logEnds, idsHere, padded.getLong());
         int port = Short.toUnsignedInt(statement.getShort());
         String host = shortText(statement);
         SortedMap<String, String> agreement = decodeAgreement(statement);
@@ -566,12 +566,12 @@ final class Handshake {
         return new Done(peer, version, ids, incarnation, newestHere, address, clusterId, recovery);
     }
 
-    private static List<LogMark> readMarks(ByteBuffer in) {
-        List<LogMark> marks = new ArrayList<>();
+    private static List<LogEnd> readLogEnds(ByteBuffer in) {
+        List<LogEnd> logEnds = new ArrayList<>();
         for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
-            marks.add(LogMark.read(in));
+            logEnds.add(LogEnd.read(in));
         }
-        return marks;
+        return logEnds;
     }
 
     /**

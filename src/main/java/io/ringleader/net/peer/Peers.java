@@ -170,10 +170,10 @@ public final class Peers {
         void onNewestProcess(int node);
 
         /** Called in each handshake, before any frame: the other node remembers this mark of this node's log. */
-        default void onRemembered(int node, LogMark mark) {}
+        default void onRemembered(int node, LogEnd logEnd) {}
 
         /** Returns whether the mark is of this node's log, and the log has never reached it. */
-        default boolean lacks(LogMark mark) {
+        default boolean lacks(LogEnd logEnd) {
             return false;
         }
 
@@ -427,12 +427,12 @@ public final class Peers {
         handler.onRecovery(node, clusterId, recovery);
     }
 
-    boolean lacks(LogMark mark) {
-        return handler.lacks(mark);
+    boolean lacks(LogEnd logEnd) {
+        return handler.lacks(logEnd);
     }
 
-    void remembered(int node, LogMark mark) {
-        handler.onRemembered(node, mark);
+    void remembered(int node, LogEnd logEnd) {
+        handler.onRemembered(node, logEnd);
     }
 
     /** Called when this process has taken a higher incarnation. */

@@ -13,7 +13,7 @@ import io.ringleader.budget.Budget;
  * @param outputMaxBytes the most unsent output of one connection, at least 1. A write that would exceed this limit
  *     closes the connection, so a handler should slow down in time
  * @param input the budget for the input that all connections keep. A connection that needs more waits
- * @param patienceNanos how long a connection waits for this budget until its handler is notified
+ * @param maxWaitNanos how long a connection waits for this budget until its handler is notified
  * @param buffersMaxBytes the most memory for the output of all connections together, at least 1. If they need more,
  *     the network first sends all output that the kernel takes. If this is not enough, it closes the connection with
  *     the most output, and repeats this until the other connections fit
@@ -29,7 +29,7 @@ public record NetLimits(
         int inputMaxBytes,
         long outputMaxBytes,
         Budget.Size input,
-        long patienceNanos,
+        long maxWaitNanos,
         long buffersMaxBytes,
         int readChunkBytes,
         int outputChunkBytes,
@@ -44,7 +44,7 @@ public record NetLimits(
             int inputMaxBytes,
             long outputMaxBytes,
             Budget.Size input,
-            long patienceNanos,
+            long maxWaitNanos,
             long buffersMaxBytes,
             long pooledMaxBytes) {
         int readChunkBytes = Math.min(inputMaxBytes, 64 << 10);
@@ -53,7 +53,7 @@ public record NetLimits(
                 inputMaxBytes,
                 outputMaxBytes,
                 input,
-                patienceNanos,
+                maxWaitNanos,
                 buffersMaxBytes,
                 readChunkBytes,
                 16 << 10,

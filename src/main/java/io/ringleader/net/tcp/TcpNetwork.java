@@ -118,7 +118,7 @@ public final class TcpNetwork implements Network {
         hostNames = new HostNames(loop);
         this.limits = Objects.requireNonNull(limits, "limits");
         this.refusal = refusal.clone();
-        inputBudget = new Budget(limits.input(), loop, limits.patienceNanos());
+        inputBudget = new Budget(limits.input(), loop, limits.maxWaitNanos());
         inputBudget.whileShort(this::closeUnfinished);
         int ringBytes =
                 (int) Math.min(READ_AHEAD_MAX_BYTES, limits.pooledMaxBytes() / 2 / Math.max(1, forSockets.size()));

@@ -15,7 +15,7 @@ final class ReadResults {
     /** Each node has only a few batches of reads in flight for each partition, so results of this size need no claim. */
     private static final int SHORT_BYTES = 4 << 10;
 
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final long MAX_WAIT_NANOS = 1_000_000_000L;
 
     /** A batch of reads that has had to wait. */
     interface Later {
@@ -34,7 +34,7 @@ final class ReadResults {
     ReadResults(Budget.Size size, Loop loop, ResultSender sender) {
         this.loop = loop;
         this.sender = sender;
-        budget = new Budget(size, loop, PATIENCE_NANOS);
+        budget = new Budget(size, loop, MAX_WAIT_NANOS);
         next = budget.claim();
     }
 

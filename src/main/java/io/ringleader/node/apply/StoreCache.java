@@ -31,7 +31,7 @@ public final class StoreCache {
     static final int REPORT_SHARE = 256;
 
     /** A write that waits for room is repeated after this time, even if there is no room yet. */
-    private static final long PATIENCE_NANOS = 50 * Clock.NANOS_PER_MILLI;
+    private static final long MAX_WAIT_NANOS = 50 * Clock.NANOS_PER_MILLI;
     /** If a write is not repeated within this time, its sender has given up. */
     private static final long WANTED_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
 
@@ -164,7 +164,7 @@ public final class StoreCache {
     /** Called with each applied entry. The leader waits for a report after evictions, even if no item was removed. */
     void onApplied(Entry entry) {
         isReportDue |= PartitionTimes.hasStamp(entry)
-                && CommandBatch.sessionNode(entry.bytes(), entry.offset()) == 0
+                && CommandBatch.channelId(entry.bytes(), entry.offset()) == 0
                 && CommandBatch.commandCount(entry.bytes(), entry.offset()) > 0;
     }
 
@@ -198,10 +198,10 @@ public final class StoreCache {
     private Report reportOf(PartitionStore store) {
         expect(store.cached().bytes() <= store.usedBytes(), "the cached items are a part of all items");
         long nowNanos = clock.monotonicNanos();
-        Map<Integer, Waiter> sessions = waitersOf(store.partition());
-        sessions.values().removeIf(waiter -> nowNanos - waiter.sinceNanos > WANTED_NANOS);
+        Map<Integer, Waiter> byChannel = waitersOf(store.partition());
+        byChannel.values().removeIf(waiter -> nowNanos - waiter.sinceNanos > WANTED_NANOS);
         long wantedBytes =
-                sessions.values().stream().mapToLong(waiter -> waiter.bytes).sum();
+                byChannel.values().stream().mapToLong(waiter -> waiter.bytes).sum();
         return new Report(
                 store.appliedIndex(),
                 new Usage(store.partition(), store.cached().durableBytes(), wantedBytes));
@@ -228,20 +228,20 @@ public final class StoreCache {
      * <p>The session wants more room with each repetition. Suppose small writes of other clients take the room again
      * and again: otherwise a large write might never fit.
      */
-    void answer(PartitionStore store, int session, Runnable answer) {
+    void answer(PartitionStore store, int channelId, Runnable answer) {
         if (store.lackingBytes() == 0) {
-            isReportDue |= isOn() && waitersOf(store.partition()).remove(session) != null;
+            isReportDue |= isOn() && waitersOf(store.partition()).remove(channelId) != null;
             answer.run();
             return;
         }
         Marks.reached("a write waits for evictions");
-        Waiter waiter = waitersOf(store.partition()).computeIfAbsent(session, none -> new Waiter());
+        Waiter waiter = waitersOf(store.partition()).computeIfAbsent(channelId, none -> new Waiter());
         waiter.release();
         waiter.bytes += store.lackingBytes();
         waiter.sinceNanos = clock.monotonicNanos();
         expect(waiter.answer == null, "each delayed result is sent");
         waiter.answer = answer;
-        loop.schedule(PATIENCE_NANOS, waiter::release);
+        loop.schedule(MAX_WAIT_NANOS, waiter::release);
         isReportDue = true;
     }
 

@@ -118,7 +118,7 @@ public final class StoreHost {
         boolean isWithheld;
         Flushes flushes = Flushes.NONE;
         /** The last entry that was in the log when the node started. */
-        long recoveredIndex;
+        long loadedIndex;
     }
 
     private final int partitions;
@@ -210,11 +210,11 @@ public final class StoreHost {
 
     /** Called at the start. An earlier process has counted and logged the effects of the entries up to this index. */
     public void replay(int partition, long lastIndex) {
-        slots.get(partition).recoveredIndex = lastIndex;
+        slots.get(partition).loadedIndex = lastIndex;
     }
 
     private boolean hasReplayed() {
-        return slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.recoveredIndex);
+        return slots.values().stream().allMatch(slot -> slot.store.appliedIndex() >= slot.loadedIndex);
     }
 
     /** Drops a partition whose replica was deleted. */
@@ -407,7 +407,7 @@ public final class StoreHost {
             boolean isOfCache = cache.isEverything() || (wasCache && cached.durableStores() == durableStores);
             slot.flushes = slot.flushes.with(entry.index(), isOfCache);
         }
-        if (entry.index() <= slot.recoveredIndex) {
+        if (entry.index() <= slot.loadedIndex) {
             slot.store.counters().forgetEntries();
         } else if (slot.store.counters().get(Counter.OUT_OF_MEMORY) > refusalsBefore) {
             long maxBytes = CommandBatch.partitionMaxBytes(entry.bytes(), entry.offset());
@@ -421,12 +421,12 @@ public final class StoreHost {
         }
         require(proposal.index == entry.index() && proposal.term == entry.term(), "a request gets its own results");
         if (!proposal.writes.isEmpty()) {
-            int session = CommandBatch.sessionNode(entry.bytes(), entry.offset());
+            int channelId = CommandBatch.channelId(entry.bytes(), entry.offset());
             byte[] bytes = results.toByteArray();
             List<Runnable> sends = new ArrayList<>(proposal.writes.size());
             for (BatchRequest request : proposal.writes) {
                 BatchResult result = outcome == PartitionStore.Outcome.STALE
-                        ? BatchResult.stale(request.id(), slot.store.incarnationOf(session))
+                        ? BatchResult.stale(request.id(), slot.store.incarnationOf(channelId))
                         : BatchResult.ok(request.id(), slot.store.answered(), bytes)
                                 .at(entry.index(), 0, BatchResult.NO_CHANGES);
                 sends.add(() -> resultSender.sendResult(request.from(), result));
@@ -435,7 +435,7 @@ public final class StoreHost {
             if (slot.store.hasMetLock() && slot.store.answered() == 0) {
                 waiters.add(partition, slot.store.obstacle(), answer);
             } else {
-                cache.answer(slot.store, session, answer);
+                cache.answer(slot.store, channelId, answer);
             }
         }
         for (ReadWork read : proposal.reads) {
@@ -461,8 +461,8 @@ public final class StoreHost {
      *
      * @param indexes by partition
      */
-    public void whenVisible(long[] indexes, long patienceNanos, Runnable then) {
-        long untilNanos = clock.monotonicNanos() + patienceNanos;
+    public void whenVisible(long[] indexes, long maxWaitNanos, Runnable then) {
+        long untilNanos = clock.monotonicNanos() + maxWaitNanos;
         BooleanSupplier isApplied =
                 () -> slots.entrySet().stream().allMatch(e -> e.getValue().store.appliedIndex() >= indexes[e.getKey()]);
         loop.execute(() -> await(isApplied, untilNanos, () -> {

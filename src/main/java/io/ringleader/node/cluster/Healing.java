@@ -6,7 +6,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.DamagedFiles;
-import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.Disk;
@@ -100,7 +100,7 @@ public final class Healing {
             return "All data was";
         }
         // The start has stopped at the first damaged snapshot. Look for more of them.
-        Map<Integer, CorruptSnapshotException> all = NodeRecovery.look(disk).damaged();
+        Map<Integer, CorruptSnapshotException> all = NodeLoader.look(disk).damaged();
         String reason = Stream.concat(Stream.of(damage), all.values().stream())
                 .map(Throwable::getMessage)
                 .distinct()

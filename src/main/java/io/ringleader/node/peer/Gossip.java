@@ -5,7 +5,7 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.loop.LoopRef;
 import io.ringleader.net.peer.AddressBook;
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
@@ -79,7 +79,7 @@ public final class Gossip {
         directory.publishAddresses();
         keeper.tick();
         if (!peers.nodes().isEmpty()) {
-            List.copyOf(peers.nodes()).forEach(outbox::sendMark);
+            List.copyOf(peers.nodes()).forEach(outbox::sendLogEnd);
             outbox.broadcast(this::describeMachine);
             settings.tick(directory.incarnation());
             sizes.ask(directory.needed());
@@ -132,10 +132,10 @@ public final class Gossip {
     void onPeerUp(int node) {
         settings.onPeerUp(node, directory.incarnation());
         versions.report(node);
-        outbox.sendMark(node);
+        outbox.sendLogEnd(node);
         refreshAgreements();
         book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
-        book.marks().forEach(mark -> outbox.send(node, mark));
+        book.logEnds().forEach(logEnd -> outbox.send(node, logEnd));
         outbox.sendSmall(node, this::describeMachine);
         replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
     }
@@ -162,15 +162,15 @@ public final class Gossip {
      * none, for example with a new disk. But it passes the mark on to the owner of the log. Suppose this node is new, and
      * the owner was reverted to a snapshot and reaches no other node: otherwise this node would use its old data.
      */
-    void onLogMark(int from, LogMark mark) {
-        if (mark.node() == self) {
+    void onLogEnd(int from, LogEnd logEnd) {
+        if (logEnd.node() == self) {
             return;
         }
-        if (book.remember(mark, mark.node() == from)) {
+        if (book.remember(logEnd, logEnd.node() == from)) {
             keeper.saveSoon();
         }
-        if (mark.node() != from) {
-            outbox.send(mark.node(), mark);
+        if (logEnd.node() != from) {
+            outbox.send(logEnd.node(), logEnd);
         }
     }
 

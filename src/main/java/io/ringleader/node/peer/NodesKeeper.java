@@ -77,7 +77,7 @@ final class NodesKeeper {
         NodesFile next = new NodesFile(
                 directory.addressesToKeep(),
                 new TreeMap<>(memory),
-                directory.book.marks(),
+                directory.book.logEnds(),
                 entry.isEntered() ? Optional.of(entry.logId()) : Optional.empty(),
                 settings.cachesToKeep(),
                 directory.identity.isConfirmed(),

@@ -93,7 +93,7 @@ public final class PeerDirectory {
         // The marks of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
         // dead node: the real nodes would conclude from these marks that their logs were reverted.
         if (isCopy || !kept.actsAsCopy()) {
-            kept.marks().forEach(mark -> book.remember(mark, true));
+            kept.logEnds().forEach(logEnd -> book.remember(logEnd, true));
         }
     }
 

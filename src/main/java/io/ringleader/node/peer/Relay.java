@@ -41,7 +41,7 @@ public final class Relay implements Router.Sender {
 
     private static final int ATTEMPTS_MAX = 16;
 
-    private record Source(int origin, int partition, int session) {}
+    private record Source(int origin, int partition, int channelId) {}
 
     private record Passed(Source source, int from, long requestId, int target, int next) {}
 
@@ -89,7 +89,7 @@ public final class Relay implements Router.Sender {
         boolean isFirst = request.id() >= 0;
         int origin = isFirst ? request.from() : (int) (request.id() >>> ORIGIN_SHIFT) & Ring.MAX_NODE_ID;
         long relays = 1 + (isFirst ? 0 : (request.id() >>> RELAYS_SHIFT) & RELAYS_MAX);
-        Source source = new Source(origin, request.partition(), request.session());
+        Source source = new Source(origin, request.partition(), request.channelId());
         if (attempts.containsKey(source)) {
             onFailure(passed.get(attempts.get(source).getLast()));
         }

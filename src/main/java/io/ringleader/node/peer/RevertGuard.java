@@ -7,7 +7,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.Servers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * that a server never forgets its votes and entries (Figure 2). Suppose nodes 1 and 3 have stored a write, and node 3
  * is then reverted to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
  *
- * <p>So this node sends a {@link LogMark} to the other nodes, which return it on each new connection. If the log lacks the
+ * <p>So this node sends a {@link LogEnd} to the other nodes, which return it on each new connection. If the log lacks the
  * mark, the node believes nothing in its directory. It takes the ring of another node, and all its replicas are
  * <em>reverted</em>: they neither vote nor answer clients. A reverted replica may still be the best copy that is left,
  * so it stays until one of these things happens:
@@ -69,24 +69,24 @@ public final class RevertGuard {
         this.clock = clock;
     }
 
-    /** Returns how far the log has reached; {@link LogMark#NONE} if other nodes must not learn this now. */
-    LogMark mark() {
+    /** Returns how far the log has reached; {@link LogEnd#NONE} if other nodes must not learn this now. */
+    LogEnd logEnd() {
         LogPositions.Position newest = history.newest();
         return entry.isLogIdKept() && newest.segment() > 0
-                ? new LogMark(entry.logId(), newest.segment(), newest.salt(), newest.offset())
-                : LogMark.NONE;
+                ? new LogEnd(entry.logId(), newest.segment(), newest.salt(), newest.offset())
+                : LogEnd.NONE;
     }
 
-    boolean lacks(LogMark mark) {
-        return mark.log() == entry.logId()
-                && history.lacks(new LogPositions.Position(mark.segment(), mark.salt(), mark.offset()));
+    boolean lacks(LogEnd logEnd) {
+        return logEnd.log() == entry.logId()
+                && history.lacks(new LogPositions.Position(logEnd.segment(), logEnd.salt(), logEnd.offset()));
     }
 
     /**
      * Called when another node has returned a mark of this node. Returns whether it proves that the log was reverted.
      */
-    boolean onRemembered(int node, LogMark mark, RaftHost replicas) {
-        if (!lacks(mark)) {
+    boolean onRemembered(int node, LogEnd logEnd, RaftHost replicas) {
+        if (!lacks(logEnd)) {
             return false;
         }
         Marks.reached("a node notices that it was reverted");
@@ -98,8 +98,8 @@ public final class RevertGuard {
                         + " neither vote nor answer clients until the other nodes have filled them again. If this has"
                         + " happened to a majority, run \"ringleader recover --config FILE\".",
                 node,
-                mark.segment(),
-                mark.offset());
+                logEnd.segment(),
+                logEnd.offset());
         return true;
     }
 

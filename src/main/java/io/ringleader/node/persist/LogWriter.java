@@ -156,7 +156,7 @@ public final class LogWriter implements Closeable {
      * By partition: the newest snapshot that was recorded in the log since {@link #tidy} last ran. Once the record is
      * durable, recovery starts from this snapshot, and {@link #tidy} deletes older snapshots.
      */
-    private Map<Integer, SnapshotPoint> marks = new TreeMap<>();
+    private Map<Integer, SnapshotPoint> snapshotPoints = new TreeMap<>();
 
     private DiskSpace space = DiskSpace.UNKNOWN;
     private boolean retryScheduled;
@@ -240,10 +240,11 @@ public final class LogWriter implements Closeable {
                         !isAudited() || wal.obeysRaft(append.partition(), durable),
                         "terms come first and never fall, and votes stay");
                 wal.append(append.partition(), durable);
-                if (durable instanceof SnapshotPoint mark) {
-                    marks.put(append.partition(), mark);
+                if (durable instanceof SnapshotPoint point) {
+                    snapshotPoints.put(append.partition(), point);
                 } else if (durable instanceof Deleted) {
-                    marks.remove(append.partition()); // its snapshots are deleted, and tidy() would fail without them
+                    snapshotPoints.remove(
+                            append.partition()); // its snapshots are deleted, and tidy() would fail without them
                 }
             }
         }
@@ -270,7 +271,9 @@ public final class LogWriter implements Closeable {
      * created.
      */
     public void forget(int partition) {
-        require(!marks.containsKey(partition), "no mark of a deleted replica can delete snapshots of the next replica");
+        require(
+                !snapshotPoints.containsKey(partition),
+                "no mark of a deleted replica can delete snapshots of the next replica");
         wal.forget(partition);
     }
 
@@ -290,7 +293,8 @@ public final class LogWriter implements Closeable {
             durableToken = bufferedToken;
             long token = durableToken;
             listener.run(notified -> notified.onDurable(token));
-            if (untidiedBytes >= Math.min(TIDY_BYTES, wal.segmentBytes() / TIDY_PER_SEGMENT) || !marks.isEmpty()) {
+            if (untidiedBytes >= Math.min(TIDY_BYTES, wal.segmentBytes() / TIDY_PER_SEGMENT)
+                    || !snapshotPoints.isEmpty()) {
                 tidy();
             }
         } catch (DiskFullException e) {
@@ -381,11 +385,11 @@ public final class LogWriter implements Closeable {
     private void tidyFiles() throws IOException {
         wal.prepareSpare(SPARE_BYTES_PER_BYTE * Math.max(1, untidiedBytes));
         untidiedBytes = 0;
-        if (!marks.isEmpty()) {
+        if (!snapshotPoints.isEmpty()) {
             // Recovery starts from these snapshots now, so older files are not needed.
             require(wal.bufferedBytes() == 0, "older snapshots stay until the mark of the new snapshot is durable");
-            Map<Integer, SnapshotPoint> durable = marks;
-            marks = new TreeMap<>();
+            Map<Integer, SnapshotPoint> durable = snapshotPoints;
+            snapshotPoints = new TreeMap<>();
             snapshots.run(files -> durable.forEach(files::deleteOlder));
             if (deleteSegment()) {
                 deleting.start();

@@ -3,7 +3,7 @@ package io.ringleader.node.persist;
 import static io.ringleader.invariant.Invariant.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.store.command.CachePrefixes;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 public record NodesFile(
         List<Address> addresses,
         Map<Integer, Long> memory,
-        List<LogMark> marks,
+        List<LogEnd> logEnds,
         Optional<Long> log,
         List<Caches> caches,
         boolean isConfirmed,
@@ -51,7 +51,7 @@ public record NodesFile(
     private static final String ID = "(\\p{XDigit}{16})";
     private static final Pattern ADDRESS = pattern(NODE + " incarnation " + NUMBER + " at (\\S+)");
     private static final Pattern MEMORY = pattern(NODE + " has memory for " + NUMBER + " bytes of items");
-    private static final Pattern MARK =
+    private static final Pattern LOG_END =
             pattern(NODE + " has written log " + ID + " to segment " + NUMBER + " salt " + ID + " offset " + NUMBER);
     private static final Pattern LOG = pattern("this incarnation writes log " + ID);
     private static final Pattern CACHES =
@@ -78,7 +78,7 @@ public record NodesFile(
                         .map(line -> new Address(node(line), number(line, 2), line.group(3)))
                         .toList(),
                 memory,
-                marksIn(text),
+                logEndsIn(text),
                 find(LOG, text).map(line -> id(line, 1)).findFirst(),
                 find(CACHES, text).map(NodesFile::cachesIn).toList(),
                 !text.contains(NOT_CONFIRMED),
@@ -87,9 +87,9 @@ public record NodesFile(
     }
 
     /** Returns the marks in the text of a file, even if other lines are damaged. */
-    public static List<LogMark> marksIn(String text) {
-        return find(MARK, text)
-                .map(line -> new LogMark(id(line, 2), number(line, 3), id(line, 4), number(line, 5)))
+    public static List<LogEnd> logEndsIn(String text) {
+        return find(LOG_END, text)
+                .map(line -> new LogEnd(id(line, 2), number(line, 3), id(line, 4), number(line, 5)))
                 .toList();
     }
 
@@ -111,10 +111,10 @@ public record NodesFile(
             out.format("node %d incarnation %d at %s\n", each.node, each.incarnation, each.hostPort);
         }
         memory.forEach((node, bytes) -> out.format("node %d has memory for %d bytes of items\n", node, bytes));
-        for (LogMark mark : marks) {
+        for (LogEnd logEnd : logEnds) {
             out.format(
                     "node %d has written log %016x to segment %d salt %016x offset %d\n",
-                    mark.node(), mark.log(), mark.segment(), mark.salt(), mark.offset());
+                    logEnd.node(), logEnd.log(), logEnd.segment(), logEnd.salt(), logEnd.offset());
         }
         log.ifPresent(id -> out.format("this incarnation writes log %016x\n", id));
         for (Caches each : caches) {

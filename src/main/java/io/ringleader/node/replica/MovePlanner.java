@@ -53,7 +53,7 @@ final class MovePlanner {
      * @param voters the voters after the step, in ascending order; the present voters if nothing can be done now
      * @param repairs whether the group lacks a working voter now. Such a step goes before the steps of other groups
      */
-    record Step(List<Long> voters, boolean repairs) {}
+    record VoterChange(List<Long> voters, boolean repairs) {}
 
     private MovePlanner() {}
 
@@ -62,7 +62,8 @@ final class MovePlanner {
      * @param wanted the nodes that the ring assigns to the group
      * @param zones the zone of each node of the ring; empty if the ring has no zones
      */
-    static Step next(List<Voter> voters, List<Learner> announced, List<Integer> wanted, Map<Integer, String> zones) {
+    static VoterChange next(
+            List<Voter> voters, List<Learner> announced, List<Integer> wanted, Map<Integer, String> zones) {
         List<Learner> learners = announced.stream()
                 .filter(learner -> wanted.contains(Servers.nodeOf(learner.server())))
                 .toList();
@@ -91,7 +92,7 @@ final class MovePlanner {
                 next = last.size() == wanted.size() ? last : servers(voters);
             }
         }
-        return new Step(next.stream().sorted().toList(), repairs);
+        return new VoterChange(next.stream().sorted().toList(), repairs);
     }
 
     private static List<Long> replace(

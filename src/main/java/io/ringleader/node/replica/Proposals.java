@@ -145,7 +145,7 @@ final class Proposals {
             return Optional.of(request);
         }
         // Reads belong to no session, so their key is the negative id of the node, which is not the id of any session.
-        BatchRequest older = early.put(request.write() ? request.session() : -request.from(), request);
+        BatchRequest older = early.put(request.write() ? request.channelId() : -request.from(), request);
         countUncommitted();
         return Optional.ofNullable(older);
     }

@@ -5,8 +5,8 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.node.Servers;
 import io.ringleader.node.replica.MovePlanner.Learner;
-import io.ringleader.node.replica.MovePlanner.Step;
 import io.ringleader.node.replica.MovePlanner.Voter;
+import io.ringleader.node.replica.MovePlanner.VoterChange;
 import io.ringleader.node.replica.MovePlanner.VoterState;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
@@ -67,7 +67,7 @@ public final class Replicas {
      */
     private record Seen(long term, Map<Integer, Found> learners, Map<Long, Long> silentSinceNanos) {}
 
-    private record Move(PartitionGroup group, Step step) {}
+    private record Move(PartitionGroup group, VoterChange step) {}
 
     private final int self;
     private final Groups groups;
@@ -221,7 +221,7 @@ public final class Replicas {
     }
 
     /** Tells the planner what this leader knows of the replicas of the group, and returns its result. */
-    private Step plan(PartitionGroup group, long nowNanos) {
+    private VoterChange plan(PartitionGroup group, long nowNanos) {
         Raft raft = group.raft;
         Seen here = seenIn(group);
         here.learners().values().removeIf(each -> nowNanos - each.announcedNanos() >= DEAD_NANOS);

@@ -6,12 +6,12 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.store.Sessions;
+import io.ringleader.store.DuplicateTable;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Encodable;
-import io.ringleader.store.command.SessionNumbers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -119,11 +119,11 @@ final class PartitionQueue {
 
     /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
     void number(Batch batch, int node, long incarnation, long wallMillis) {
-        int session = SessionNumbers.number(node, ofTransactions, batch.channel);
+        int channelId = ChannelIds.number(node, ofTransactions, batch.channel);
         sequence++;
         batch.onNumbered(sequence);
         long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
-        CommandBatch.session(batch.bytes, session, used, sequence, batch.commandCount());
+        CommandBatch.identify(batch.bytes, channelId, used, sequence, batch.commandCount());
         CommandBatch.wallClock(batch.bytes, wallMillis);
     }
 
@@ -161,7 +161,7 @@ final class PartitionQueue {
             return null;
         }
         if (needsFence) {
-            sequence += Sessions.FENCE;
+            sequence += DuplicateTable.FENCE;
             needsFence = false;
         }
         next.chooseChannel(inFlight);
@@ -182,7 +182,7 @@ final class PartitionQueue {
      */
     private boolean mayJoin(Batch next, long maxBytes) {
         boolean isSmall = next.mostBytes < maxBytes && next.commandCount() <= JOINING_MAX_COMMANDS;
-        if (!isSmall || needsFence || inFlight.size() == SessionNumbers.CHANNELS) {
+        if (!isSmall || needsFence || inFlight.size() == ChannelIds.CHANNELS) {
             return false;
         }
         int commandsInFlight = 0;
@@ -208,13 +208,13 @@ final class PartitionQueue {
     void onFailed(Batch batch) {
         needsFence |= write && batch.uncertain;
         if (write && batch.uncertain) {
-            fencingSequence = Math.max(fencingSequence, batch.sequence + Sessions.FENCE);
+            fencingSequence = Math.max(fencingSequence, batch.sequence + DuplicateTable.FENCE);
         }
     }
 
     void addInFlight(Batch next) {
         require(next.sequence >= fencingSequence, "a new batch fences off all batches with an unknown outcome");
-        require(next.channel < SessionNumbers.CHANNELS, "at most one batch for each channel is in flight");
+        require(next.channel < ChannelIds.CHANNELS, "at most one batch for each channel is in flight");
         expect(next.commandCount() <= MAX_COMMANDS, "a batch has a limited number of commands");
         if (isAudited()) {
             auditOrder(next);

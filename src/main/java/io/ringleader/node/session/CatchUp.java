@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * that has no majority.
  */
 final class CatchUp implements ResultHandler {
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final long MAX_WAIT_NANOS = 1_000_000_000L;
     /** Any key will do. A look does not count as an access. */
     private static final byte[] KEY = {'?'};
 
@@ -40,7 +40,7 @@ final class CatchUp implements ResultHandler {
         for (int partition = 0; partition < router.partitions(); partition++) {
             read(router, partition, catchUp);
         }
-        clientLoop.schedule(PATIENCE_NANOS, catchUp::awaitStore);
+        clientLoop.schedule(MAX_WAIT_NANOS, catchUp::awaitStore);
     }
 
     static void read(Router router, int partition, ResultHandler handler) {
@@ -69,7 +69,7 @@ final class CatchUp implements ResultHandler {
             long[] indexes = IntStream.range(0, router.partitions())
                     .mapToLong(router::knownIndex)
                     .toArray();
-            store.whenVisible(indexes, PATIENCE_NANOS, then);
+            store.whenVisible(indexes, MAX_WAIT_NANOS, then);
         }
     }
 }

@@ -26,7 +26,7 @@ public final class ClientDrain {
     private final Loop loop;
     private final Clock clock;
     private final Network network;
-    private final Set<Session> sessions;
+    private final Set<OpenSession> sessions;
     /**
      * Whether all transactions of this node have ended, and all their partitions know the outcome. If the node stopped
      * before that, the keys of these transactions would stay locked for a while.
@@ -73,7 +73,7 @@ public final class ClientDrain {
     private void look() {
         long nowNanos = clock.monotonicNanos();
         long waitedFor = sessions.stream()
-                .map(Session::state)
+                .map(OpenSession::state)
                 .filter(state -> state.owing() || nowNanos - state.lastCommandNanos() < SILENT_NANOS)
                 .count();
         if ((waitedFor == 0 && transactionsEnded.getAsBoolean()) || nowNanos >= deadlineNanos) {

@@ -4,7 +4,7 @@ import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
-import io.ringleader.memcached.Limits;
+import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.net.Network;
 import java.io.IOException;
 import java.nio.file.attribute.PosixFilePermission;
@@ -45,8 +45,8 @@ public final class ClientEntrance {
         });
     }
 
-    public static Limits limits(ClusterConfig config) {
-        return Limits.ofItemMaxBytes((int) config.limits().itemMaxBytes());
+    public static ProtocolLimits limits(ClusterConfig config) {
+        return ProtocolLimits.ofItemMaxBytes((int) config.limits().itemMaxBytes());
     }
 
     /** @param mode as in {@code chmod}, for example 0700 */

@@ -4,7 +4,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
-import io.ringleader.memcached.Limits;
+import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TextProtocol;
 import io.ringleader.node.routing.Router;
@@ -28,11 +28,11 @@ public final class ClientMemory {
     /** A parser that no session needs now, see {@link SessionInput}; null if there is none. */
     private TextProtocol spareParser;
 
-    public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long patienceNanos, Router router) {
+    public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long maxWaitNanos, Router router) {
         severalPartitions = router.partitions();
-        this.commands = new Budget(commands, loop, patienceNanos)
+        this.commands = new Budget(commands, loop, maxWaitNanos)
                 .withStuckLanes(lane -> lane != severalPartitions && router.isStuck(lane));
-        this.answers = new Budget(answers, loop, patienceNanos).withStuckLanes(router::isStuck);
+        this.answers = new Budget(answers, loop, maxWaitNanos).withStuckLanes(router::isStuck);
     }
 
     /** Returns the error for a command that has waited too long for memory. */
@@ -44,7 +44,7 @@ public final class ClientMemory {
         spareParser = parser;
     }
 
-    TextProtocol takeParser(Limits limits) {
+    TextProtocol takeParser(ProtocolLimits limits) {
         TextProtocol spare = spareParser;
         require(
                 spare == null || spare.isBetweenRequests(),

@@ -5,7 +5,7 @@ import io.ringleader.config.Schema;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.Credentials;
-import io.ringleader.memcached.Limits;
+import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.node.Environment;
 import io.ringleader.node.cluster.SettingsInForce;
@@ -43,13 +43,13 @@ public record ClientServices(
         KeyDumps dumps,
         Watchers watchers,
         ClientStats stats,
-        Limits limits,
+        ProtocolLimits limits,
         int pipelineMaxCommands,
         long outputMaxBytes,
         ByteWriter scratch,
-        Set<Session> sessions,
+        Set<OpenSession> sessions,
         IntSupplier sessionNumbers,
-        Admission admission,
+        ClientLimit admission,
         ClientMemory memory,
         ValueLimit valueLimit,
         FlushScope flushScope,
@@ -80,13 +80,14 @@ public record ClientServices(
                 dumps,
                 watchers,
                 stats,
-                Limits.ofItemMaxBytes((int) config.limits().itemMaxBytes()).with(() -> rulesOf(settings.get())),
+                ProtocolLimits.ofItemMaxBytes((int) config.limits().itemMaxBytes())
+                        .with(() -> rulesOf(settings.get())),
                 PIPELINE_MAX_COMMANDS,
                 config.limits().connectionOutputMaxBytes() / 2,
                 ByteWriter.keeping(config.limits().budgets().keptBytes()),
                 new LinkedHashSet<>(),
                 new AtomicInteger()::incrementAndGet,
-                new Admission(config.limits().maxConnections(), config.partitions() + 1),
+                new ClientLimit(config.limits().maxConnections(), config.partitions() + 1),
                 new ClientMemory(
                         config.limits().budgets().commands(),
                         config.limits().budgets().answers(),
@@ -108,8 +109,8 @@ public record ClientServices(
                 config.get(Schema.SHUTDOWN_COMMAND) ? Optional.of(env.shutdown()) : Optional.empty());
     }
 
-    private static Limits.Rules rulesOf(SettingsInForce settings) {
-        return new Limits.Rules(
+    private static ProtocolLimits.Rules rulesOf(SettingsInForce settings) {
+        return new ProtocolLimits.Rules(
                 settings.get(Schema.REFUSED_SET_REMOVES), settings.get(Schema.REFUSE_FLUSH_ALL), settings.cached());
     }
 }

@@ -9,7 +9,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
-import io.ringleader.memcached.Limits;
+import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
 import io.ringleader.node.routing.ResultHandler;
@@ -43,9 +43,9 @@ public final class ClientTransactions {
     static final int OPEN_MAX = 1_024;
 
     /**
-     * A transaction waits for memory for only 1 / PATIENCE_SHARE of the command timeout, because it holds memory, too.
+     * A transaction waits for memory for only 1 / WAIT_SHARE of the command timeout, because it holds memory, too.
      */
-    private static final int PATIENCE_SHARE = 5;
+    private static final int WAIT_SHARE = 5;
 
     private final TransactionText text;
     private final Router router;
@@ -67,9 +67,9 @@ public final class ClientTransactions {
         Budget open = new Budget(
                 config.limits().budgets().openTransactions(),
                 loop,
-                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI / PATIENCE_SHARE);
+                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI / WAIT_SHARE);
         return new ClientTransactions(
-                Limits.ofItemMaxBytes((int) config.limits().itemMaxBytes()),
+                ProtocolLimits.ofItemMaxBytes((int) config.limits().itemMaxBytes()),
                 router,
                 coordinator,
                 clock,
@@ -81,7 +81,12 @@ public final class ClientTransactions {
      * @param mayRun whether pipelines may use {@link Runs}. Tests of single steps turn them off
      */
     public ClientTransactions(
-            Limits limits, Router router, Coordinator coordinator, Clock clock, BooleanSupplier mayRun, Budget open) {
+            ProtocolLimits limits,
+            Router router,
+            Coordinator coordinator,
+            Clock clock,
+            BooleanSupplier mayRun,
+            Budget open) {
         this.mayRun = mayRun;
         this.open = open;
         itemMaxBytes = limits.itemMaxBytes();
@@ -151,7 +156,7 @@ public final class ClientTransactions {
     }
 
     /** Begins a transaction of several commands. Returns null if too many such transactions are open. */
-    InteractiveTransaction beginInteractive(Step steps) {
+    InteractiveTransaction beginInteractive(CurrentStep steps) {
         if (openCount == Marks.size("transactions that are open", 8, OPEN_MAX)) {
             return null;
         }

@@ -25,12 +25,12 @@ final class IdleClients {
      * For each session, the time when the session last had an unanswered command or used {@code watch}. The idle time
      * of the session is counted from then on.
      */
-    private Map<Session, Long> lastBusyNanos = new HashMap<>();
+    private Map<OpenSession, Long> lastBusyNanos = new HashMap<>();
     /**
      * The idle sessions that were told to end, but are still open. A connection stays open for up to a second if the
      * client does not close its end.
      */
-    private final Set<Session> ending = new HashSet<>();
+    private final Set<OpenSession> ending = new HashSet<>();
 
     IdleClients(ClientServices services, long idleMillis) {
         this.services = services;
@@ -43,9 +43,9 @@ final class IdleClients {
 
     private void look() {
         long nowNanos = services.clock().monotonicNanos();
-        Map<Session, Long> busy = new HashMap<>();
+        Map<OpenSession, Long> busy = new HashMap<>();
         ending.retainAll(services.sessions());
-        for (Session session : List.copyOf(services.sessions())) {
+        for (OpenSession session : List.copyOf(services.sessions())) {
             SessionState state = session.state();
             Long seen = state.watching() || state.owing() ? Long.valueOf(nowNanos) : lastBusyNanos.get(session);
             long sinceNanos = nowNanos - state.lastCommandNanos();

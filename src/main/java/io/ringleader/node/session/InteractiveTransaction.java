@@ -90,7 +90,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     private final Budget.Claim claim;
     private final long maxBytes;
     private final Runnable onEnd;
-    private final Step steps;
+    private final CurrentStep steps;
 
     /** Null once there is a {@link #refusal}. */
     private TransactionView view;
@@ -121,7 +121,7 @@ final class InteractiveTransaction implements Budget.Waiter {
             Clock clock,
             int itemMaxBytes,
             Budget budget,
-            Step steps,
+            CurrentStep steps,
             Runnable onEnd) {
         this.router = router;
         this.coordinator = coordinator;
@@ -215,18 +215,18 @@ final class InteractiveTransaction implements Budget.Waiter {
 
     @Override
     public void onGranted() {
-        steps.go();
+        steps.proceed();
     }
 
     @Override
     public void onOverdue() {
         giveUp(ClientMemory.noRoom(true));
-        steps.go();
+        steps.proceed();
     }
 
     /** Refuses the commands that wait for a key. */
     private void refuseUnready(String reason) {
-        // Remove the commands before they are answered, because each reply lets the session call go().
+        // Remove the commands before they are answered, because each reply lets the session call proceed().
         List<Waiting> refused = waiting.stream().filter(next -> !isReady(next)).toList();
         waiting.removeAll(Set.copyOf(refused));
         waitingBytes -= refused.stream().mapToLong(Waiting::bytes).sum();
@@ -236,7 +236,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         refused.forEach(next -> refuse(next, reason));
     }
 
-    /** Adds a copy of an encoded command to the transaction. {@link #go} executes it. */
+    /** Adds a copy of an encoded command to the transaction. {@link #proceed} executes it. */
     void command(byte[] encoded, int length, long number) {
         require(!over, "an ended transaction gets no commands");
         CommandReader reader = new CommandReader().reset(encoded, 0, length);
@@ -301,7 +301,7 @@ final class InteractiveTransaction implements Budget.Waiter {
      * Reads the keys that the waiting commands need, and executes the commands whose keys were read. Returns whether a
      * command was answered.
      */
-    boolean go() {
+    boolean proceed() {
         // After an item has had no room, read only one item, for which there is room by then.
         int looksMax = claim.isWaiting()
                 ? 0
@@ -369,7 +369,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         if (workBytes >= WORK_MAX_BYTES) {
             coordinator.soon(() -> {
                 workBytes = 0;
-                steps.go();
+                steps.proceed();
             });
         }
     }
@@ -426,7 +426,7 @@ final class InteractiveTransaction implements Budget.Waiter {
                 view.found(key, result, timeMillis == 0 ? 0 : timeMillis - nowMillis());
                 measure();
             }
-            steps.go();
+            steps.proceed();
         }
 
         /**
@@ -441,12 +441,12 @@ final class InteractiveTransaction implements Budget.Waiter {
                     refuseUnready(reason);
                 }
 
-                steps.go();
+                steps.proceed();
             }
         }
     }
 
-    private record Outcome(End end, Step steps, long number) implements Coordinator.Client {
+    private record Outcome(End end, CurrentStep steps, long number) implements Coordinator.Client {
         @Override
         public boolean hasGivenUp() {
             return steps.hasGivenUp(number);

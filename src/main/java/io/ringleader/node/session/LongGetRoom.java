@@ -15,15 +15,15 @@ final class LongGetRoom implements Budget.Waiter {
     private final ClientServices services;
     private final Budget.Claim claim;
     private final long claimBytes;
-    private final Runnable go;
+    private final Runnable proceed;
     private final Pace pace = new Pace();
     private long sinceNanos;
     private boolean isBusy;
 
-    /** @param go runs when the waiting is over */
-    LongGetRoom(ClientServices services, Runnable go) {
+    /** @param proceed runs when the waiting is over */
+    LongGetRoom(ClientServices services, Runnable proceed) {
         this.services = services;
-        this.go = go;
+        this.proceed = proceed;
         claim = services.transactions().open.claim(this);
         claimBytes = services.transactions().open.size().reserveBytes();
     }
@@ -55,17 +55,17 @@ final class LongGetRoom implements Budget.Waiter {
 
     @Override
     public void onGranted() {
-        go.run();
+        proceed.run();
     }
 
     /** A get waits as long as any other command, which is longer than a transaction waits. */
     @Override
     public void onOverdue() {
         if (services.clock().monotonicNanos() - sinceNanos
-                >= services.memory().commands.patienceNanos()) {
+                >= services.memory().commands.maxWaitNanos()) {
             claim.stopWaiting();
             isBusy = true;
-            go.run();
+            proceed.run();
         }
     }
 

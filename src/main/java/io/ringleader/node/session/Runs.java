@@ -29,7 +29,7 @@ final class Runs implements Coordinator.RunClient {
     /** A run of at most this many commands is tried twice before it is cut. */
     private static final int SHORT_RUN = 64;
 
-    private final Step steps;
+    private final CurrentStep steps;
     private final Answers answers;
     private final CommandQueue queue;
     private final ClientServices services;
@@ -54,7 +54,7 @@ final class Runs implements Coordinator.RunClient {
     /** When the first command of the queue was first tried in a run; 0 if it was not. Its time limit begins then. */
     private long triedSinceNanos;
 
-    Runs(Step steps, Answers answers, CommandQueue queue, ClientServices services) {
+    Runs(CurrentStep steps, Answers answers, CommandQueue queue, ClientServices services) {
         this.steps = steps;
         this.answers = answers;
         this.queue = queue;
@@ -168,7 +168,7 @@ final class Runs implements Coordinator.RunClient {
         shrinkClaim(results);
         int answered = distribute(results);
         commandsMax += answered;
-        steps.go();
+        steps.proceed();
     }
 
     private void onOutcome() {
@@ -225,7 +225,7 @@ final class Runs implements Coordinator.RunClient {
         isSecondTry = !isSecondTry && commands <= Marks.size("commands of a short run", 1, SHORT_RUN);
         commandsMax = isSecondTry ? commandsMax : Math.max(0, beforeObstacle);
         steps.endAt(queue.head());
-        steps.go();
+        steps.proceed();
     }
 
     /**
@@ -238,7 +238,7 @@ final class Runs implements Coordinator.RunClient {
         triedSinceNanos = 0;
         if (hasGivenUp() && !uncertain) {
             steps.endAt(queue.head()); // the run may begin with writes that have noreply, and are still wanted
-            steps.go();
+            steps.proceed();
         } else if (!queue.isEmpty()) {
             steps.endAt(queue.head() + 1);
             steps.fail(queue.head(), true, reason, uncertain);

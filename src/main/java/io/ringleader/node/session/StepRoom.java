@@ -142,7 +142,7 @@ final class StepRoom {
         return true;
     }
 
-    /** See {@link Step#hasRoomInTransaction}. */
+    /** See {@link CurrentStep#hasRoomInTransaction}. */
     boolean claimInTransaction(long number, long valueBytes) {
         if (!queue.has(number)) {
             return true;

@@ -38,7 +38,7 @@ public final class StopDetector {
     private final Clock clock;
     private final long commandTimeoutNanos;
     /** All open sessions; null before {@link #start}. */
-    private Set<Session> sessions;
+    private Set<OpenSession> sessions;
 
     private long lookedNanos;
     /** Until this time, connections are closed because of the last stop. */
@@ -51,7 +51,7 @@ public final class StopDetector {
         awake = new AwakeClock(loop, clock, Departure.WAIT_NANOS);
     }
 
-    void start(Set<Session> ofNode) {
+    void start(Set<OpenSession> ofNode) {
         sessions = ofNode;
         lookedNanos = clock.monotonicNanos();
         closingUntilNanos = lookedNanos;

@@ -18,7 +18,7 @@ final class MemoryTable {
         Limits limits = parts.config().limits();
         long itemBytes = parts.store().bytes();
         long itemLimitBytes = parts.raft().shares().limitBytes();
-        long sessions = (long) parts.config().partitions()
+        long channels = (long) parts.config().partitions()
                 * parts.entry().ring().nodes().size();
         Stream<NodeFacts.Queue> ofStores = Stream.of(
                 new NodeFacts.Queue("items", itemBytes, itemLimitBytes),
@@ -28,7 +28,7 @@ final class MemoryTable {
                 new NodeFacts.Queue(
                         "results",
                         stores.rememberedBytes(),
-                        sessions * RouterSettings.of(parts.config()).resultMaxBytes()));
+                        channels * RouterSettings.of(parts.config()).resultMaxBytes()));
         Stream<NodeFacts.Queue> ofBudgets = ledger.budgets().stream()
                 .map(budget -> new NodeFacts.Queue(budget.size().name(), budget.usedBytes(), budget.limitBytes()));
         return Stream.concat(ofStores, ofBudgets).toList();

@@ -13,7 +13,7 @@ import io.ringleader.node.routing.Readiness;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.transaction.Coordinator;
-import io.ringleader.node.transaction.TransactionRecovery;
+import io.ringleader.node.transaction.TransactionResolver;
 import io.ringleader.storage.trash.Trash;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public record NodeParts(
         ClientStats clients,
         Router router,
         Coordinator coordinator,
-        TransactionRecovery transactionRecovery,
+        TransactionResolver transactionResolver,
         RaftHost raft,
         StoreHost store,
         Readiness readiness,

@@ -9,7 +9,7 @@ import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.session.ClientServices;
 import io.ringleader.node.session.NodeQueries;
-import io.ringleader.node.session.Session;
+import io.ringleader.node.session.OpenSession;
 import io.ringleader.node.session.SessionState;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.store.StoreCounters;
@@ -128,7 +128,7 @@ public final class Statistics implements NodeQueries {
         StoreCounters counters = stores.counters();
         StatsLines lines = new StatsLines(writer);
         parts.coordinator().report((name, value) -> lines.stat(name, value));
-        lines.stat("settled", parts.transactionRecovery().settled());
+        lines.stat("settled", parts.transactionResolver().settled());
         lines.stat("parts_committed", counters.get(Counter.TRANSACTIONS_COMMITTED));
         lines.stat("parts_refused", counters.get(Counter.TRANSACTIONS_REFUSED));
         lines.stat("parts_busy", counters.get(Counter.TRANSACTIONS_BUSY));
@@ -197,7 +197,7 @@ public final class Statistics implements NodeQueries {
     private byte[] connections(StatsWriter writer) {
         StatsLines lines = new StatsLines(writer);
         long nowNanos = env.clock().monotonicNanos();
-        for (Session session : services.sessions()) {
+        for (OpenSession session : services.sessions()) {
             SessionState state = session.state();
             String prefix = state.number() + ":";
             boolean local = state.remoteAddress().startsWith("unix");

@@ -93,13 +93,13 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /**
      * @param timeoutNanos the time within which the client gets a reply, even if the reply is an error
-     * @param patienceNanos how long the coordinator waits for the votes of silent participants before it releases the
+     * @param voteWaitNanos how long the coordinator waits for the votes of silent participants before it releases the
      *     keys of the other participants
      * @param entryMaxBytes limit for the size of one transaction, so that it fits into one log entry even if all its
      *     keys are in one partition
      * @param memory for all unfinished transactions together
      */
-    public record Settings(int self, long timeoutNanos, long patienceNanos, long entryMaxBytes, Budget.Size memory) {}
+    public record Settings(int self, long timeoutNanos, long voteWaitNanos, long entryMaxBytes, Budget.Size memory) {}
 
     public static final int UNFINISHED_MAX = 2_048;
     private static final int HOLDERS = 1_000_000_000;
@@ -245,11 +245,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         long timeoutMillis = config.timeouts().commandTimeoutMillis();
         // The coordinator waits for one election of a silent participant. But it must release the other keys before
         // plain commands for these keys fail, which they do after half of the timeout.
-        long patienceMillis = Math.min(config.timeouts().electionTimeoutMaxMillis(), timeoutMillis / 4);
+        long voteWaitMillis = Math.min(config.timeouts().electionTimeoutMaxMillis(), timeoutMillis / 4);
         Settings settings = new Settings(
                 self,
                 timeoutMillis * Clock.NANOS_PER_MILLI,
-                patienceMillis * Clock.NANOS_PER_MILLI,
+                voteWaitMillis * Clock.NANOS_PER_MILLI,
                 config.limits().batchMaxBytes(),
                 config.limits().budgets().commits());
         RandomGenerator pauses = new SplittableRandom(env.random().nextLong());
@@ -406,7 +406,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     @Override
-    public int patienceMillis() {
+    public int lockWaitMillis() {
         return (int) (settings.timeoutNanos / 2 / Clock.NANOS_PER_MILLI);
     }
 
@@ -611,12 +611,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         audit(queues::areCounted, "the counters of the queues equal a recount");
         long nowNanos = clock.monotonicNanos();
         for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
-            attempt.loseInterest(nowNanos, settings.patienceNanos);
+            attempt.loseInterest(nowNanos, settings.voteWaitNanos);
         }
         for (Transaction transaction : List.copyOf(transactions)) {
             transaction.leaveQueuesIfStuck(nowNanos);
             boolean isRunning = transaction.plan.isRun() && transaction.attempt != null;
-            if (isRunning && nowNanos - transaction.beganNanos >= 2 * settings.patienceNanos) {
+            if (isRunning && nowNanos - transaction.beganNanos >= 2 * settings.voteWaitNanos) {
                 concludeRun(transaction, true);
             }
             if (transaction.client != null && transaction.isLate(nowNanos)) {

@@ -29,7 +29,7 @@ public final class TransactionHolds {
      * How long to wait until the prepared transactions in a held partition have ended. This is short, because new
      * transactions have to wait meanwhile.
      */
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final long MAX_WAIT_NANOS = 1_000_000_000L;
     /**
      * The hold of a {@code flush_all} ends after this time at the latest. The time is long enough for an election. If a
      * partition has no majority for longer, transactions in the other partitions no longer wait for its flush.
@@ -190,7 +190,7 @@ public final class TransactionHolds {
         @Override
         public void onResult(boolean write, long partition, byte[] results, int offset, int end) {
             byte vote = ResultReader.first(results, offset, end).vote();
-            boolean isLate = clock.monotonicNanos() - beganNanos > PATIENCE_NANOS;
+            boolean isLate = clock.monotonicNanos() - beganNanos > MAX_WAIT_NANOS;
             if (vote == Vote.BUSY && failure.isEmpty() && !isLate) {
                 coordinator.soon(() -> ask((int) partition)); // a prepared transaction usually ends very soon
                 return;

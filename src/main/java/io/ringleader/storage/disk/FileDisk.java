@@ -222,7 +222,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(String directory) throws IOException {
-        try (FileChannel channel = openPatiently(directory)) {
+        try (FileChannel channel = openWithRetries(directory)) {
             long call = calls.begin();
             try {
                 channel.force(true);
@@ -232,7 +232,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    private FileChannel openPatiently(String directory) throws IOException {
+    private FileChannel openWithRetries(String directory) throws IOException {
         boolean logged = false;
         while (true) {
             try {

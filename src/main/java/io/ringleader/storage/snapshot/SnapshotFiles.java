@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>A crash between step 1 and step 2 leaves a snapshot file whose {@code SnapshotPoint} is not in the log. At the
- * next start, {@code NodeRecovery} adds the {@code SnapshotPoint}. No crash leaves a {@code SnapshotPoint} without its
- * file. {@code NodeRecovery} also explains when to call {@link #deleteAll}.
+ * next start, {@code NodeLoader} adds the {@code SnapshotPoint}. No crash leaves a {@code SnapshotPoint} without its
+ * file. {@code NodeLoader} also explains when to call {@link #deleteAll}.
  */
 public class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
@@ -91,7 +91,7 @@ public class SnapshotFiles {
      *     it
      * @throws OtherReleaseException if the newest snapshot of a group has another format
      */
-    public List<SnapshotId> recover() throws IOException {
+    public List<SnapshotId> scan() throws IOException {
         List<SnapshotId> newest = new ArrayList<>();
         for (String name : disk.list(directory)) {
             int group = groupOf(name);
@@ -100,13 +100,13 @@ public class SnapshotFiles {
                         "{} is not the directory of a group and is left alone.", disk.describe(directory + "/" + name));
                 continue;
             }
-            recoverGroup(group).ifPresent(newest::add);
+            scanGroup(group).ifPresent(newest::add);
         }
         newest.sort(Comparator.comparingInt(SnapshotId::group));
         return newest;
     }
 
-    private Optional<SnapshotId> recoverGroup(int group) throws IOException {
+    private Optional<SnapshotId> scanGroup(int group) throws IOException {
         String groupDirectory = directoryOf(group);
         for (String name : disk.list(groupDirectory)) {
             if (name.endsWith(Disk.TEMPORARY_SUFFIX)) {

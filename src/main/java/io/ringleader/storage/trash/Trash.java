@@ -9,7 +9,7 @@ import io.ringleader.loop.Reason;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Directories;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
@@ -274,8 +274,7 @@ public final class Trash {
         try (SnapshotWriter writer = file.create(disk, PREFIX, head)) {
             if (!replica.snapshot().equals(SnapshotPoint.NONE)) {
                 SnapshotId snapshot = new SnapshotId(replica.group(), replica.snapshot());
-                disk.link(
-                        SnapshotFiles.pathOf(NodeRecovery.SNAPSHOT_DIRECTORY, snapshot), PREFIX + file.snapshotName());
+                disk.link(SnapshotFiles.pathOf(NodeLoader.SNAPSHOT_DIRECTORY, snapshot), PREFIX + file.snapshotName());
             }
             long snapshotBytes = bytesOf(file.snapshotName());
             replica.entries().readAll(entry -> {

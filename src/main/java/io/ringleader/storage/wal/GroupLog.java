@@ -139,7 +139,7 @@ final class GroupLog {
         } else if (record instanceof HardState next) {
             hardState(next);
         } else if (record instanceof SnapshotPoint point) {
-            snapshotMark(point);
+            snapshotPoint(point);
         } else if (record instanceof Deleted) {
             created = null;
             forgetEntries();
@@ -179,7 +179,7 @@ final class GroupLog {
      * Forgets the entries that the snapshot replaces, except for entries that {@link #keepAfter} keeps. If the log does
      * not contain the last entry of the snapshot, forgets all entries (Raft, figure 13, steps 6 and 7).
      */
-    private void snapshotMark(SnapshotPoint point) {
+    private void snapshotPoint(SnapshotPoint point) {
         long index = point.index();
         if (index < snapshot.index() || (index == snapshot.index() && point.term() != snapshot.term())) {
             throw new IllegalArgumentException("Group " + group + " has a snapshot mark at " + snapshot

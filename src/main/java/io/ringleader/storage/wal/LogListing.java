@@ -128,7 +128,7 @@ public final class LogListing {
                     case CONFIGURATION -> Kind.CONFIGURATION;
                 };
             case RecordFormat.HARD_STATE -> Kind.TERM;
-            case RecordFormat.SNAPSHOT_MARK -> Kind.SNAPSHOT;
+            case RecordFormat.SNAPSHOT_POINT -> Kind.SNAPSHOT;
             case RecordFormat.CREATED -> Kind.CREATED;
             case RecordFormat.DELETED -> Kind.DELETED;
             case RecordFormat.SEAL -> Kind.SEAL;

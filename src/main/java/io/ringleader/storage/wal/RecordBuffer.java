@@ -55,7 +55,7 @@ public final class RecordBuffer {
             add(RecordFormat.HARD_STATE, group, state.term(), state.votedFor(), NO_PAYLOAD);
         } else if (record instanceof SnapshotPoint point) {
             byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(lastIndex).array();
-            add(RecordFormat.SNAPSHOT_MARK, group, point.term(), point.index(), payload);
+            add(RecordFormat.SNAPSHOT_POINT, group, point.term(), point.index(), payload);
         } else if (record instanceof Created created) {
             add(
                     RecordFormat.CREATED,

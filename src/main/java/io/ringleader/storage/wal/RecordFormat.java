@@ -37,7 +37,7 @@ public final class RecordFormat {
      * The entries up to the index of this record are in a snapshot. The payload is the index (i64) of the last entry in
      * the group's log.
      */
-    static final byte SNAPSHOT_MARK = 3;
+    static final byte SNAPSHOT_POINT = 3;
     /**
      * Written when the log is closed, after all earlier records have become durable. So if recovery finds damage before
      * a seal, the damage is not a half written batch. A seal has no content.

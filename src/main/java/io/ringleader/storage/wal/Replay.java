@@ -124,7 +124,7 @@ final class Replay {
             case RecordFormat.HARD_STATE ->
                 group.hardState = new HardState(RecordFormat.term(file, at), RecordFormat.index(file, at));
             case RecordFormat.ENTRY -> entry(group, number, file, at, segment, name);
-            case RecordFormat.SNAPSHOT_MARK -> mark(group, number, file, at, name);
+            case RecordFormat.SNAPSHOT_POINT -> snapshotPoint(group, number, file, at, name);
             default -> throw new IllegalStateException("A record of type " + type + " passed for valid.");
         }
     }
@@ -153,7 +153,7 @@ final class Replay {
         group.lastIndex = index;
     }
 
-    private static void mark(Group group, int number, ByteBuffer file, int at, String name)
+    private static void snapshotPoint(Group group, int number, ByteBuffer file, int at, String name)
             throws DamagedFileException {
         long index = RecordFormat.index(file, at);
         long lastIndex =
@@ -212,7 +212,7 @@ final class Replay {
      * @param nameOf returns the name of a segment, for errors
      */
     Map<Integer, PersistentState> finish(Map<Integer, GroupLog> logs, LongFunction<String> nameOf) throws IOException {
-        Map<Integer, PersistentState> recovered = new TreeMap<>();
+        Map<Integer, PersistentState> loaded = new TreeMap<>();
         for (Map.Entry<Integer, Group> each : groups.entrySet()) {
             int number = each.getKey();
             Group group = each.getValue();
@@ -232,10 +232,10 @@ final class Replay {
                     group.lastIndex == group.snapshot.index() + group.held.size(),
                     "a replay keeps all entries after the snapshot");
             require(!deleted.contains(number), "a deleted replica does not start");
-            recovered.put(number, found);
+            loaded.put(number, found);
             logs.put(number, GroupLog.restored(number, found, group.held));
         }
         deleted.forEach(number -> logs.put(number, GroupLog.deleted(number)));
-        return recovered;
+        return loaded;
     }
 }

@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
  * The write-ahead log of a node. All replicas of the node share it. It records the creation and deletion of replicas,
  * their terms, votes and entries, and a <em>snapshot mark</em> ({@link SnapshotPoint}) for each snapshot.
  * {@link #append} only buffers a record. {@link #sync} makes all buffered records durable with one write and one fsync,
- * so the replicas share this cost. {@code docs/formats.md} describes the format of the files. {@link RecoveryRule}
+ * so the replicas share this cost. {@code docs/formats.md} describes the format of the files. {@link SegmentRule}
  * explains what happens after a crash.
  *
  * <p>While a node runs, only the log loop uses this class. Its thread must never be interrupted, see {@link FileDisk}.
@@ -53,8 +53,8 @@ import java.util.random.RandomGenerator;
  *   <li>To compact the log, first make a snapshot file durable. Then append its {@link SnapshotPoint} and call
  *       {@code sync}. Only then call {@link #deleteObsoleteSegments} and delete older snapshot files.
  *   <li>Sync the term of a group before you commit a snapshot of this term. Otherwise the snapshot may have a higher
- *       term than the log after a crash, and {@code NodeRecovery} would conclude that the end of the log is lost.
- *   <li>Before you create a new replica of a group, delete the old replica in the order that {@code NodeRecovery}
+ *       term than the log after a crash, and {@code NodeLoader} would conclude that the end of the log is lost.
+ *   <li>Before you create a new replica of a group, delete the old replica in the order that {@code NodeLoader}
  *       describes.
  *   <li>Append a new term before the first entry of this term. If the node crashes during a {@code sync}, the records
  *       that were appended last may be missing from the log. So in the other order, the log could contain the entry
@@ -151,7 +151,7 @@ public final class WriteAheadLog implements Closeable {
             Options options,
             RandomGenerator saltSource,
             NewestSegment newest,
-            LogRecovery.Result found) {
+            LogLoader.Result found) {
         this.newest = newest;
         this.recordedSequence = found.recordedSequence();
         this.disk = disk;
@@ -181,11 +181,11 @@ public final class WriteAheadLog implements Closeable {
             throws IOException {
         Directories.createDurably(disk, directory);
         NewestSegment newest = new NewestSegment(disk, directory);
-        LogRecovery.Result found = new LogRecovery(disk, directory, newest, notLoaded).run();
+        LogLoader.Result found = new LogLoader(disk, directory, newest, notLoaded).run();
         return new WriteAheadLog(disk, directory, options, saltSource, newest, found).with(found);
     }
 
-    /** Opens a log only for reading, see {@link LogRecovery#runUpToDamage}. */
+    /** Opens a log only for reading, see {@link LogLoader#runUpToDamage}. */
     public static Recovery openUpToDamage(
             ReadOnlyDisk disk,
             String directory,
@@ -194,12 +194,12 @@ public final class WriteAheadLog implements Closeable {
             DamagedFileException damage)
             throws IOException {
         NewestSegment newest = new NewestSegment(disk, directory);
-        LogRecovery.Result found =
-                new LogRecovery(disk, directory, newest, group -> Long.MAX_VALUE).runUpToDamage(snapshots, damage);
+        LogLoader.Result found =
+                new LogLoader(disk, directory, newest, group -> Long.MAX_VALUE).runUpToDamage(snapshots, damage);
         return new WriteAheadLog(disk, directory, options, new SplittableRandom(0), newest, found).with(found);
     }
 
-    private Recovery with(LogRecovery.Result found) {
+    private Recovery with(LogLoader.Result found) {
         return new Recovery(this, found.groups(), found.deleted(), found.lostEnd(), found.summary());
     }
 

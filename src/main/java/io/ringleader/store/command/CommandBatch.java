@@ -12,11 +12,11 @@ import java.util.Arrays;
  *  9  i64  partitionMaxBytes   stamped by the leader: memory limit of the partition
  * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
  * 21  u8   rules               stamped by the leader: see {@link #RULES}
- * 22  i32  sessionNode         the session of the node that sends the batch, see {@code Sessions};
+ * 22  i32  channelId         the session of the node that sends the batch, see {@code Sessions};
  *                              0 = the leader has made the batch: a {@link #tick}, a {@link #casGap}, or only
  *                              {@link Op#EVICT}
- * 26  i64  sessionIncarnation  grows with every start of that node
- * 34  i64  sessionSequence     number of the batch, see {@code Sessions}
+ * 26  i64  incarnation  grows with every start of that node
+ * 34  i64  sequence     number of the batch, see {@code Sessions}
  * 42  i32  commandCount
  * 46  i64  mostFreeBytes       only in version 2, stamped by the leader: see {@link #mostFreeBytes}
  *     commands, see {@link CommandWriter}
@@ -35,14 +35,14 @@ public final class CommandBatch {
     /**
      * The rules by which replicas execute the batch. With 0, they decide as releases before 0.3.0 do. With 1, the
      * limit for prepared transactions follows the size of the partition, see {@code PreparedLimit}. With 2, plain values
-     * get the mark {@link ItemMarks#NO_NAME}. With 3, a planned flush of the caches removes the items of prepared runs at
+     * get the mark {@link ItemAttributes#NO_NAME}. With 3, a planned flush of the caches removes the items of prepared runs at
      * once, see {@code Transactions.flush}. A leader stamps a number only if all nodes have a release that knows it.
      */
     public static final byte RULES = 3;
     /** The largest id of a node. */
-    public static final int MAX_SESSION_NODE = 65_535;
+    public static final int MAX_NODE = 65_535;
     /** A node adds this to its id for the sessions with the entries of transactions. */
-    public static final int TRANSACTION_SESSIONS = MAX_SESSION_NODE + 1;
+    public static final int TRANSACTION_CHANNELS = MAX_NODE + 1;
 
     /** The largest legal time, about the year 146 million. Adding a time to live to it does not overflow. */
     public static final long MAX_TIME_MILLIS = Long.MAX_VALUE >> 1;
@@ -87,7 +87,7 @@ public final class CommandBatch {
     }
 
     /** Completes the header of the batch with the sender and the number of commands. */
-    public static void session(byte[] batch, int node, long incarnation, long sequence, int commandCount) {
+    public static void identify(byte[] batch, int node, long incarnation, long sequence, int commandCount) {
         ByteWriter.setInt(batch, NODE_AT, node);
         ByteWriter.setLong(batch, INCARNATION_AT, incarnation);
         ByteWriter.setLong(batch, SEQUENCE_AT, sequence);
@@ -167,8 +167,8 @@ public final class CommandBatch {
         validateLength(batch.length, HEADER_BYTES);
         validateHeader(batch, 0);
         require(batch[0] == VERSION, "version", batch[0]);
-        if (sessionNode(batch, 0) == 0 && commandCount(batch, 0) != 0) {
-            throw withoutSession(batch, 0);
+        if (channelId(batch, 0) == 0 && commandCount(batch, 0) != 0) {
+            throw withoutChannel(batch, 0);
         }
         long senderMillis = timeMillis(batch, 0);
         byte[] payload = mostFreeBytes == 0 ? batch.clone() : withMostFree(batch, mostFreeBytes);
@@ -224,15 +224,15 @@ public final class CommandBatch {
         return ByteWriter.getInt(batch, offset + ITEM_MAX_AT);
     }
 
-    public static int sessionNode(byte[] batch, int offset) {
+    public static int channelId(byte[] batch, int offset) {
         return ByteWriter.getInt(batch, offset + NODE_AT);
     }
 
-    public static long sessionIncarnation(byte[] batch, int offset) {
+    public static long incarnation(byte[] batch, int offset) {
         return ByteWriter.getLong(batch, offset + INCARNATION_AT);
     }
 
-    public static long sessionSequence(byte[] batch, int offset) {
+    public static long sequence(byte[] batch, int offset) {
         return ByteWriter.getLong(batch, offset + SEQUENCE_AT);
     }
 
@@ -263,20 +263,20 @@ public final class CommandBatch {
         require(mostFreeBytes(batch, offset) >= 0, "size of the free memory", mostFreeBytes(batch, offset));
         int expected = commandCount(batch, offset);
         reader.reset(batch, offset + headerBytes, length - headerBytes);
-        boolean ofLeader = sessionNode(batch, offset) == 0;
+        boolean ofLeader = channelId(batch, offset) == 0;
         int found = 0;
-        boolean ofTransactions = SessionNumbers.isOfTransactions(sessionNode(batch, offset));
+        boolean ofTransactions = ChannelIds.isOfTransactions(channelId(batch, offset));
         while (reader.next()) {
             found++;
             if (ofLeader && reader.op() == Op.RAISE_CAS) {
                 continue;
             }
             if (ofLeader && reader.op() != Op.EVICT) {
-                throw withoutSession(batch, offset);
+                throw withoutChannel(batch, offset);
             }
             if (Op.isOfTransaction(reader.op()) != ofTransactions || (reader.op() == Op.EVICT && !ofLeader)) {
                 throw new MalformedBytesException("The command " + Op.name(reader.op()) + " is not for session "
-                        + sessionNode(batch, offset) + ".");
+                        + channelId(batch, offset) + ".");
             }
             if (ofTransactions) {
                 reader.validateTransaction();
@@ -304,15 +304,15 @@ public final class CommandBatch {
         require(partitionMaxBytes(batch, offset) >= 0, "partition limit", partitionMaxBytes(batch, offset));
         int itemMax = itemMaxBytes(batch, offset);
         require(itemMax >= 0 && itemMax <= MAX_ITEM_MAX_BYTES, "item limit", itemMax);
-        int node = sessionNode(batch, offset);
-        require(node == 0 || SessionNumbers.isLegal(node), "session node", node);
-        require(sessionIncarnation(batch, offset) >= 0, "session incarnation", sessionIncarnation(batch, offset));
-        require(sessionSequence(batch, offset) >= 0, "session sequence", sessionSequence(batch, offset));
+        int node = channelId(batch, offset);
+        require(node == 0 || ChannelIds.isLegal(node), "session node", node);
+        require(incarnation(batch, offset) >= 0, "session incarnation", incarnation(batch, offset));
+        require(sequence(batch, offset) >= 0, "session sequence", sequence(batch, offset));
         int count = commandCount(batch, offset);
         require(count >= 0, "command count", count);
     }
 
-    private static MalformedBytesException withoutSession(byte[] batch, int offset) {
+    private static MalformedBytesException withoutChannel(byte[] batch, int offset) {
         return new MalformedBytesException("A batch with " + commandCount(batch, offset)
                 + " commands has no session, so a repeat of it could not be told from a new one.");
     }

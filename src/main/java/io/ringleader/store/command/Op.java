@@ -103,7 +103,7 @@ public final class Op {
 
     /**
      * Returns whether a node sends the operation in its session for transactions, see
-     * {@link CommandBatch#TRANSACTION_SESSIONS}. Such an operation is never in the same batch as plain commands.
+     * {@link CommandBatch#TRANSACTION_CHANNELS}. Such an operation is never in the same batch as plain commands.
      */
     public static boolean isOfTransaction(byte op) {
         return (op >= PREPARE && op <= FORGET) || op == HOLD || op == RAISE_CAS || op == RUN;

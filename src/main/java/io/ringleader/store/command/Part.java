@@ -53,7 +53,7 @@ public final class Part {
     private long digest;
     private int clientFlags;
     private long exptime;
-    private int marks;
+    private int attributes;
     private long newCas;
     private byte[] value;
     private int valueOffset;
@@ -134,9 +134,9 @@ public final class Part {
      * Lets {@link #store} make an exact copy of an item. The exptime is then a time of the partition, or 0 for never. If
      * {@code exactCas} is 0, the copy gets the partition's next cas id.
      */
-    public Part exactly(int exactMarks, long exactCas) {
+    public Part exactly(int exactAttributes, long exactCas) {
         bits |= EXACT;
-        marks = exactMarks;
+        attributes = exactAttributes;
         newCas = exactCas;
         return this;
     }
@@ -171,7 +171,7 @@ public final class Part {
             }
         }
         if ((bits & EXACT) != 0) {
-            out.putByte(marks);
+            out.putByte(attributes);
             out.putLong(newCas);
         }
     }
@@ -215,16 +215,16 @@ public final class Part {
 
     /** The digest of the item that a LOOK has found. */
     public static long digest(ResultReader looked) {
-        long seed = hashOfFacts(looked.clientFlags(), looked.cas(), looked.expiresAtMillis(), looked.marks());
+        long seed = hashOfFacts(looked.clientFlags(), looked.cas(), looked.expiresAtMillis(), looked.attributes());
         return Hash64.hash(seed, looked.buffer(), looked.valueOffset(), looked.valueLength());
     }
 
-    public static long hashOfFacts(int clientFlags, long cas, long expiresAtMillis, int marks) {
+    public static long hashOfFacts(int clientFlags, long cas, long expiresAtMillis, int attributes) {
         ByteWriter facts = new ByteWriter(32);
         facts.putInt(clientFlags);
         facts.putLong(cas);
         facts.putLong(expiresAtMillis);
-        facts.putByte(marks);
+        facts.putByte(attributes);
         return Hash64.hash(facts.array(), 0, facts.length());
     }
 }

@@ -12,7 +12,7 @@ public final class PartReader extends ByteCursor {
     public long digest;
     public int clientFlags;
     public long exptime;
-    public int marks;
+    public int attributes;
     public long newCas;
 
     public PartReader() {
@@ -56,13 +56,13 @@ public final class PartReader extends ByteCursor {
             exptime = has(Part.EXACT) ? readLong() : readExptime();
             readValue();
         }
-        marks = 0;
+        attributes = 0;
         newCas = 0;
         if (has(Part.EXACT)) {
             need(1);
-            marks = buffer[position++];
+            attributes = buffer[position++];
             newCas = readLong();
-            if ((marks & ~ItemMarks.ALL) != 0 || exptime < 0) {
+            if ((attributes & ~ItemAttributes.ALL) != 0 || exptime < 0) {
                 throw new MalformedBytesException(
                         "A part of a transaction stores an item with illegal marks or expiry.");
             }

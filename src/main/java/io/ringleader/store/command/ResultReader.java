@@ -18,7 +18,7 @@ public final class ResultReader extends ByteCursor {
     private byte vote;
     private int part;
     private long expiresAtMillis;
-    private int marks;
+    private int attributes;
 
     public ResultReader() {
         super("result");
@@ -89,7 +89,7 @@ public final class ResultReader extends ByteCursor {
                 cas = readLong();
                 expiresAtMillis = readLong();
                 need(1);
-                marks = buffer[position++];
+                attributes = buffer[position++];
                 readValue();
             }
             default -> {}
@@ -191,9 +191,9 @@ public final class ResultReader extends ByteCursor {
         return expiresAtMillis;
     }
 
-    /** For LOOKED, returns the marks of the item, see {@code Item.marks}. */
-    public int marks() {
-        return marks;
+    /** For LOOKED, returns the marks of the item, see {@code Item.attributes}. */
+    public int attributes() {
+        return attributes;
     }
 
     /** For ITEM, returns the length of the item's value, even if the result does not contain the value. */

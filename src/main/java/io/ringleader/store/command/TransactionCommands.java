@@ -7,19 +7,19 @@ package io.ringleader.store.command;
  * rest of the body for each entry. All numbers are big-endian:
  *
  * <pre>
- * PREPARE   i64 oldest, i32 patienceMillis, i32 number of participants, i32 partition of each, {@link Part parts}
+ * PREPARE   i64 oldest, i32 lockWaitMillis, i32 number of participants, i32 partition of each, {@link Part parts}
  * RUN       as PREPARE, but with commands instead of parts
  * FORGET    u8  1 if all lower numbers of that incarnation are forgotten, too
  * others    nothing
  * </pre>
  *
  * <p>A batch with these entries contains no plain commands. It comes from a session above
- * {@link CommandBatch#MAX_SESSION_NODE}.
+ * {@link CommandBatch#MAX_NODE}.
  */
 public final class TransactionCommands {
     public static final int OLDEST_AT = TransactionId.BYTES;
-    public static final int PATIENCE_AT = OLDEST_AT + Long.BYTES;
-    static final int PARTICIPANTS_AT = PATIENCE_AT + Integer.BYTES;
+    public static final int LOCK_WAIT_AT = OLDEST_AT + Long.BYTES;
+    static final int PARTICIPANTS_AT = LOCK_WAIT_AT + Integer.BYTES;
     private static final int PREPARE_FIXED_BYTES = PARTICIPANTS_AT + Integer.BYTES;
 
     /** The size of a PREPARE without its parts and participants. */
@@ -33,13 +33,13 @@ public final class TransactionCommands {
      *
      * @param oldest the lowest number of the coordinator's unfinished transactions in which this participant takes
      *     part. The participant may forget transactions with lower numbers
-     * @param patienceMillis how long plain commands wait for the keys before they are refused
+     * @param lockWaitMillis how long plain commands wait for the keys before they are refused
      * @param participants the partitions of the transaction
      * @param parts what {@link Part#writeTo} wrote for this partition
      */
     public static void prepare(
-            ByteWriter out, TransactionId id, long oldest, int patienceMillis, int[] participants, ByteWriter parts) {
-        prepare(Op.PREPARE, out, id, oldest, patienceMillis, participants, parts);
+            ByteWriter out, TransactionId id, long oldest, int lockWaitMillis, int[] participants, ByteWriter parts) {
+        prepare(Op.PREPARE, out, id, oldest, lockWaitMillis, participants, parts);
     }
 
     /**
@@ -51,10 +51,10 @@ public final class TransactionCommands {
             ByteWriter out,
             TransactionId id,
             long oldest,
-            int patienceMillis,
+            int lockWaitMillis,
             int[] participants,
             ByteWriter commands) {
-        prepare(Op.RUN, out, id, oldest, patienceMillis, participants, commands);
+        prepare(Op.RUN, out, id, oldest, lockWaitMillis, participants, commands);
     }
 
     private static void prepare(
@@ -62,7 +62,7 @@ public final class TransactionCommands {
             ByteWriter out,
             TransactionId id,
             long oldest,
-            int patienceMillis,
+            int lockWaitMillis,
             int[] participants,
             ByteWriter parts) {
         out.putByte(op);
@@ -70,7 +70,7 @@ public final class TransactionCommands {
         out.putInt(PREPARE_FIXED_BYTES + participants.length * Integer.BYTES + parts.length());
         id.writeTo(out);
         out.putLong(oldest);
-        out.putInt(patienceMillis);
+        out.putInt(lockWaitMillis);
         out.putInt(participants.length);
         for (int partition : participants) {
             out.putInt(partition);
@@ -156,7 +156,7 @@ public final class TransactionCommands {
                     "The command " + Op.name(op) + " has a body of " + length + " bytes instead of " + wanted + ".");
         }
         TransactionId id = TransactionId.read(buffer, at);
-        if (id.node() < 1 || id.node() > CommandBatch.MAX_SESSION_NODE || id.incarnation() < 0 || id.number() < 1) {
+        if (id.node() < 1 || id.node() > CommandBatch.MAX_NODE || id.incarnation() < 0 || id.number() < 1) {
             throw new MalformedBytesException(
                     "The command " + Op.name(op) + " names an illegal transaction: " + id + ".");
         }

@@ -50,7 +50,7 @@ class ShowScriptTest {
 
         Map<Integer, SortedMap<Long, Long>> logs = new HashMap<>();
         for (TraceEvent event : recorder.events()) {
-            if (event instanceof TraceEvent.Recovered node) {
+            if (event instanceof TraceEvent.Loaded node) {
                 logs.computeIfAbsent(node.node(), id -> new TreeMap<>())
                         .tailMap(node.lastIndex() + 1)
                         .clear();

@@ -30,7 +30,7 @@ final class StoreObject {
         batch.clear();
         CommandBatch.begin(batch);
         write(key == null ? null : bytes(key), command);
-        CommandBatch.session(batch.array(), 1, 1, ++sequence, 1);
+        CommandBatch.identify(batch.array(), 1, 1, ++sequence, 1);
         byte[] entry = CommandBatch.stamp(batch.array(), 0, batch.length(), timeMillis, 1 << 20, itemMaxBytes);
         results.clear();
         store.apply(store.appliedIndex() + 1, entry, results);

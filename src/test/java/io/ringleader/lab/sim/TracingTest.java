@@ -72,7 +72,7 @@ class TracingTest {
         Map<String, Long> term = new HashMap<>();
         int elections = 0;
         for (TraceEvent event : events) {
-            if (event instanceof TraceEvent.Recovered found) {
+            if (event instanceof TraceEvent.Loaded found) {
                 last.put(found.node() + "/" + found.partition(), found.lastIndex());
                 term.put(found.node() + "/" + found.partition(), found.term());
             } else if (event instanceof TraceEvent.Appended entries) {

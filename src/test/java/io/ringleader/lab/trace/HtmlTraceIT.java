@@ -266,7 +266,7 @@ class HtmlTraceIT {
         List<TraceEvent> events = List.of(
                 new TraceEvent.Run(0, 1, 1, 1, 1, evil),
                 new TraceEvent.Life(1, 1, TraceEvent.Phase.START, evil),
-                new TraceEvent.Recovered(2, 1, 0, 0, 0, 0, 0, 0),
+                new TraceEvent.Loaded(2, 1, 0, 0, 0, 0, 0, 0),
                 new TraceEvent.Sent(3, 1, 0, 1, 1, evil, 1, evil),
                 new TraceEvent.Dropped(4, 1, 0, 1, 1, evil, 1, evil),
                 new TraceEvent.Invoked(5, 1, 1, 0, evil, evil),
@@ -383,7 +383,7 @@ class HtmlTraceIT {
         List<String> replicas = new ArrayList<>();
         StringBuilder replica = new StringBuilder();
         for (TraceEvent event : fold.events(0, 0)) {
-            if (event instanceof TraceEvent.Recovered at) {
+            if (event instanceof TraceEvent.Loaded at) {
                 replica = new StringBuilder(at.node() + "/" + at.partition() + " " + at.term() + " " + at.vote() + " ");
                 replicas.add("");
             } else if (event instanceof TraceEvent.Appended entries) {

@@ -27,7 +27,7 @@ class TraceFormatTest {
         List<TraceEvent> events = List.of(
                 new TraceEvent.Run(0, 42, 3, 4, 3, "swarm"),
                 new TraceEvent.Life(5, 1, TraceEvent.Phase.START, ""),
-                new TraceEvent.Recovered(6, 1, 0, 2, 3, 10, 1, 12),
+                new TraceEvent.Loaded(6, 1, 0, 2, 3, 10, 1, 12),
                 new TraceEvent.RoleChanged(7, 1, 0, 3, Role.PRE_CANDIDATE, 0, "heard of nobody"),
                 new TraceEvent.TermChanged(8, 1, 0, 3, 1),
                 new TraceEvent.Sent(9, 77, 0, 1, 2, "RequestVote", 3, "last 12@2"),

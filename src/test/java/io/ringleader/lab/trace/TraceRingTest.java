@@ -51,7 +51,7 @@ class TraceRingTest {
         TraceFold fold = new TraceFold();
         events.forEach(fold::add);
         List<TraceEvent> state = new ArrayList<>(fold.events(0, 0));
-        assertThat(Stream.of(TraceEvent.Run.class, TraceEvent.Recovered.class, TraceEvent.Appended.class))
+        assertThat(Stream.of(TraceEvent.Run.class, TraceEvent.Loaded.class, TraceEvent.Appended.class))
                 .allSatisfy(type -> assertThat(state).hasAtLeastOneElementOfType(type));
         return state;
     }

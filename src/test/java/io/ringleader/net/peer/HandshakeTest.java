@@ -343,7 +343,7 @@ class HandshakeTest {
                 10L * node,
                 node == 2,
                 node == 2 ? "node2:7000" : "",
-                List.of(new LogMark(1, 2, 3, 4)),
+                List.of(new LogEnd(1, 2, 3, 4)),
                 new ProcessIds(5, 6),
                 7);
         RecoveryId recovery = Feature.TIEBREAKERS.isIn(version) ? new RecoveryId(8, 9) : RecoveryId.NONE;

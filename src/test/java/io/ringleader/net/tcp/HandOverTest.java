@@ -113,9 +113,9 @@ class HandOverTest {
         for (int i = 0; i <= socketLoops; i++) {
             loops.add(new SelectorLoop("loop-" + i, (name, cause) -> {}));
         }
-        long patienceNanos = Long.MAX_VALUE / 4;
+        long maxWaitNanos = Long.MAX_VALUE / 4;
         NetLimits limits = new NetLimits(
-                100, 128 * KIB, 256 * KIB, input, patienceNanos, outputBytes, 8 * KIB, KIB, pooledBytes, 1);
+                100, 128 * KIB, 256 * KIB, input, maxWaitNanos, outputBytes, 8 * KIB, KIB, pooledBytes, 1);
         network = new TcpNetwork(loops.get(0), limits, new byte[0], loops.subList(1, loops.size()));
         network.listen(directory.resolve("s"), PosixFilePermissions.fromString("rw-------"), () -> {
             handlers.add(new Echo());

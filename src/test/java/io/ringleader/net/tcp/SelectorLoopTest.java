@@ -198,9 +198,9 @@ class SelectorLoopTest extends SelectorLoopHarness {
     }
 
     /** Limits with room for two requests of a MB at a time. */
-    private static NetLimits tight(long patienceNanos) {
+    private static NetLimits tight(long maxWaitNanos) {
         return NetLimits.of(
-                100, 4 * MIB, 8 * MIB, new Budget.Size("input", 3 * MIB / 2, MIB), patienceNanos, 99 * MIB, MIB);
+                100, 4 * MIB, 8 * MIB, new Budget.Size("input", 3 * MIB / 2, MIB), maxWaitNanos, 99 * MIB, MIB);
     }
 
     private static byte[] request(int bytes) {

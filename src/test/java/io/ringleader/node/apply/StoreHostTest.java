@@ -150,7 +150,7 @@ class StoreHostTest {
         applyFirst(
                 partition,
                 Command.batch(
-                        CommandBatch.TRANSACTION_SESSIONS + 1,
+                        CommandBatch.TRANSACTION_CHANNELS + 1,
                         1,
                         1,
                         1,

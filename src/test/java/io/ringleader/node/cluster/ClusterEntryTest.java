@@ -18,8 +18,8 @@ import io.ringleader.loop.LoopRef;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.Servers;
 import io.ringleader.raft.PersistentState;
-import io.ringleader.storage.NodeRecovery;
-import io.ringleader.storage.NodeRecovery.Recovered;
+import io.ringleader.storage.NodeLoader;
+import io.ringleader.storage.NodeLoader.Loaded;
 import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
@@ -77,14 +77,14 @@ class ClusterEntryTest {
         return entry;
     }
 
-    private static Recovered recover(MemoryDisk disk) throws IOException {
-        return NodeRecovery.open(disk, new WriteAheadLog.Options(1 << 20, 1 << 16), 1 << 12, new Random(1));
+    private static Loaded recover(MemoryDisk disk) throws IOException {
+        return NodeLoader.open(disk, new WriteAheadLog.Options(1 << 20, 1 << 16), 1 << 12, new Random(1));
     }
 
     /** Starts the node, which joins the cluster if it is in none. Returns its replicas. */
     private static Map<Integer, PersistentState> start(MemoryDisk disk, Cluster heard) throws IOException {
         ClusterEntry entry = entry(disk);
-        Recovered recovered = recover(disk);
+        Loaded recovered = recover(disk);
         Map<Integer, PersistentState> replicas = new HashMap<>(recovered.groups());
         entry.connect(null, null, new Nobody(), ring -> {}, replicas::putAll);
         Set<Integer> existing = recovered.groups().keySet();

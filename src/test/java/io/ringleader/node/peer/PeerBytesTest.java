@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.peer.AddressBook;
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.CacheMessage;
@@ -102,7 +102,7 @@ class PeerBytesTest {
         messages.put("Size", out -> PeerCodec.writeSize(out, 1, 40));
         messages.put("Unreached", out -> PeerCodec.writeUnreached(out, List.of(2, 4)));
         messages.put("Versions", out -> PeerCodec.write(out, new VersionAgreement.Report(8, 9)));
-        messages.put("LogMark", out -> PeerCodec.write(out, new LogMark(1, 2, 3, 4)));
+        messages.put("LogMark", out -> PeerCodec.write(out, new LogEnd(1, 2, 3, 4)));
         CachePrefixes prefixes = new CachePrefixes(List.of("a:", "b"));
         messages.put("CachePrefixes", out -> CacheCodec.write(out, new CacheMessage.Prefixes(4, 60, prefixes)));
         CachePrefixes keeping = new CachePrefixes(List.of("a:", "b"), List.of("a:s"));

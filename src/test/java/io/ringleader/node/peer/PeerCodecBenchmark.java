@@ -1,7 +1,7 @@
 package io.ringleader.node.peer;
 
 import io.ringleader.net.peer.AddressBook;
-import io.ringleader.net.peer.LogMark;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.CacheMessage;
@@ -104,7 +104,7 @@ public class PeerCodecBenchmark {
         }
 
         @Override
-        public void onLogMark(int node, LogMark mark) {
+        public void onLogEnd(int node, LogEnd logEnd) {
             throw new IllegalStateException("There is no mark in the frame.");
         }
 

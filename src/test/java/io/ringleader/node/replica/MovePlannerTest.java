@@ -346,7 +346,7 @@ class MovePlannerTest {
         State state = new State(
                 voters(VoterState.DEAD, VoterState.LEADS, VoterState.STORES), learners(4, 5), List.of(1, 4, 5));
         assertThat(MovePlanner.next(state.voters(), state.learners(), state.wanted(), Map.of()))
-                .isEqualTo(new MovePlanner.Step(List.of(2L, 3L, 4 + NEW), true));
+                .isEqualTo(new MovePlanner.VoterChange(List.of(2L, 3L, 4 + NEW), true));
         assertThat(state.afterStep().next()).containsExactly(2L, 4 + NEW, 5 + NEW);
     }
 

@@ -6,9 +6,9 @@ import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
-import io.ringleader.store.Sessions;
+import io.ringleader.store.DuplicateTable;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.Result;
-import io.ringleader.store.command.SessionNumbers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class RouterChannelsTest extends RouterHarness {
         Asked first = sendSet();
         Client second = anotherClientDeletes();
         Asked joined = side.next();
-        assertThat(joined.request().session()).isNotEqualTo(first.request().session());
+        assertThat(joined.request().channelId()).isNotEqualTo(first.request().channelId());
         side.answer(joined, Result.NOT_FOUND);
         assertThat(second.heard()).isEqualTo("NOT_FOUND\r\n");
     }
@@ -76,7 +76,7 @@ class RouterChannelsTest extends RouterHarness {
         for (int i = 0; i < 50; i++) {
             anotherClientDeletes();
         }
-        assertThat(side.asked).hasSize(SessionNumbers.CHANNELS);
+        assertThat(side.asked).hasSize(ChannelIds.CHANNELS);
     }
 
     @Test
@@ -85,6 +85,6 @@ class RouterChannelsTest extends RouterHarness {
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 100);
         assertThat(client.heard()).contains("outcome unknown");
         side.asked.clear();
-        assertThat(sequence(sendSet()) - sequence(lost)).isGreaterThanOrEqualTo(Sessions.FENCE);
+        assertThat(sequence(sendSet()) - sequence(lost)).isGreaterThanOrEqualTo(DuplicateTable.FENCE);
     }
 }

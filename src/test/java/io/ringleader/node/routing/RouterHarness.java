@@ -39,6 +39,6 @@ abstract class RouterHarness extends SessionHarness {
     }
 
     static long sequence(Asked asked) {
-        return CommandBatch.sessionSequence(asked.request().bytes(), 0);
+        return CommandBatch.sequence(asked.request().bytes(), 0);
     }
 }

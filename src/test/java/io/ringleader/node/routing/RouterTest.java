@@ -32,7 +32,7 @@ class RouterTest extends RouterHarness {
         assertThat(second.request().commandCount()).isEqualTo(3);
         assertThat(sequence(first)).isEqualTo(1);
         assertThat(sequence(second)).isEqualTo(2);
-        assertThat(CommandBatch.sessionIncarnation(second.request().bytes(), 0)).isEqualTo(5);
+        assertThat(CommandBatch.incarnation(second.request().bytes(), 0)).isEqualTo(5);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
@@ -340,7 +340,7 @@ class RouterTest extends RouterHarness {
     void aBatchThatWasRefusedAsStaleIsSentWithAHigherIncarnation() {
         refuseAsStale(sendSet());
         Asked again = side.next();
-        assertThat(CommandBatch.sessionIncarnation(again.request().bytes(), 0)).isEqualTo(9);
+        assertThat(CommandBatch.incarnation(again.request().bytes(), 0)).isEqualTo(9);
         side.answer(again, Result.STORED);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
@@ -369,7 +369,7 @@ class RouterTest extends RouterHarness {
         });
         side.world.runMillis(10);
         Asked asked = side.next();
-        assertThat(CommandBatch.sessionIncarnation(asked.request().bytes(), 0)).isEqualTo(old);
+        assertThat(CommandBatch.incarnation(asked.request().bytes(), 0)).isEqualTo(old);
         side.respond(BatchResult.stale(asked.request().id(), old + 5));
         side.world.runMillis(200);
         assertThat(side.asked).isEmpty();
@@ -481,16 +481,14 @@ class RouterTest extends RouterHarness {
         BatchRequest rest = side.next().request();
         assertThat(rest.commandCount()).isEqualTo(2);
         assertThat(CommandBatch.commandCount(rest.bytes(), 0)).isEqualTo(2);
-        assertThat(CommandBatch.sessionSequence(rest.bytes(), 0))
-                .isEqualTo(CommandBatch.sessionSequence(first.bytes(), 0) + 1);
+        assertThat(CommandBatch.sequence(rest.bytes(), 0)).isEqualTo(CommandBatch.sequence(first.bytes(), 0) + 1);
         CommandBatch.validate(rest.bytes(), 0, rest.bytes().length);
         side.respond(BatchResult.ok(rest.id(), 2, new byte[] {Result.NOT_FOUND, Result.LOCKED}));
         assertThat(client.heard())
                 .isEqualTo(
                         "NOT_FOUND\r\n" + "SERVER_ERROR not applied: a transaction that cannot end holds the key\r\n");
         BatchRequest behind = side.next().request();
-        assertThat(CommandBatch.sessionSequence(behind.bytes(), 0))
-                .isEqualTo(CommandBatch.sessionSequence(first.bytes(), 0) + 2);
+        assertThat(CommandBatch.sequence(behind.bytes(), 0)).isEqualTo(CommandBatch.sequence(first.bytes(), 0) + 2);
     }
 
     @Test

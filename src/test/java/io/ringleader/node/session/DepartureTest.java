@@ -39,7 +39,7 @@ class DepartureTest extends SessionHarness {
     }
 
     private static long sequence(Asked asked) {
-        return CommandBatch.sessionSequence(asked.request().bytes(), 0);
+        return CommandBatch.sequence(asked.request().bytes(), 0);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
-import io.ringleader.memcached.Limits;
+import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
@@ -133,8 +133,8 @@ class SessionMemoryTest extends SessionHarness {
     /** Without this reply, the client would take the reply to its next command for the reply to the set. */
     @Test
     void aTooLargeSetWhoseRemovalFindsNoRoomIsBusy() {
-        ClientSide removing = new ClientSide(
-                Limits.ofItemMaxBytes(8_000).with(() -> new Limits.Rules(true, false, CachePrefixes.NONE)));
+        ClientSide removing = new ClientSide(ProtocolLimits.ofItemMaxBytes(8_000)
+                .with(() -> new ProtocolLimits.Rules(true, false, CachePrefixes.NONE)));
         ClientSide.exhaust(removing.services.memory().commands);
         Client sender = removing.client().says(set(key, 8_001) + "version\r\n");
         removing.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 200);

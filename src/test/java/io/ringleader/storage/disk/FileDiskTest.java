@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.JavaCommand;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.NodeRecovery;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.snapshot.SnapshotFiles;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import io.ringleader.storage.snapshot.SnapshotFilesTest;
@@ -159,7 +159,7 @@ class FileDiskTest {
         WriteAheadLog.Options options = new WriteAheadLog.Options(64 * 1024, 1 << 20);
         LogHistory history = new LogHistory(5);
         for (int start = 0; start < 5; start++) {
-            NodeRecovery.Recovered node = NodeRecovery.open(disk, options, 4096, new Random(start));
+            NodeLoader.Loaded node = NodeLoader.open(disk, options, 4096, new Random(start));
             WriteAheadLog log = node.log();
             for (int step = 0; step < 300; step++) {
                 history.step(log);

@@ -46,7 +46,7 @@ public class SnapshotFilesTest {
         writer.write(payload(1000), 0, 1000);
         writer.close();
         assertThat(disk.paths()).isEmpty();
-        assertThat(files.recover()).isEmpty();
+        assertThat(files.scan()).isEmpty();
     }
 
     @Test
@@ -74,7 +74,7 @@ public class SnapshotFilesTest {
         header.putInt(8, 1);
         header.putInt(12, SnapshotFormat.headerCrc(header));
         disk.overwrite(NEW_PATH, 0, header.array());
-        assertThatThrownBy(files::recover)
+        assertThatThrownBy(files::scan)
                 .isInstanceOf(OtherReleaseException.class)
                 .hasMessageContaining(NEW_PATH)
                 .hasMessageContaining("format version 1, and this release reads version 2.");
@@ -113,7 +113,7 @@ public class SnapshotFilesTest {
                 }
                 crashing.powerLoss();
                 assertThat(crashing.list("snapshots/4")).as("crash at %d", at).isEmpty();
-                assertThat(files(crashing).recover()).containsExactly(neighbour);
+                assertThat(files(crashing).scan()).containsExactly(neighbour);
             }
         }
     }
@@ -123,7 +123,7 @@ public class SnapshotFilesTest {
         write(files, OLD, payload(700));
         write(files, NEW, payload(700));
         disk.flipBit(NEW_PATH, 400, 1);
-        assertFails(files::recover, CorruptSnapshotException.class, NEW_PATH, "Block 1");
+        assertFails(files::scan, CorruptSnapshotException.class, NEW_PATH, "Block 1");
         assertThat(disk.list("snapshots/4")).hasSize(2);
     }
 
@@ -131,18 +131,17 @@ public class SnapshotFilesTest {
     void aSnapshotUnderTheNameOfAnotherIsRefused() throws IOException {
         write(files, OLD, payload(700));
         disk.rename("snapshots/4/000000000000000a-0000000000000002.snap", NEW_PATH);
-        assertThatThrownBy(files::recover)
-                .hasMessageContaining("It holds the snapshot of group 4 at index 10 of term 2");
+        assertThatThrownBy(files::scan).hasMessageContaining("It holds the snapshot of group 4 at index 10 of term 2");
     }
 
     @Test
     void theLastSnapshotIsNotDeletedForOneThatIsNotThere() throws IOException {
         write(files, OLD, payload(1));
         files.deleteOlder(4, 25, Set.of());
-        assertThat(files.recover()).containsExactly(OLD);
+        assertThat(files.scan()).containsExactly(OLD);
         write(files, NEW, payload(1));
         files.deleteOlder(4, 25, Set.of());
-        assertThat(files.recover()).containsExactly(NEW);
+        assertThat(files.scan()).containsExactly(NEW);
     }
 
     @Test
@@ -160,7 +159,7 @@ public class SnapshotFilesTest {
         transfer(files, receiver);
         receiver.commit();
         otherDisk.powerLoss();
-        assertThat(files(otherDisk).recover()).containsExactly(NEW);
+        assertThat(files(otherDisk).scan()).containsExactly(NEW);
         assertThat(read(other, NEW)).isEqualTo(payload(5000));
         assertThat(files.fileBytes(NEW)).isEqualTo(other.fileBytes(NEW));
     }
@@ -190,7 +189,7 @@ public class SnapshotFilesTest {
         assertThatThrownBy(writer::commit).isInstanceOf(IOException.class);
         writer.abort();
         disk.faults().failSyncs(path -> false);
-        assertThat(files.recover()).containsExactly(OLD);
+        assertThat(files.scan()).containsExactly(OLD);
     }
 
     @Test
@@ -232,7 +231,7 @@ public class SnapshotFilesTest {
                 });
                 disk.powerLoss();
                 SnapshotFiles restarted = files(disk);
-                List<SnapshotId> found = restarted.recover();
+                List<SnapshotId> found = restarted.scan();
                 assertThat(found).as("crash at %d", at).hasSize(1);
                 if (!crashed) {
                     assertThat(found).containsExactly(NEW);
@@ -248,7 +247,7 @@ public class SnapshotFilesTest {
     private static void assertRefused(MemoryDisk disk, String what) {
         Throwable thrown = catchThrowable(() -> {
             SnapshotFiles files = files(disk);
-            files.recover();
+            files.scan();
             read(files, NEW);
         });
         assertThat(thrown).as(what).isInstanceOf(CorruptSnapshotException.class).hasMessageContaining(NEW_PATH);

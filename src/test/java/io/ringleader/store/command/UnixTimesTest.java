@@ -43,7 +43,7 @@ class UnixTimesTest {
         byte[] key = {'k'};
         CommandWriter.set(batch, key, 0, 1, 0, NOW + 10, key, 0, 1);
         new ItemCommand().fetch().touch(NOW + 20).vivify(NOW + 30).writeTo(batch, key, 0, 1);
-        CommandBatch.session(batch.array(), 1, 1, 1, 2);
+        CommandBatch.identify(batch.array(), 1, 1, 1, 2);
         byte[] sent = batch.toByteArray();
         CommandBatch.wallClock(sent, NOW * 1_000);
         byte[] payload = CommandBatch.payload(sent, PARTITION_SECONDS * 1_000, 1 << 20, 1_000);

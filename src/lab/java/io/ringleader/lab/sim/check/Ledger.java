@@ -122,13 +122,13 @@ final class Ledger {
     private void sawBatch(Entry entry) {
         if (entry.type() != EntryType.COMMANDS
                 || !entry.isInMemory()
-                || CommandBatch.sessionNode(entry.bytes(), entry.offset()) == 0) {
+                || CommandBatch.channelId(entry.bytes(), entry.offset()) == 0) {
             return;
         }
         Batch batch = new Batch(
-                CommandBatch.sessionIncarnation(entry.bytes(), entry.offset()),
-                CommandBatch.sessionSequence(entry.bytes(), entry.offset()));
-        if (batch.equals(lastBatches.put(CommandBatch.sessionNode(entry.bytes(), entry.offset()), batch))) {
+                CommandBatch.incarnation(entry.bytes(), entry.offset()),
+                CommandBatch.sequence(entry.bytes(), entry.offset()));
+        if (batch.equals(lastBatches.put(CommandBatch.channelId(entry.bytes(), entry.offset()), batch))) {
             coverage.saw(Sight.BATCH_REPEATED);
         }
     }

@@ -69,8 +69,7 @@ record Contents(Map<String, String> undecided, Map<String, String> decided, Map<
         CommandBatch.begin(ends);
         prepared.forEach(each -> TransactionCommands.about(ends, op, each.id()));
         byte[] batch = ends.toByteArray();
-        CommandBatch.session(
-                batch, CommandBatch.TRANSACTION_SESSIONS + CommandBatch.MAX_SESSION_NODE, 1, 1, prepared.size());
+        CommandBatch.identify(batch, CommandBatch.TRANSACTION_CHANNELS + CommandBatch.MAX_NODE, 1, 1, prepared.size());
         byte[] entry = CommandBatch.stamp(
                 batch, 0, batch.length, store.stateTimeMillis(), Long.MAX_VALUE, CommandBatch.MAX_ITEM_MAX_BYTES);
         store.apply(store.appliedIndex() + 1, entry, new ByteWriter());

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If clients must log in, a connection without a login keeps its place only as long as no other connection needs it.
  */
-public final class Admission {
-    private static final Logger log = LoggerFactory.getLogger(Admission.class);
+public final class ClientLimit {
+    private static final Logger log = LoggerFactory.getLogger(ClientLimit.class);
 
     /**
      * Maximal number of guests, which are connections beyond the limit for clients. If another guest connects, the
@@ -44,14 +44,14 @@ public final class Admission {
     private final int ofBackupsMax;
     private final LogLimiter logLimiter = new LogLimiter(LOG_SECONDS * 1_000_000_000L);
     /** The clients that must still log in, oldest first, with the times at which they connected. */
-    private final Map<Session, Long> anonymous = new LinkedHashMap<>();
+    private final Map<OpenSession, Long> anonymous = new LinkedHashMap<>();
 
-    private final Set<Session> guests = new LinkedHashSet<>();
+    private final Set<OpenSession> guests = new LinkedHashSet<>();
 
     /** The guests that belong to backups. They do not count towards {@link #GUESTS_MAX}. */
-    private final Set<Session> ofBackups = new HashSet<>();
+    private final Set<OpenSession> ofBackups = new HashSet<>();
     /** Sessions that were refused or have lost their place, but whose connections are still open. */
-    private final Set<Session> refused = new HashSet<>();
+    private final Set<OpenSession> refused = new HashSet<>();
 
     private long clients;
     private long refusals;
@@ -62,12 +62,12 @@ public final class Admission {
     private boolean loggedFull;
 
     /** @param ofBackupsMax how many connections a backup needs at one node */
-    public Admission(long clientsMax, int ofBackupsMax) {
+    public ClientLimit(long clientsMax, int ofBackupsMax) {
         this.ofBackupsMax = ofBackupsMax;
         this.clientsMax = clientsMax;
     }
 
-    void enter(Session session, boolean mustLogIn, long nowNanos) {
+    void enter(OpenSession session, boolean mustLogIn, long nowNanos) {
         expect(clients <= clientsMax && anonymous.size() <= clients, "each client has one of the limited places");
         expect(guests.size() <= GUESTS_MAX + ofBackups.size(), "the number of guests is limited");
         audit(() -> guests.containsAll(ofBackups), "only guests have the places for backups");
@@ -79,7 +79,7 @@ public final class Admission {
         }
         guests.add(session);
         if (guests.size() - ofBackups.size() > GUESTS_MAX) {
-            Session oldest = guests.stream()
+            OpenSession oldest = guests.stream()
                     .filter(guest -> !ofBackups.contains(guest))
                     .findFirst()
                     .orElseThrow();
@@ -89,7 +89,7 @@ public final class Admission {
     }
 
     /** Called when a session receives a command of a backup, which keeps a connection open for each replica. */
-    void onBackup(Session session) {
+    void onBackup(OpenSession session) {
         if (guests.contains(session) && ofBackups.size() < ofBackupsMax) {
             ofBackups.add(session);
         }
@@ -99,7 +99,7 @@ public final class Admission {
      * Called when a session receives a command with a key, or {@code flush_all}. If the session is a guest, it becomes
      * a client, or is refused if there are too many clients.
      */
-    void wantsData(Session session, long nowNanos) {
+    void wantsData(OpenSession session, long nowNanos) {
         if (guests.isEmpty() || !guests.contains(session)) {
             return;
         }
@@ -119,7 +119,7 @@ public final class Admission {
             clients++;
             return true;
         }
-        Session oldest =
+        OpenSession oldest =
                 anonymous.isEmpty() ? null : anonymous.keySet().iterator().next();
         if (oldest == null || nowNanos - anonymous.get(oldest) < loginNanos) {
             return false;
@@ -137,7 +137,7 @@ public final class Admission {
         return FIRST_PAUSE_NANOS << Math.min(failures, DOUBLINGS_MAX);
     }
 
-    void onLogin(Session session, boolean accepted, long nowNanos) {
+    void onLogin(OpenSession session, boolean accepted, long nowNanos) {
         if (accepted) {
             anonymous.remove(session);
         } else {
@@ -149,7 +149,7 @@ public final class Admission {
      * Logs what happens to a connection, unless the same reason was logged recently, perhaps with other numbers.
      * Otherwise anybody who reaches the port could fill the log.
      */
-    void report(String action, Session session, String reason, long nowNanos) {
+    void report(String action, OpenSession session, String reason, long nowNanos) {
         if (logLimiter.mayLog(reason.replaceAll("\\d+", ""), nowNanos)) {
             log.info(
                     "{} {}: {} This is logged at most every {} s.",
@@ -160,7 +160,7 @@ public final class Admission {
         }
     }
 
-    private void refuse(Session guest) {
+    private void refuse(OpenSession guest) {
         guests.remove(guest);
         refused.add(guest);
         refusals++;
@@ -174,7 +174,7 @@ public final class Admission {
         }
     }
 
-    void leave(Session session) {
+    void leave(OpenSession session) {
         anonymous.remove(session);
         ofBackups.remove(session);
         if (!guests.remove(session) && !refused.remove(session)) {

@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
  * @param salt the salt of that segment
  * @param offset where its records end
  */
-public record LogMark(long log, long segment, long salt, long offset) {
-    public static final LogMark NONE = new LogMark(0, 0, 0, 0);
+public record LogEnd(long log, long segment, long salt, long offset) {
+    public static final LogEnd NONE = new LogEnd(0, 0, 0, 0);
 
-    public static LogMark read(ByteBuffer in) {
-        return new LogMark(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    public static LogEnd read(ByteBuffer in) {
+        return new LogEnd(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
     public int node() {

@@ -18,9 +18,9 @@ import java.util.function.IntToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads all segments of a log when a node starts, and decides by {@link RecoveryRule} how to use each of them. */
-public final class LogRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+/** Reads all segments of a log when a node starts, and decides by {@link SegmentRule} how to use each of them. */
+public final class LogLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
     /**
      * What recovery has found.
@@ -52,7 +52,7 @@ public final class LogRecovery {
     private Optional<DamagedFileException> lostEnd = Optional.empty();
 
     /** @param notLoaded see {@link WriteAheadLog#open} */
-    LogRecovery(Disk disk, String directory, NewestSegment newest, IntToLongFunction notLoaded) {
+    LogLoader(Disk disk, String directory, NewestSegment newest, IntToLongFunction notLoaded) {
         this.newest = newest;
         this.replay = new Replay(notLoaded);
         this.disk = disk;
@@ -242,7 +242,7 @@ public final class LogRecovery {
             segments.add(new Segment(
                     candidate.sequence(), candidate.header().salt(), candidate.path(), scan.validEnd(), file.size()));
 
-            RecoveryRule rule = RecoveryRule.decide(new RecoveryRule.Conditions(
+            SegmentRule rule = SegmentRule.decide(new SegmentRule.Conditions(
                     isLinked(before, candidate),
                     scan.validEnd() >= candidate.header().checkpointEnd(),
                     after == null,
@@ -252,7 +252,7 @@ public final class LogRecovery {
             if (rule.isCorruption()) {
                 refuse(rule, before, candidate, after, scan);
             }
-            if (rule == RecoveryRule.TORN_TAIL) {
+            if (rule == SegmentRule.TORN_TAIL) {
                 requireSameAgain(candidate, scan);
             }
             if (contradiction.isPresent()) {
@@ -341,7 +341,7 @@ public final class LogRecovery {
         }
     }
 
-    private void refuse(RecoveryRule rule, Candidate before, Candidate candidate, Candidate after, SegmentScan scan)
+    private void refuse(SegmentRule rule, Candidate before, Candidate candidate, Candidate after, SegmentScan scan)
             throws DamagedFileException {
         String file = disk.describe(candidate.path());
         switch (rule) {

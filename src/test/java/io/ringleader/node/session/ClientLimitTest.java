@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a node refuses connections beyond {@code max_connections}. */
-class AdmissionTest {
+class ClientLimitTest {
     private static final int CLIENTS_MAX = 10;
     private static final String NO_ROOM = "SERVER_ERROR too many open connections";
 
@@ -38,7 +38,7 @@ class AdmissionTest {
 
     @Test
     void anOperatorGetsInWhenClientsHaveTakenAllConnections() {
-        connect(CLIENTS_MAX + 3 * Admission.GUESTS_MAX);
+        connect(CLIENTS_MAX + 3 * ClientLimit.GUESTS_MAX);
         TextClient operator = cluster.client(1);
         assertThat(operator.ask("version")).startsWith("VERSION");
         assertThat(operator.ask("stats")).startsWith("STAT");
@@ -49,7 +49,7 @@ class AdmissionTest {
         connect(CLIENTS_MAX);
         TextClient backup = cluster.client(1);
         assertThat(backup.ask("backup hold 77 1000")).isEqualTo("OK");
-        connect(3 * Admission.GUESTS_MAX);
+        connect(3 * ClientLimit.GUESTS_MAX);
         assertThat(backup.ask("backup hold 77 0")).isEqualTo("OK");
     }
 
@@ -75,7 +75,7 @@ class AdmissionTest {
     @Test
     void aUserGetsThePlaceOfAConnectionWithoutALogin() {
         cluster = running(Map.of("ann", "apple"));
-        connect(CLIENTS_MAX + Admission.GUESTS_MAX);
+        connect(CLIENTS_MAX + ClientLimit.GUESTS_MAX);
         TextClient user = cluster.client(1);
         assertThat(user.ask(LOGIN)).isEqualTo("STORED");
         assertThat(user.ask("get a")).isEqualTo("END");
@@ -86,7 +86,7 @@ class AdmissionTest {
     void manyUsersAtOnceReplaceConnectionsThatAreLateWithTheirLogin() {
         cluster = running(Map.of("ann", "apple"));
         connect(CLIENTS_MAX);
-        cluster.runMillis(Admission.LOGIN_NANOS / 1_000_000);
+        cluster.runMillis(ClientLimit.LOGIN_NANOS / 1_000_000);
         assertThat(clients).as("while no place is needed").noneMatch(TextClient::isClosed);
         connect(CLIENTS_MAX);
 
@@ -102,7 +102,7 @@ class AdmissionTest {
         cluster = running(Map.of("ann", "apple"));
         connect(CLIENTS_MAX);
         clients.forEach(user -> user.ask(LOGIN));
-        cluster.runMillis(Admission.LOGIN_NANOS / 1_000_000);
+        cluster.runMillis(ClientLimit.LOGIN_NANOS / 1_000_000);
         TextClient late = cluster.client(1);
         assertThat(late.ask(LOGIN)).isEqualTo("STORED");
         assertThat(late.ask("get a")).isEqualTo(NO_ROOM);

@@ -17,7 +17,7 @@ package io.ringleader.storage.wal;
  * CORRUPT_MIDDLE      yes     yes         yes      -        no    yes    refuse to start
  * </pre>
  *
- * {@code NodeRecovery} explains what "refuse to start" means. Why each decision is right:
+ * {@code NodeLoader} explains what "refuse to start" means. Why each decision is right:
  * <ul>
  *   <li>A segment gets its name after its header, its checkpoint and the bytes behind them are synced. So a crash never
  *       leaves a named file with a damaged header or checkpoint. An interrupted creation leaves a file whose name ends
@@ -39,7 +39,7 @@ package io.ringleader.storage.wal;
  * <p>Limit: damage to the last durable batch of the last segment looks like a half-written batch. A clean stop writes a
  * seal behind the last batch, so after a clean stop such damage is found.
  */
-enum RecoveryRule {
+enum SegmentRule {
     MISSING_SEGMENT,
     CORRUPT_CHECKPOINT,
     CORRUPT_CLOSED,
@@ -67,7 +67,7 @@ enum RecoveryRule {
             boolean restZero,
             boolean laterBatch) {}
 
-    static RecoveryRule decide(Conditions found) {
+    static SegmentRule decide(Conditions found) {
         if (!found.linked()) {
             return MISSING_SEGMENT;
         } else if (!found.checkpointWhole()) {

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.PartitionStore.Outcome;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
-import io.ringleader.store.command.SessionNumbers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Node 3 has several batches in flight, which reach the partition in any order. */
-class SessionsTest {
+class DuplicateTableTest {
     private static final byte[] KEY = {'k'};
 
     private PartitionStore store = new PartitionStore(0);
@@ -23,7 +23,7 @@ class SessionsTest {
         CommandBatch.begin(writer);
         CommandWriter.delete(writer, KEY, 0, 1);
         byte[] batch = writer.toByteArray();
-        CommandBatch.session(batch, SessionNumbers.number(3, false, channel), incarnation, sequence, 1);
+        CommandBatch.identify(batch, ChannelIds.number(3, false, channel), incarnation, sequence, 1);
         return store.apply(store.appliedIndex() + 1, CommandBatch.payload(batch, 1, 1 << 20, 100), new ByteWriter());
     }
 
@@ -55,19 +55,19 @@ class SessionsTest {
 
     @Test
     void skippedNumbersFenceOffAllChannels() {
-        apply(0, 5, 3 + Sessions.FENCE);
+        apply(0, 5, 3 + DuplicateTable.FENCE);
         assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
     }
 
     @Test
     void aSnapshotKeepsTheChannelsAndTheFence() throws IOException {
         apply(0, 5, 1);
-        apply(2, 5, 3 + Sessions.FENCE);
+        apply(2, 5, 3 + DuplicateTable.FENCE);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         store.beginCapture().encoder().writePiece(Long.MAX_VALUE, bytes::write);
         assertThat(bytes.toByteArray()[9]).as("the version").isEqualTo((byte) 6);
         store = StoreSnapshot.restore(0, 1, new ByteArrayInputStream(bytes.toByteArray())::read);
-        assertThat(apply(2, 5, 3 + Sessions.FENCE)).isEqualTo(Outcome.REPEATED);
+        assertThat(apply(2, 5, 3 + DuplicateTable.FENCE)).isEqualTo(Outcome.REPEATED);
         assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
     }
 }

@@ -9,23 +9,23 @@ package io.ringleader.store.command;
  * 17 to 19  the channel. Releases before 0.5.0 know only channel 0
  * </pre>
  */
-public final class SessionNumbers {
+public final class ChannelIds {
     public static final int CHANNELS = 8;
 
     private static final int CHANNEL_SHIFT = 17;
 
-    private SessionNumbers() {}
+    private ChannelIds() {}
 
     public static int number(int node, boolean ofTransactions, int channel) {
-        return (channel << CHANNEL_SHIFT) + (ofTransactions ? CommandBatch.TRANSACTION_SESSIONS : 0) + node;
+        return (channel << CHANNEL_SHIFT) + (ofTransactions ? CommandBatch.TRANSACTION_CHANNELS : 0) + node;
     }
 
     public static boolean isLegal(int number) {
-        return (number >>> CHANNEL_SHIFT) < CHANNELS && (number & CommandBatch.MAX_SESSION_NODE) != 0;
+        return (number >>> CHANNEL_SHIFT) < CHANNELS && (number & CommandBatch.MAX_NODE) != 0;
     }
 
     public static boolean isOfTransactions(int number) {
-        return (number & CommandBatch.TRANSACTION_SESSIONS) != 0;
+        return (number & CommandBatch.TRANSACTION_CHANNELS) != 0;
     }
 
     public static int senderOf(int number) {

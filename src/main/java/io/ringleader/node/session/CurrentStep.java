@@ -1,9 +1,9 @@
 package io.ringleader.node.session;
 
 /** The present step of a connection, as a run or an interactive transaction sees it. Commands are named by their numbers. */
-interface Step {
+interface CurrentStep {
     /** Lets the session continue. Called after each event that may have made a reply or a command ready. */
-    void go();
+    void proceed();
 
     /** Ends this step before the command, so that the step no longer grows. Forgets the results from this command on. */
     void endAt(long number);

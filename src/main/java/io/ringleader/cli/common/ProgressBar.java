@@ -7,7 +7,7 @@ import java.util.Locale;
  * Shows a progress bar if standard input and standard output are a terminal. Otherwise it shows nothing, so that logs
  * stay short.
  */
-public final class Progress {
+public final class ProgressBar {
     /** Stands for a total that is not known, such as the size of a pipe. The bar then stays empty until the end. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -18,7 +18,7 @@ public final class Progress {
     private final String what;
     private long shownNanos = System.nanoTime() - PAUSE_NANOS;
 
-    public Progress(String what) {
+    public ProgressBar(String what) {
         this.what = what;
     }
 

@@ -25,7 +25,7 @@ import java.util.Map;
  * leader does this for the transactions that hold keys in its partitions. If several leaders do it for the same
  * transaction, they all find the same outcome.
  */
-public final class TransactionRecovery implements ClusterListener {
+public final class TransactionResolver implements ClusterListener {
     private static final long ABOUT_BYTES = 64;
     private static final int UNDER_WAY_MAX = 1_024;
 
@@ -44,7 +44,7 @@ public final class TransactionRecovery implements ClusterListener {
     private long settled;
 
     /** @param timeoutMillis every client gets its reply within this time */
-    public TransactionRecovery(Router router, Coordinator coordinator, Clock clock, long timeoutMillis) {
+    public TransactionResolver(Router router, Coordinator coordinator, Clock clock, long timeoutMillis) {
         this.router = router;
         this.coordinator = coordinator;
         this.clock = clock;

@@ -17,7 +17,7 @@ import io.ringleader.raft.EntryType;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.NodeRecovery.Recovered;
+import io.ringleader.storage.NodeLoader.Loaded;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
@@ -40,7 +40,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class NodeRecoveryTest {
+class NodeLoaderTest {
     private static final WriteAheadLog.Options OPTIONS = new WriteAheadLog.Options(8 * 1024, 1 << 20);
     private static final Created OLD = new Created(11, new Configuration(1, List.of(11L, 12L, 13L)));
     private static final Created NEXT = new Created(21, Configuration.NONE);
@@ -57,7 +57,7 @@ class NodeRecoveryTest {
     @Test
     void aMarkLostInACrashIsWrittenAgain() throws IOException {
         SnapshotFilesTest.write(withEntries(10).snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
-        Recovered restarted = restarted();
+        Loaded restarted = restarted();
         assertThat(restarted.groups().get(1).entries()).extracting(Entry::index).containsExactly(7L, 8L, 9L, 10L);
         assertThat(restarted.groups().get(1).entries())
                 .extracting(Entry::isInMemory)
@@ -81,10 +81,10 @@ class NodeRecoveryTest {
 
     @Test
     void aSnapshotOfAPeerThatTheLogDoesNotMatchReplacesTheLog() throws IOException {
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         persist(node.log(), 1, new HardState(7, 0));
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 7)), new byte[100]);
-        Recovered restarted = restarted();
+        Loaded restarted = restarted();
         assertThat(restarted.groups().get(1).entries()).isEmpty();
         persist(restarted.log(), 1, new Entry(7, 7, EntryType.COMMANDS, new byte[0]));
         assertThat(restarted().groups().get(1).entries())
@@ -118,14 +118,14 @@ class NodeRecoveryTest {
         disk.resize(newest, disk.content(newest).length - 1);
 
         assertFails(this::restarted, DamagedFileException.class, "its end is lost");
-        NodeRecovery.Seen seen = NodeRecovery.look(disk);
+        NodeLoader.Seen seen = NodeLoader.look(disk);
         assertThat(seen.lostEnd()).isPresent();
         assertThat(seen.groups().get(1).entries()).hasSize(10);
     }
 
     @Test
     void aMarkWithoutItsFileStopsTheNode() throws IOException {
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         persist(node.log(), 1, new SnapshotPoint(6, 2));
         assertThatThrownBy(this::restarted)
                 .isInstanceOf(CorruptSnapshotException.class)
@@ -135,7 +135,7 @@ class NodeRecoveryTest {
 
     @Test
     void aMarkThatIsNewerThanTheNewestFileStopsTheNode() throws IOException {
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(4, 2)), new byte[100]);
         persist(node.log(), 1, new SnapshotPoint(6, 2));
         assertFails(this::restarted, CorruptSnapshotException.class, "at index 4");
@@ -151,7 +151,7 @@ class NodeRecoveryTest {
 
     @Test
     void theConfigurationComesFromTheSnapshot() throws IOException {
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         assertThat(restarted().groups().get(1).configuration()).isEqualTo(OLD.configuration());
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         assertThat(restarted().groups().get(1).configuration()).isEqualTo(SnapshotFilesTest.VOTERS);
@@ -160,12 +160,12 @@ class NodeRecoveryTest {
     @Test
     void aReadOnlyRecoveryChangesNothing() throws IOException {
         joinCluster();
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         disk.killProcess();
         long changes = disk.changes();
 
-        NodeRecovery.Seen seen = NodeRecovery.look(disk);
+        NodeLoader.Seen seen = NodeLoader.look(disk);
 
         assertThat(disk.changes()).isEqualTo(changes);
         assertThat(seen.cluster().partitions()).isEqualTo(16);
@@ -178,9 +178,7 @@ class NodeRecoveryTest {
         joinCluster();
         withEntries(10);
         disk.killProcess();
-        assertThat(NodeRecovery.look(disk).groups().get(1).entries())
-                .hasSize(10)
-                .noneMatch(Entry::isInMemory);
+        assertThat(NodeLoader.look(disk).groups().get(1).entries()).hasSize(10).noneMatch(Entry::isInMemory);
     }
 
     /** Linux mounts a file system read-only when its disk has errors. */
@@ -200,13 +198,13 @@ class NodeRecoveryTest {
                 return disk.open(path);
             }
         };
-        assertThat(NodeRecovery.look(mounted).groups()).containsOnlyKeys(1);
+        assertThat(NodeLoader.look(mounted).groups()).containsOnlyKeys(1);
     }
 
     @Test
     void aReadOnlyRecoveryReportsDamagedReplicas() throws IOException {
         joinCluster();
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         persist(node.log(), 2, OLD, new HardState(2, 3));
         for (int group = 1; group <= 2; group++) {
             SnapshotFilesTest.write(node.snapshots(), new SnapshotId(group, new SnapshotPoint(6, 2)), new byte[10_000]);
@@ -214,7 +212,7 @@ class NodeRecoveryTest {
         // the header and the footer are good
         disk.flipBit("snapshots/2/0000000000000006-0000000000000002.snap", 5_000, 5);
 
-        NodeRecovery.Seen seen = NodeRecovery.look(disk);
+        NodeLoader.Seen seen = NodeLoader.look(disk);
 
         assertThat(seen.groups()).containsOnlyKeys(1);
         assertThat(seen.damaged()).containsOnlyKeys(2);
@@ -224,18 +222,18 @@ class NodeRecoveryTest {
     @Test
     void aReadOnlyRecoverySkipsDeletedReplicas() throws IOException {
         joinCluster();
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         persist(node.log(), 1, new Deleted());
         disk.killProcess();
-        assertThat(NodeRecovery.look(disk).groups()).isEmpty();
+        assertThat(NodeLoader.look(disk).groups()).isEmpty();
     }
 
     /** The oldest segments are deleted, and the mark of the snapshot is the last record. So most damage hides this mark. */
     @Test
     void afterAnyFlippedBitTheSnapshotAndTheEntriesBeforeTheDamageCanBeRead() throws IOException {
         joinCluster();
-        Recovered node = withEntries(0);
+        Loaded node = withEntries(0);
         for (int index = 1; index <= 60; index++) {
             persist(
                     node.log(),
@@ -256,7 +254,7 @@ class NodeRecoveryTest {
             String content = new String(disk.content("wal/" + name), ISO_8859_1);
             for (int at = 0; at < content.length(); at += 97) {
                 disk.flipBit("wal/" + name, at, 0);
-                PersistentState found = NodeRecovery.look(disk, true).groups().get(1);
+                PersistentState found = NodeLoader.look(disk, true).groups().get(1);
                 assertThat(found.snapshot()).isEqualTo(snapshot);
                 assertThat(earlier + content.substring(0, Math.max(0, at - RecordFormat.ALIGNMENT)))
                         .as("the first entry that is lost by a bit in %s at %d", name, at)
@@ -327,11 +325,11 @@ class NodeRecoveryTest {
 
     @Test
     void damagedFilesOfADeletedReplicaAreDeletedAtStart() throws IOException {
-        Recovered node = withEntries(10);
+        Loaded node = withEntries(10);
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         persist(node.log(), 1, new Deleted());
         disk.flipBit("snapshots/1/0000000000000006-0000000000000002.snap", 5, 5);
-        Recovered restarted = restarted();
+        Loaded restarted = restarted();
         assertThat(restarted.groups()).isEmpty();
         assertThat(disk.list("snapshots/1")).isEmpty();
         persist(restarted.log(), 1, NEXT);
@@ -346,7 +344,7 @@ class NodeRecoveryTest {
             for (int luck = 0; luck < 30; luck++) {
                 MemoryDisk crashing = new MemoryDisk(31L * at + luck);
                 PersistentState old = oldReplica(crashing);
-                Recovered node = open(crashing);
+                Loaded node = open(crashing);
                 crashing.losePowerAfter(at);
                 List<PersistentState> possible = new ArrayList<>(Arrays.asList(old, null));
                 crashed = losesPower(() -> {
@@ -364,7 +362,7 @@ class NodeRecoveryTest {
                 assertThat(found).as("crash at change %d, attempt %d", at, luck).isIn(possible);
                 seen.add(String.valueOf(found));
                 if (found == null) {
-                    Recovered restarted = open(crashing);
+                    Loaded restarted = open(crashing);
                     persist(restarted.log(), 1, NEXT);
                     crashing.powerLoss();
                     assertThat(open(crashing).groups()).containsExactly(Map.entry(1, PersistentState.of(NEXT)));
@@ -379,7 +377,7 @@ class NodeRecoveryTest {
      * starts again. Returns the state of the replica.
      */
     private static PersistentState oldReplica(MemoryDisk disk) throws IOException {
-        Recovered node = open(disk);
+        Loaded node = open(disk);
         node.log().append(1, OLD);
         node.log().append(1, new HardState(2, 3));
         node.log().append(1, new Entry(1, 2, EntryType.NOOP, new byte[0]));
@@ -394,7 +392,7 @@ class NodeRecoveryTest {
         return open(disk).groups().get(1);
     }
 
-    private static Recovered openInSpiteOfCrashes(MemoryDisk disk, int luck) throws IOException {
+    private static Loaded openInSpiteOfCrashes(MemoryDisk disk, int luck) throws IOException {
         for (int at = 1; ; at++) {
             if (luck % 3 == 0) {
                 disk.killProcess();
@@ -403,7 +401,7 @@ class NodeRecoveryTest {
             }
             disk.losePowerAfter(at);
             try {
-                Recovered recovered = open(disk);
+                Loaded recovered = open(disk);
                 disk.losePowerAfter(Long.MAX_VALUE / 2);
                 return recovered;
             } catch (MemoryDisk.PowerLost again) {
@@ -412,8 +410,8 @@ class NodeRecoveryTest {
         }
     }
 
-    private Recovered withEntries(int count) throws IOException {
-        Recovered node = open();
+    private Loaded withEntries(int count) throws IOException {
+        Loaded node = open();
         node.log().append(1, OLD);
         node.log().append(1, new HardState(2, 3));
         for (int index = 1; index <= count; index++) {
@@ -423,16 +421,16 @@ class NodeRecoveryTest {
         return node;
     }
 
-    private Recovered restarted() throws IOException {
+    private Loaded restarted() throws IOException {
         disk.powerLoss();
         return open();
     }
 
-    private Recovered open() throws IOException {
+    private Loaded open() throws IOException {
         return open(disk);
     }
 
-    private static Recovered open(MemoryDisk disk) throws IOException {
-        return NodeRecovery.open(disk, OPTIONS, 1000, new Random(disk.changes()));
+    private static Loaded open(MemoryDisk disk) throws IOException {
+        return NodeLoader.open(disk, OPTIONS, 1000, new Random(disk.changes()));
     }
 }

@@ -3,7 +3,7 @@ package io.ringleader.node.session;
 import io.ringleader.budget.Budget;
 
 /** A {@link ClientSession}, as the parts see it that look after all connections of a node. */
-public interface Session {
+public interface OpenSession {
     SessionState state();
 
     /**

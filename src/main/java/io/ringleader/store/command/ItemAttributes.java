@@ -1,7 +1,7 @@
 package io.ringleader.store.command;
 
 /** The bits that an item carries beside its value, in memory, in entries and in snapshots. */
-public final class ItemMarks {
+public final class ItemAttributes {
     /** The value is out of date and should be renewed. */
     public static final int STALE = 1;
     /** A client has won the right to renew the value. */
@@ -15,5 +15,5 @@ public final class ItemMarks {
 
     public static final int ALL = STALE | TAKEN | NO_NAME;
 
-    private ItemMarks() {}
+    private ItemAttributes() {}
 }

@@ -11,14 +11,14 @@ import io.ringleader.store.command.Vote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TransactionRecoveryTest {
+class TransactionResolverTest {
     private final ClientSide side = new ClientSide();
 
     /** Node 2 has led the partition before node 1, and its message comes late. */
     @Test
     void aLateMessageOfAFormerLeaderDoesNotPreventTheRecovery() {
-        TransactionRecovery recovery =
-                new TransactionRecovery(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
+        TransactionResolver recovery =
+                new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
         long earlier = side.router.incarnation() - 1;
         Unsettled abandoned = new Unsettled(new TransactionId(1, earlier, 1), true, new int[] {0});
         side.loop.execute(() -> {
@@ -44,8 +44,8 @@ class TransactionRecoveryTest {
 
     /** Returns the request to the second partition. */
     private ClientSide.Asked refuseInFirstOfTwoPartitions() {
-        TransactionRecovery recovery =
-                new TransactionRecovery(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
+        TransactionResolver recovery =
+                new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
         TransactionId id = new TransactionId(1, side.router.incarnation() - 1, 1);
         side.loop.execute(() -> {
             side.router.onLeaderChanged(0, 1);

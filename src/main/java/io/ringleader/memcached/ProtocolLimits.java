@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * @param keysPerBurst how many keys of a {@code get} are passed to the handler at a time
  * @param rules returns the rules in force, which may change at any time
  */
-public record Limits(
+public record ProtocolLimits(
         int keyMaxBytes,
         int itemMaxBytes,
         int lineMaxBytes,
@@ -49,7 +49,7 @@ public record Limits(
             BinaryPacket.HEADER_BYTES + BinaryPacket.EXTRAS_MAX_BYTES + KEY_MAX_BYTES;
 
     /** @throws IllegalArgumentException if a limit is out of its range; the message contains the value */
-    public Limits {
+    public ProtocolLimits {
         if (keyMaxBytes < 1 || keyMaxBytes > KEY_MAX_BYTES) {
             throw new IllegalArgumentException(
                     "keyMaxBytes is " + keyMaxBytes + ", it must be 1.." + KEY_MAX_BYTES + ".");
@@ -72,12 +72,12 @@ public record Limits(
     }
 
     /** Creates limits with which a refused set keeps the old value, and {@code flush_all} is allowed. */
-    Limits(int keyMaxBytes, int itemMaxBytes, int lineMaxBytes, int getLineMaxBytes, int keysPerBurst) {
+    ProtocolLimits(int keyMaxBytes, int itemMaxBytes, int lineMaxBytes, int getLineMaxBytes, int keysPerBurst) {
         this(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, USUAL_RULES);
     }
 
-    public Limits with(Supplier<Rules> other) {
-        return new Limits(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, other);
+    public ProtocolLimits with(Supplier<Rules> other) {
+        return new ProtocolLimits(keyMaxBytes, itemMaxBytes, lineMaxBytes, getLineMaxBytes, keysPerBurst, other);
     }
 
     boolean refusesFlushAll() {
@@ -100,8 +100,8 @@ public record Limits(
     }
 
     /** Returns the limits of memcached, but values may have up to {@code itemMaxBytes}. */
-    public static Limits ofItemMaxBytes(int itemMaxBytes) {
-        return new Limits(KEY_MAX_BYTES, itemMaxBytes, LINE_MAX_BYTES, GET_LINE_MAX_BYTES, KEYS_PER_BURST);
+    public static ProtocolLimits ofItemMaxBytes(int itemMaxBytes) {
+        return new ProtocolLimits(KEY_MAX_BYTES, itemMaxBytes, LINE_MAX_BYTES, GET_LINE_MAX_BYTES, KEYS_PER_BURST);
     }
 
     /**

@@ -5,7 +5,7 @@ import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.NodeRecovery.Recovered;
+import io.ringleader.storage.NodeLoader.Loaded;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Starts the replicas that recovery found on the disk of a node, with their stores. Used before the loops of the node
  * run.
  */
-public final class GroupRecovery {
+public final class GroupLoader {
     private final Consumer<Runnable> snapshotReaders;
     private final SnapshotKeeper snapshots;
     private final StoreHost storeHost;
@@ -29,7 +29,7 @@ public final class GroupRecovery {
     private final List<ItemHeap.Loading> loadings = new ArrayList<>();
     private final Map<Integer, Long> lastIndexes = new HashMap<>();
 
-    public GroupRecovery(
+    public GroupLoader(
             Consumer<Runnable> snapshotReaders, SnapshotKeeper snapshots, StoreHost storeHost, RaftHost raftHost) {
         this.snapshotReaders = snapshotReaders;
         this.snapshots = snapshots;
@@ -41,14 +41,14 @@ public final class GroupRecovery {
      * @param heapMaxBytes the most heap that the items can have, see {@link ItemHeap}
      * @throws IOException if a snapshot cannot be read
      */
-    public void recover(Recovered recovered, long itemHeapBytes, long heapMaxBytes) throws IOException {
-        long diskBytes = addGroups(recovered);
+    public void load(Loaded loaded, long itemHeapBytes, long heapMaxBytes) throws IOException {
+        long diskBytes = addGroups(loaded);
         MemoryShares shares = raftHost.shares();
         ItemHeap heap = new ItemHeap(heapMaxBytes, () -> Math.max(diskBytes, shares.limitBytes()));
         snapshots.limitHeap(heap);
         storeHost.heap.limit(itemHeapBytes, heap);
-        Map<Integer, Future<PartitionStore>> stores = beginToLoad(recovered, heap);
-        for (Map.Entry<Integer, PersistentState> each : recovered.groups().entrySet()) {
+        Map<Integer, Future<PartitionStore>> stores = beginToLoad(loaded, heap);
+        for (Map.Entry<Integer, PersistentState> each : loaded.groups().entrySet()) {
             int partition = each.getKey();
             if (stores.containsKey(partition)) {
                 storeHost.add(
@@ -64,9 +64,9 @@ public final class GroupRecovery {
     }
 
     /** Starts the Raft of each replica. Returns the size of all snapshots, and of the entries behind them. */
-    private long addGroups(Recovered recovered) throws IOException {
+    private long addGroups(Loaded loaded) throws IOException {
         long bytes = 0;
-        for (Map.Entry<Integer, PersistentState> each : recovered.groups().entrySet()) {
+        for (Map.Entry<Integer, PersistentState> each : loaded.groups().entrySet()) {
             SnapshotPoint point = each.getValue().snapshot();
             PartitionGroup group = raftHost.add(each.getKey(), each.getValue());
             long fileBytes = point.equals(SnapshotPoint.NONE) ? 0 : snapshots.fileBytes(each.getKey(), point);
@@ -78,9 +78,9 @@ public final class GroupRecovery {
     }
 
     /** Begins to load all snapshots in parallel, because a node with much data spends most of its start on this. */
-    private Map<Integer, Future<PartitionStore>> beginToLoad(Recovered recovered, ItemHeap heap) {
+    private Map<Integer, Future<PartitionStore>> beginToLoad(Loaded loaded, ItemHeap heap) {
         Map<Integer, Future<PartitionStore>> stores = new HashMap<>();
-        recovered.groups().forEach((partition, found) -> {
+        loaded.groups().forEach((partition, found) -> {
             SnapshotPoint point = found.snapshot();
             if (!point.equals(SnapshotPoint.NONE)) {
                 ItemHeap.Loading loading = heap.beginToLoad();

@@ -2,37 +2,37 @@ package io.ringleader.storage.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.storage.wal.RecoveryRule.Conditions;
+import io.ringleader.storage.wal.SegmentRule.Conditions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RecoveryRuleTest {
+class SegmentRuleTest {
     private static final int CONDITIONS = 6;
 
     /**
-     * The table in the documentation of {@link RecoveryRule}: y for yes, n for no, and a dash for a condition that does
+     * The table in the documentation of {@link SegmentRule}: y for yes, n for no, and a dash for a condition that does
      * not matter.
      */
-    private static final Map<RecoveryRule, String> TABLE = Map.of(
-            RecoveryRule.MISSING_SEGMENT, "n-----",
-            RecoveryRule.CORRUPT_CHECKPOINT, "yn----",
-            RecoveryRule.CORRUPT_CLOSED, "yynn--",
-            RecoveryRule.CLOSED, "yyny--",
-            RecoveryRule.CLEAN_TAIL, "yyy-y-",
-            RecoveryRule.TORN_TAIL, "yyy-nn",
-            RecoveryRule.CORRUPT_MIDDLE, "yyy-ny");
+    private static final Map<SegmentRule, String> TABLE = Map.of(
+            SegmentRule.MISSING_SEGMENT, "n-----",
+            SegmentRule.CORRUPT_CHECKPOINT, "yn----",
+            SegmentRule.CORRUPT_CLOSED, "yynn--",
+            SegmentRule.CLOSED, "yyny--",
+            SegmentRule.CLEAN_TAIL, "yyy-y-",
+            SegmentRule.TORN_TAIL, "yyy-nn",
+            SegmentRule.CORRUPT_MIDDLE, "yyy-ny");
 
     @Test
     void everyCombinationOfConditionsIsDecidedAsTheTableSays() {
         for (int bits = 0; bits < 1 << CONDITIONS; bits++) {
             int combination = bits;
-            List<RecoveryRule> matching = TABLE.keySet().stream()
+            List<SegmentRule> matching = TABLE.keySet().stream()
                     .filter(rule -> matches(TABLE.get(rule), combination))
                     .toList();
             Conditions found = conditions(bits);
-            assertThat(matching).as("rows that match %s", found).containsExactly(RecoveryRule.decide(found));
+            assertThat(matching).as("rows that match %s", found).containsExactly(SegmentRule.decide(found));
         }
     }
 

@@ -61,7 +61,7 @@ import java.util.random.RandomGenerator;
  * If the node crashes before step 1 is complete, it may still have the old replica when it starts again. If it crashes
  * later, it has no replica of the group until {@code Created} is durable.
  */
-public final class NodeRecovery {
+public final class NodeLoader {
 
     public static final String SNAPSHOT_DIRECTORY = "snapshots";
 
@@ -72,7 +72,7 @@ public final class NodeRecovery {
      *     caller must also load the state machine from the snapshot file
      * @param summary one line for the node's log
      */
-    public record Recovered(
+    public record Loaded(
             WriteAheadLog log, SnapshotFiles snapshots, Map<Integer, PersistentState> groups, String summary) {}
 
     /**
@@ -95,7 +95,7 @@ public final class NodeRecovery {
     /** The options for a log that gets only a few records. */
     private static final WriteAheadLog.Options SMALL = new WriteAheadLog.Options(1 << 20, 1 << 20);
 
-    private NodeRecovery() {}
+    private NodeLoader() {}
 
     /**
      * Reads the data of a stopped node, and changes no file. Checks all snapshots completely. Unlike {@link #open},
@@ -172,7 +172,7 @@ public final class NodeRecovery {
      * @throws OtherReleaseException if a file has another format; nothing is lost
      * @throws IOException if the disk fails; perhaps nothing is lost
      */
-    public static Recovered open(
+    public static Loaded open(
             Disk disk, WriteAheadLog.Options options, int snapshotBlockBytes, RandomGenerator saltSource)
             throws IOException {
         SnapshotFiles snapshots = new SnapshotFiles(disk, SNAPSHOT_DIRECTORY, snapshotBlockBytes);
@@ -185,7 +185,7 @@ public final class NodeRecovery {
             found.log().forget(group);
         }
         Map<Integer, SnapshotId> newest = new TreeMap<>();
-        snapshots.recover().forEach(id -> newest.put(id.group(), id));
+        snapshots.scan().forEach(id -> newest.put(id.group(), id));
         Map<Integer, PersistentState> groups = new TreeMap<>();
         for (Map.Entry<Integer, PersistentState> each : found.groups().entrySet()) {
             int number = each.getKey();
@@ -193,7 +193,7 @@ public final class NodeRecovery {
         }
         require(groups.keySet().containsAll(newest.keySet()), "no snapshot outlives its replica");
         String summary = found.summary() + "; " + newest.size() + " snapshots";
-        return new Recovered(found.log(), snapshots, groups, summary);
+        return new Loaded(found.log(), snapshots, groups, summary);
     }
 
     /**
@@ -260,10 +260,10 @@ public final class NodeRecovery {
     private static PersistentState replica(
             Disk disk, SnapshotFiles snapshots, WriteAheadLog log, int number, PersistentState group, SnapshotId file)
             throws IOException {
-        SnapshotPoint mark = group.snapshot();
+        SnapshotPoint point = group.snapshot();
         SnapshotPoint newest = file == null ? SnapshotPoint.NONE : file.point();
-        if (mark.index() > newest.index() || (mark.index() == newest.index() && mark.term() != newest.term())) {
-            SnapshotId needed = new SnapshotId(number, mark);
+        if (point.index() > newest.index() || (point.index() == newest.index() && point.term() != newest.term())) {
+            SnapshotId needed = new SnapshotId(number, point);
             throw new CorruptSnapshotException(
                     disk.describe(snapshots.pathOf(needed)),
                     0,
