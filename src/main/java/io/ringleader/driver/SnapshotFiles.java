@@ -6,6 +6,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,12 +104,21 @@ final class SnapshotFiles {
 
     // ---- transfers
 
-    Chunk readChunk(long index, long offset) throws IOException {
+    /**
+     * Returns nothing if the program has no free file descriptor; Raft asks again after a timeout. Suppose the chunk is for a follower
+     * that is down: a leader that waited here would stop a healthy majority.
+     */
+    Optional<Chunk> readChunk(long index, long offset) throws IOException {
         long size = sizeBytes(index);
-        try (InputStream in = input(fileOf(index))) {
+        try (InputStream in = new FileInputStream(fileOf(index).toFile())) {
             in.skipNBytes(Math.min(offset, size));
             byte[] data = in.readNBytes(CHUNK_BYTES);
-            return new Chunk(data, offset + data.length >= size);
+            return Optional.of(new Chunk(data, offset + data.length >= size));
+        } catch (FileNotFoundException e) {
+            if (Files.isReadable(fileOf(index))) { // this check needs no descriptor
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

@@ -92,8 +92,9 @@ final class Snapshots {
 
     void send(Effects.ChunkToSend wanted, Consumer<Frame> network) throws IOException {
         if (wanted.snapshot().equals(raft.snapshot())) {
-            SnapshotFiles.Chunk chunk = files.readChunk(wanted.snapshot().index(), wanted.offset());
-            network.accept(new Frame.OfRaft(wanted.message(raft.id(), chunk.data(), chunk.isLast())));
+            files.readChunk(wanted.snapshot().index(), wanted.offset())
+                    .map(chunk -> new Frame.OfRaft(wanted.message(raft.id(), chunk.data(), chunk.isLast())))
+                    .ifPresent(network);
         } else {
             raft.reconnected(wanted.to()); // this snapshot is gone, so begin again with the newest one
         }

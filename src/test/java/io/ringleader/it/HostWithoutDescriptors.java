@@ -52,6 +52,7 @@ final class HostWithoutDescriptors {
         Replica second = start(2);
         Replica third = start(3);
         put(first, 1, SNAPSHOT_BYTES);
+        insist(() -> first.read(new byte[0])); // a follower may get a result before it has applied the command
         long index = first.status().appliedIndex();
         for (Replica replica : List.of(first, second)) {
             while (replica.status().snapshotIndex() < index) {
@@ -67,6 +68,7 @@ final class HostWithoutDescriptors {
 
         takeAllDescriptors();
         isThirdKnown = true;
+        readForTwoElectionTimeouts(first);
         put(first, 3, 10);
         do {
             takeAllDescriptors();
@@ -94,6 +96,14 @@ final class HostWithoutDescriptors {
                 new Settings(RaftConfig.defaults(), Duration.ofSeconds(5), SNAPSHOT_BYTES));
         replica.stopped().exceptionally(HostWithoutDescriptors::fail);
         return replica;
+    }
+
+    /** In this time, the leader tries to send its snapshot to replica 3. */
+    private static void readForTwoElectionTimeouts(Replica replica) {
+        long endNanos = System.nanoTime() + 2 * RaftConfig.defaults().electionTimeoutMinNanos();
+        while (endNanos - System.nanoTime() > 0) {
+            insist(() -> replica.read(new byte[0]));
+        }
     }
 
     private static Void fail(Throwable cause) {
