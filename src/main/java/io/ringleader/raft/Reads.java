@@ -3,7 +3,6 @@ package io.ringleader.raft;
 import io.ringleader.raft.Message.ReadIndex;
 import io.ringleader.raft.Message.ReadIndexReply;
 import java.util.ArrayDeque;
-import java.util.Optional;
 
 /**
  * Serves linearizable reads at the leader, without log entries (§8, thesis §6.4). When a read arrives, the leader notes
@@ -55,10 +54,13 @@ final class Reads {
      */
     void onReadIndex(ReadIndex question, long nowNanos) {
         Asked asked = new Asked(question.from(), question.ask());
-        if (pending.stream().noneMatch(other -> covers(other.asked(), asked))) {
-            keepOldestOf(question.from());
-            accept(asked, nowNanos);
+        for (Pending other : pending) {
+            if (covers(other.asked(), asked)) {
+                return;
+            }
         }
+        keepOldestOf(question.from());
+        accept(asked, nowNanos);
     }
 
     /**
@@ -68,10 +70,12 @@ final class Reads {
      * longer than this interval.
      */
     private void keepOldestOf(long follower) {
-        Optional<Pending> oldest = pending.stream()
-                .filter(read -> read.asked().asker() == follower)
-                .findFirst();
-        pending.removeIf(read -> read.asked().asker() == follower && read != oldest.get());
+        for (Pending oldest : pending) {
+            if (oldest.asked().asker() == follower) {
+                pending.removeIf(read -> read.asked().asker() == follower && read != oldest);
+                return;
+            }
+        }
     }
 
     private static boolean covers(Asked other, Asked asked) {
