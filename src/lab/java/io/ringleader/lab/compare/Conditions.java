@@ -59,7 +59,8 @@ final class Conditions {
         for (Path log : system.javaLogs()) {
             logBytes.put(log, Files.size(log));
         }
-        ThreadTimes threads = new ThreadTimes(system.pids());
+        List<Long> pids = system.pids();
+        ThreadTimes threads = new ThreadTimes(pids);
         threads.counting();
         Ticks before = Ticks.now();
         long begunNanos = System.nanoTime();
@@ -68,7 +69,9 @@ final class Conditions {
         add(system, STEAL, Ticks.now().stealPercentSince(before));
         if (system.runsJava()) {
             threads.counted();
-            add(system, COMPILERS, threads.compilerPercent());
+            if (system.pids().equals(pids)) { // a restart during the load takes the times of a process with it
+                add(system, COMPILERS, threads.compilerPercent());
+            }
         }
         for (Map.Entry<Path, Long> log : logBytes.entrySet()) {
             try (InputStream in = Files.newInputStream(log.getKey())) {
