@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the peak resident memory of memcached and of a single node with the same -m, while 200 clients overfill the cache.
-# Arguments: seconds of load, then the values of -m.
+# Each row has the median and the range of three runs. Arguments: seconds of load, then the values of -m.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 seconds=$1
@@ -10,7 +10,7 @@ work=$(mktemp -d)
 pid=
 trap '[[ -z $pid ]] || kill -9 "$pid"; rm -rf "$work"' EXIT
 
-# Starts a server with the remaining arguments, loads it with keys for three times $1 MiB, and prints its row.
+# Starts a server with the remaining arguments, loads it with keys for three times $1 MiB, and notes its peak.
 measure() {
     local mib=$1
     shift
@@ -22,14 +22,23 @@ measure() {
     done
     bin/ringleader bench --servers "127.0.0.1:$port" --connections 200 --keys $((mib * 300)) --value-bytes 100-20000 \
         --get-ratio 0.5 --preload --warmup-seconds 0 --seconds "$seconds" > "$work/bench"
-    printf '%-16s -m %-5s %5d MiB\n' "$1" "$mib" $(($(awk '/^VmHWM/ { print $2 }' "/proc/$pid/status") / 1024))
+    awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/$pid/status" >> "$work/peaks"
     kill "$pid"
     wait "$pid" || true
     pid=
     rm -rf "$work/data"
 }
 
+row() {
+    : > "$work/peaks"
+    for _ in 1 2 3; do
+        measure "$@"
+    done
+    mapfile -t peaks < <(sort -n "$work/peaks")
+    printf '%-16s -m %-5s %5d MiB (%d–%d)\n' "$2" "$1" "${peaks[1]}" "${peaks[0]}" "${peaks[2]}"
+}
+
 for mib; do
-    measure "$mib" memcached
-    measure "$mib" bin/ringleader serve --cache-prefix '' --data "$work/data"
+    row "$mib" memcached
+    row "$mib" bin/ringleader serve --cache-prefix '' --data "$work/data"
 done

@@ -112,7 +112,7 @@ final class Comparison implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         if (libraries != null) {
-            write(MANUAL, "library", Libraries.measure(libraries, rounds, seconds, turns(), command()), ROUNDS_MIN);
+            write(MANUAL, "library", Libraries.measure(libraries, rounds, seconds, turns(), command()));
             return CommandLine.ExitCode.OK;
         }
         if (!Collections.disjoint(rows, Zones.ROWS)) {
@@ -124,7 +124,7 @@ final class Comparison implements Callable<Integer> {
         if (!Collections.disjoint(rows, ColdStart.ROWS)) {
             ColdStart start = new ColdStart(rows, oldPrograms, turns());
             start.run(rounds, seconds);
-            write(MANUAL, "start", start.summary(command()), 1); // one round takes minutes
+            write(MANUAL, "start", start.summary(command()));
         }
         if (rows.contains(SimulatedScale.ROW)) {
             SimulatedScale.printTable();
@@ -149,7 +149,7 @@ final class Comparison implements Callable<Integer> {
                 caches, oldPrograms, name -> only.isEmpty() || only.stream().anyMatch((name + ".")::contains), turns());
         production.run(rounds, seconds);
         production.draw(work.resolve("production.svg"));
-        if (write(MANUAL, "production", production.summary(command()), ROUNDS_MIN) && otherPage == null) {
+        if (write(MANUAL, "production", production.summary(command())) && otherPage == null) {
             production.draw(Path.of("docs/images/production.svg"));
         }
     }
@@ -158,17 +158,17 @@ final class Comparison implements Callable<Integer> {
         Zones zones = new Zones(rows, oldPrograms, seconds, turns());
         boolean isComplete = zones.run(rounds) && rows.containsAll(Zones.ROWS) && old == null;
         if (isComplete) {
-            write("README.md", "zones", zones.summary(command()), ROUNDS_MIN);
+            write("README.md", "zones", zones.summary(command()));
         }
     }
 
     /** Returns whether the page has changed. */
-    private boolean write(String usualPage, String table, String text, int roundsMin) throws IOException {
+    private boolean write(String usualPage, String table, String text) throws IOException {
         Path page = otherPage == null ? Path.of(usualPage) : otherPage;
         if (!writes && otherPage == null) {
             Rounds.say(page + " stays as it is. To change it, add ARGS=--write.");
-        } else if (rounds < roundsMin || seconds < SECONDS_MIN) {
-            Rounds.say(page + " stays as it is, because it needs at least ROUNDS=" + roundsMin + " SECONDS="
+        } else if (rounds < ROUNDS_MIN || seconds < SECONDS_MIN) {
+            Rounds.say(page + " stays as it is, because it needs at least ROUNDS=" + ROUNDS_MIN + " SECONDS="
                     + SECONDS_MIN + ".");
         } else {
             ManualPage.write(page, table, text);
@@ -292,7 +292,7 @@ final class Comparison implements Callable<Integer> {
                 + Summary.origin(measured.figures, systems, command(), ManualPage.machine()) + turns.remarks();
         Rounds.say("\n" + text);
         if (measured.problems.isEmpty()) {
-            write(MANUAL, "benchmarks", text, ROUNDS_MIN);
+            write(MANUAL, "benchmarks", text);
         } else {
             Rounds.say("The manual stays as it is, because something went wrong.");
         }

@@ -3,9 +3,12 @@ package io.ringleader.lab.compare;
 import io.ringleader.lab.bench.BenchException;
 import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.common.ManualPage;
+import io.ringleader.lab.compare.Figures.Row;
+import io.ringleader.lab.compare.Table.Column;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +29,11 @@ final class MemoryComparison implements Callable<Integer> {
 
     private static final int COMMAND_TIMEOUT_MILLIS = 60_000;
 
+    private static final int ROUNDS = 3;
+    private static final Row LOADED = new Row("resident memory after loading", "bytes", false);
+    private static final Row HEAP = new Row("heap in use after a full collection", "bytes", false);
+    private static final Row COLLECTED = new Row("resident memory after the collection", "bytes", false);
+
     private static final Pattern USED_KIB = Pattern.compile("used (\\d+)K");
 
     @Option(names = "--items", defaultValue = "5000000", description = "How many (${DEFAULT-VALUE}).")
@@ -37,7 +45,7 @@ final class MemoryComparison implements Callable<Integer> {
     @Option(names = "--write", description = "Writes the result into docs/performance.md.")
     private boolean writes;
 
-    private final StringBuilder table = new StringBuilder("| system | what | bytes per item |\n| --- | --- | ---: |\n");
+    private final Figures figures = new Figures();
 
     /** @param args see {@code --help} */
     public static void main(String[] args) {
@@ -50,29 +58,29 @@ final class MemoryComparison implements Callable<Integer> {
         System.out.printf(
                 Locale.ROOT, "%,d items: keys of %d bytes, values of %d bytes%n", items, KEY_BYTES, VALUE_BYTES);
         // a busy disk makes the node slow, but no store may fail because of that
-        measure(
-                new Ringleader(
-                        1,
-                        Map.of(
-                                "timeouts.command_timeout_millis",
-                                COMMAND_TIMEOUT_MILLIS,
-                                "limits.memory_bytes",
-                                limitBytes)),
-                true);
-        Candidate memcached = new Memcached((int) (limitBytes >> 20));
-        if (memcached.version() == null) {
-            System.out.println("memcached is not installed and was left out.");
-        } else {
-            measure(memcached, false);
+        Candidate node = new Ringleader(
+                1,
+                Map.of("timeouts.command_timeout_millis", COMMAND_TIMEOUT_MILLIS, "limits.memory_bytes", limitBytes));
+        List<Column> columns = new ArrayList<>(List.of(new Column("bytes per item", false, Row::title)));
+        for (Candidate system : List.of(node, new Memcached((int) (limitBytes >> 20)))) {
+            if (system.isInstalled()) {
+                for (int round = 1; round <= ROUNDS; round++) {
+                    measure(system, round);
+                }
+                columns.add(new Column(system.name, true, row -> figures.cell(row, system.name)));
+            }
         }
+        String table = Table.render(figures.rows(), columns);
+        System.out.print(table);
         if (writes) {
             String method = String.format(
                     Locale.ROOT,
-                    "`make bench-memory ARGS=--write` stores %,d items with keys of %d and values of %d bytes."
+                    "`make bench-memory ARGS=--write` stores %,d items with keys of %d and values of %d bytes, %d times."
                             + "\nThe machine: %s. Ringleader %s.\n\n",
                     items,
                     KEY_BYTES,
                     VALUE_BYTES,
+                    ROUNDS,
                     ManualPage.machine(),
                     ManualPage.release());
             ManualPage.write(Path.of("docs/performance.md"), "memory", method + table);
@@ -80,33 +88,33 @@ final class MemoryComparison implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(Candidate candidate, boolean isJava) throws IOException, InterruptedException, BenchException {
+    private void measure(Candidate candidate, int round) throws IOException, InterruptedException, BenchException {
         try {
             candidate.start(Candidate.emptied(work.resolve("data")).toAbsolutePath());
             long pid = candidate.pids().get(0);
             long residentBefore = residentBytes(pid);
-            long heapBefore = isJava ? heapBytes(pid) : 0;
+            long heapBefore = candidate.runsJava() ? heapBytes(pid) : 0;
             new LoadGenerator(candidate.storing(items, VALUE_BYTES, true), new LoadGenerator.Observer() {}).run();
             requireItems(candidate);
             long resident = residentBytes(pid) - residentBefore;
-            print(candidate.name, "resident memory after loading", resident);
-            if (isJava) {
+            record(candidate, round, LOADED, resident);
+            if (candidate.runsJava()) {
                 long heap = heapBytes(pid) - heapBefore;
-                print(candidate.name, "heap in use after a full collection", heap);
-                print(candidate.name, "resident memory after the collection", residentBytes(pid) - residentBefore);
+                record(candidate, round, HEAP, heap);
+                record(candidate, round, COLLECTED, residentBytes(pid) - residentBefore);
             }
         } finally {
             candidate.stop();
         }
     }
 
-    private void print(String name, String what, long bytes) {
-        table.append("| " + name + " | " + what + " | " + Math.round((double) bytes / items) + " |\n");
+    private void record(Candidate system, int round, Row row, long bytes) {
+        figures.add(row, system.name, round, (double) bytes / items);
         System.out.printf(
                 Locale.ROOT,
                 "%-16s %-38s %8.1f bytes per item (%,d MiB)%n",
-                name,
-                what,
+                system.name,
+                row.title(),
                 (double) bytes / items,
                 bytes >> 20);
     }
@@ -130,7 +138,8 @@ final class MemoryComparison implements Callable<Integer> {
 
     private static long heapBytes(long pid) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Candidate.output(jcmd, Long.toString(pid), "GC.run");
+        // A histogram forces a full collection, whatever the flags are.
+        Candidate.output(jcmd, Long.toString(pid), "GC.class_histogram");
         String info = Candidate.output(jcmd, Long.toString(pid), "GC.heap_info");
         Matcher used = USED_KIB.matcher(info == null ? "" : info);
         if (!used.find()) {
