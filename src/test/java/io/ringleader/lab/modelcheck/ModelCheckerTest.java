@@ -3,6 +3,11 @@ package io.ringleader.lab.modelcheck;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +46,16 @@ class ModelCheckerTest {
         assertThat(result.states())
                 .as("states; another number means another behaviour")
                 .isEqualTo(world.states);
+    }
+
+    /** {@link #explore} compares the same numbers of states with what the checker visits. */
+    @Test
+    void theManualListsEachWorldWithItsBoundsAndStates() throws IOException {
+        String rows = Stream.of(World.values()).map(World::row).collect(Collectors.joining());
+
+        assertThat(Files.readString(Path.of("docs/verification.md")))
+                .withFailMessage("The table of worlds in docs/verification.md must have these rows:%n%s", rows)
+                .contains("---: |\n" + rows + "\n");
     }
 
     // ---- the checker finds mistakes

@@ -15,7 +15,9 @@ import static io.ringleader.lab.modelcheck.Budget.TICKS;
 import static io.ringleader.lab.modelcheck.Budget.TRANSFERS;
 
 import io.ringleader.lab.modelcheck.ModelChecker.Reached;
+import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /**
  * The small clusters that the model checker explores. Each cluster tests a feature that the other clusters do not have.
@@ -100,6 +102,26 @@ enum World {
         this.bounds = bounds;
         this.states = states;
         this.mustBeReached = mustBeReached;
+    }
+
+    /** The row of this world in docs/verification.md. */
+    String row() {
+        StringJoiner events = new StringJoiner(", ");
+        bounds.budgets()
+                .forEach((event, times) -> events.add((times == 1 ? "" : times + " ")
+                        + event.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
+        if (bounds.diskIsSlow()) {
+            events.add("slow disks");
+        }
+        return String.format(
+                Locale.ROOT,
+                "| `%s` | %d, %d, %d | %s | %,d |\n",
+                this,
+                bounds.servers(),
+                bounds.maxTerm(),
+                bounds.maxInFlight(),
+                events,
+                states);
     }
 
     private static Bounds changeOfThree() {
