@@ -19,13 +19,16 @@ import picocli.CommandLine.Option;
         description = "Measures what clients notice of faults. Needs root.",
         mixinStandardHelpOptions = true)
 final class Failover implements Callable<Integer> {
+    /** The longest wait varies severalfold, so the manual shows the range of this many runs, each with new clusters. */
+    private static final int RUNS_FOR_THE_MANUAL = 3;
+
     @Option(names = "--only", description = "A part of the names of faults, or overload, fairness or kubernetes.")
     private Pattern only = Pattern.compile("");
 
     @Option(names = "--seconds", description = "How long each fault lasts.")
     private int seconds = 15;
 
-    @Option(names = "--write", description = "Writes a short table of the chosen faults into docs/failover.md.")
+    @Option(names = "--write", description = "Runs each fault three times, and writes a table into docs/failover.md.")
     private boolean writes;
 
     public static void main(String[] arguments) {
@@ -38,15 +41,18 @@ final class Failover implements Callable<Integer> {
 
         List<String> failures = new ArrayList<>();
         try {
-            try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
-                failures.addAll(tables.run(Scenario.faults()));
-                failures.addAll(tables.run(Scenario.rings()));
-                if (writes && !tables.measured().isEmpty()) {
-                    String machine = "\nRingleader " + ManualPage.release() + ". Nodes and clients shared one machine: "
-                            + ManualPage.machine() + ".\n";
-                    ManualPage.write(
-                            Path.of("docs/failover.md"), "failover", Noticed.summary(tables.measured()) + machine);
+            List<Noticed> measured = new ArrayList<>();
+            for (int run = 0; run < (writes ? RUNS_FOR_THE_MANUAL : 1); run++) {
+                try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
+                    failures.addAll(tables.run(Scenario.faults()));
+                    failures.addAll(tables.run(Scenario.rings()));
+                    measured.addAll(tables.measured());
                 }
+            }
+            if (writes && !measured.isEmpty()) {
+                String machine = "\nRingleader " + ManualPage.release() + ". Nodes and clients shared one machine: "
+                        + ManualPage.machine() + ".\n";
+                ManualPage.write(Path.of("docs/failover.md"), "failover", Noticed.summary(measured) + machine);
             }
             if (isChosen.test("overload")) {
                 failures.addAll(Overload.run());

@@ -1,9 +1,12 @@
 package io.ringleader.lab.faults.failover;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -31,17 +34,37 @@ record Noticed(
 
     private static final int SHOWN_MAX = 10;
 
-    /** The table for the manual, with only the columns that matter to a user. */
+    /** The table for the manual. Each fault has one row, with the range of its runs. */
     static String summary(List<Noticed> all) {
         StringBuilder table = new StringBuilder("""
-                | fault | longest wait for a success, ms | errors | unknown | lost, doubled, gone back |
-                | --- | ---: | --- | ---: | --- |
+                | fault | runs | longest wait for a success, ms | errors | lost, doubled or stale |
+                | --- | ---: | ---: | ---: | ---: |
                 """);
-        for (Noticed each : all) {
-            table.append(
-                    "| " + each.scenario + " | " + Math.round(each.gapMillis[2]) + " | " + each.outcomes() + " |\n");
-        }
+        Map<String, List<Noticed>> byFault = all.stream()
+                .collect(Collectors.groupingBy(run -> run.scenario.name(), LinkedHashMap::new, Collectors.toList()));
+        byFault.forEach((fault, runs) -> table.append("| %s | %s | %s | %s | %s |\n"
+                .formatted(
+                        fault,
+                        runs.size(),
+                        range(runs, run -> Math.round(run.gapMillis[2])),
+                        range(runs, Noticed::errorCount),
+                        range(runs, Noticed::violationCount))));
         return table.toString();
+    }
+
+    private static String range(List<Noticed> runs, ToLongFunction<Noticed> figure) {
+        LongSummaryStatistics all = runs.stream().mapToLong(figure).summaryStatistics();
+        return all.getMin() + (all.getMin() == all.getMax() ? "" : " to " + all.getMax());
+    }
+
+    private int errorCount() {
+        return errors.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    private int violationCount() {
+        return verdict.lost().size()
+                + verdict.doubled().size()
+                + verdict.wentBack().size();
     }
 
     /** Three cells: the errors, the unknown outcomes, and the effects that must never occur. */
