@@ -2,7 +2,7 @@
 # Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
 #   src/lab/bin/install.sh memcached chromium
 set -euo pipefail
-(($#)) || set -- memcached promtool chromium ip pymemcache php lintian cc
+(($#)) || set -- memcached promtool chromium ip pymemcache php lintian cc haproxy openssl
 
 has() { command -v "$@" >/dev/null; }
 packages=()

@@ -2,7 +2,7 @@
 # Starts clusters of three nodes, and calls there what each client library offers. Prints a table.
 # Then kills, pauses and cuts off nodes while the libraries work, with their defaults and with the settings of docs/clients.md. Prints
 # another table, and a third for lock libraries.
-#   --write    also puts the last two tables into docs/clients.md and docs/locks.md
+#   --write    also puts the verdicts under faults into docs/clients.md
 # ONLY=regex: only the faults, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
 # What is missing is installed if that is possible (apt-get as root, npm); what cannot be is said so in the table.
@@ -86,17 +86,17 @@ fi
 under_faults() { # options
     PORT=$((port + 20)) $python $scripts/failover/run.py "$@"
 }
-locks() { # options
+locks() {
     local version=5.16.0 part
     for part in shedlock-core shedlock-provider-memcached-spy; do
         [[ -f $work/java/$part-$version.jar ]] ||
             $mvn dependency:copy -Dartifact=net.javacrumbs.shedlock:$part:$version -DoutputDirectory="$work/java" \
                 >"$work/logs/$part.log" 2>&1
     done
-    PORT=$((port + 20)) $python $scripts/locks/run.py "$@"
+    PORT=$((port + 20)) $python $scripts/locks/run.py
 }
 if [[ ${ONLY:-} == locks ]]; then
-    locks "$@"
+    locks
     exit
 elif [[ -n ${ONLY:-} ]]; then
     under_faults --only "$ONLY" "$@"
@@ -248,5 +248,5 @@ stop
 echo
 under_faults "$@" || bad=1
 echo
-locks "$@" || bad=1
+locks || bad=1
 exit $bad

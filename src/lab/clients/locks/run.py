@@ -7,7 +7,6 @@ locks. At the end, the holder releases its locks, and the rival must get them. T
 A program of a library reads lines "lock NAME" and "release NAME", and answers "taken", "busy", "released" or "error ...".
 """
 import argparse
-import re
 import subprocess
 import sys
 import threading
@@ -22,7 +21,6 @@ from clients import ENVIRONMENT, JARS, ROOT, SCRIPTS, WORK, Client, copy, debian
 from cluster import PORT, Cluster, LoadBalancer  # noqa: E402
 from process import Process  # noqa: E402
 
-PAGE = ROOT / "docs/locks.md"
 LOCKS = 20
 PAUSE_SECONDS = 0.05
 DEAD_SECONDS, BACK_SECONDS = 2, 3
@@ -152,15 +150,13 @@ def with_ringleader():
 
 
 def main():
-    arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    arguments.add_argument("--write", action="store_true", help="put the table into docs/locks.md")
-    options = arguments.parse_args()
+    argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter).parse_args()
     copy([*HERE.iterdir(), ROOT / "deploy/haproxy.cfg"], SCRIPTS, PORT)
     missing = [library for library in LIBRARIES if not library.find_version(SCRIPTS)]
     for library in missing:
         print(f"{library.name} is left out, because it is not installed. As root, this command tries to install it.", file=sys.stderr)
         LIBRARIES.remove(library)
-    if not LIBRARIES or (missing and options.write):
+    if not LIBRARIES:
         sys.exit("Too few libraries are installed.")
     versions = [library.find_version(SCRIPTS).partition("+")[0] for library in LIBRARIES]
     if any(library.name == "ShedLock" for library in LIBRARIES):
@@ -172,8 +168,6 @@ def main():
         table += f"| {library.name} {version} | {theirs.taken_twice} of {LOCKS} | {ours.taken_twice} of {LOCKS} |"
         table += f" {ours.attempts} | {ours.passed_on} of {LOCKS} |\n"
     print(table, end="")
-    if options.write:
-        PAGE.write_text(re.sub(r"(?s)(?<=<!-- locks: begin -->\n).*(?=<!-- locks: end -->)", table, PAGE.read_text()))
     sys.exit(any(ours.taken_twice or ours.passed_on < LOCKS for ours in now))
 
 

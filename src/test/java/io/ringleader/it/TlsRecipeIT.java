@@ -1,0 +1,151 @@
+package io.ringleader.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ringleader.embedded.EmbeddedCluster;
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the recipe for TLS in docs/security.md with real HAProxies. Only addresses and directories are replaced. */
+@Timeout(120)
+class TlsRecipeIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final List<Integer> TLS_PORTS = List.of(Ports.free(), Ports.free(), Ports.free());
+
+    @RegisterExtension
+    static final Processes PROCESSES = Processes.untilEndOfClass();
+
+    private static EmbeddedCluster cluster;
+    private static Path certificates;
+
+    private record Proxy(int port, Path log) {
+        void awaitLog(String text) {
+            Await.untilPasses(
+                    "HAProxy logs " + text,
+                    SOON,
+                    () -> assertThat(log).content().contains(text));
+        }
+    }
+
+    @BeforeAll
+    static void startTheNodesAndTheirProxies() throws IOException {
+        assumeTrue(
+                PROCESSES
+                                .run(List.of("sh", "-c", "haproxy -v && openssl version"))
+                                .exitCode()
+                        == 0,
+                "haproxy or openssl is not installed");
+        certificates = newCertificates();
+        cluster = EmbeddedCluster.start(3);
+        for (int i = 0; i < 3; i++) {
+            String configuration = blockWith("listen ringleader-tls")
+                    .replace("10.0.0.1:11443", loopback(TLS_PORTS.get(i)))
+                    .replace(
+                            "10.0.0.1:11211",
+                            loopback(cluster.addresses().get(i).getPort()));
+            startProxy(configuration, TLS_PORTS.get(i));
+        }
+    }
+
+    @AfterAll
+    static void stopTheNodes() throws IOException {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void anApplicationReadsItsValueThroughTlsEvenAfterANodeHasFailed() throws IOException {
+        Proxy proxy = startProxyOfApplication(blockWith("default-server"));
+        try (SocketClient client = new SocketClient(proxy.port())) {
+            assertThat(client.set("hello", "world")).isEqualTo("STORED");
+        }
+
+        cluster.stop(3);
+        proxy.awaitLog("ringleader/node3 is DOWN");
+
+        for (int connection = 0; connection < 3; connection++) {
+            try (SocketClient client = new SocketClient(proxy.port())) {
+                assertThat(client.get("hello")).contains("world");
+            }
+        }
+    }
+
+    @Test
+    void anApplicationWithoutACertificateIsRefused() throws IOException {
+        assertNoNodeAnswers(blockWith("default-server").replace(" crt /etc/haproxy/app.pem", ""));
+    }
+
+    @Test
+    void anApplicationRefusesNodesWithAnUnknownCertificate() throws IOException {
+        assertNoNodeAnswers(
+                blockWith("default-server").replace("/etc/haproxy/node.crt", newCertificates() + "/node.crt"));
+    }
+
+    private static void assertNoNodeAnswers(String servers) throws IOException {
+        Proxy proxy = startProxyOfApplication(servers);
+        proxy.awaitLog("has no server available");
+        try (SocketClient client = new SocketClient(proxy.port())) {
+            assertThatIOException().isThrownBy(() -> client.command("version"));
+        }
+    }
+
+    private static Path newCertificates() throws IOException {
+        Path directory = PROCESSES.directory();
+        PROCESSES
+                .run(List.of("sh", "-ec", "cd \"$0\"\n" + blockWith("openssl req"), directory.toString()))
+                .with(0);
+        return directory;
+    }
+
+    private static Proxy startProxyOfApplication(String servers) throws IOException {
+        int port = Ports.free();
+        String configuration = Files.readString(Path.of("deploy/haproxy.cfg"))
+                        .replaceAll("(?m)^ +server .*\n", "")
+                        .replace("127.0.0.1:11211", loopback(port))
+                + servers;
+        for (int node = 1; node <= 3; node++) {
+            configuration = configuration.replace("10.0.0." + node + ":11443", loopback(TLS_PORTS.get(node - 1)));
+        }
+        return startProxy(configuration, port);
+    }
+
+    private static Proxy startProxy(String configuration, int port) throws IOException {
+        assertThat(configuration.lines().filter(line -> line.matches(" *(bind|server) .*")))
+                .allMatch(line -> line.contains(" 127.0.0.1:"), "stays on this machine");
+        Path file = PROCESSES.directory().resolve("haproxy.cfg");
+        Files.writeString(file, configuration.replace("/etc/haproxy", certificates.toString()));
+        Path log = file.resolveSibling("haproxy.log");
+        PROCESSES.start(List.of("haproxy", "-n", "100", "-f", file.toString()), log);
+        Await.untilPasses("HAProxy listens", SOON, () -> new SocketClient(port).close());
+        return new Proxy(port, log);
+    }
+
+    private static String loopback(int port) {
+        return "127.0.0.1:" + port;
+    }
+
+    /** Returns the block of code in the manual that contains the text. */
+    private static String blockWith(String text) throws IOException {
+        return Pattern.compile("(?s)```\\w*\n(.*?)```")
+                .matcher(Files.readString(Path.of("docs/security.md")))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow();
+    }
+}
