@@ -3,7 +3,7 @@ package io.ringleader.node;
 import static io.ringleader.invariant.Invariant.expect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.ringleader.store.PartitionStore;
+import io.ringleader.store.Served;
 import java.util.List;
 
 /**
@@ -20,7 +20,7 @@ import java.util.List;
  * @param timeMillis the time of the partition; 0 if the replica did not send it
  * @param changes only for reads: for each answered command, the index of the last log entry in which a transaction
  *     changed the key, see {@link #changedAt}. If there is only one element, it is valid for all commands, see
- *     {@link PartitionStore#changes}
+ *     {@link Served#changes}
  * @param writers for each of these changes, a hash of its transaction; empty if the replica did not send them
  */
 public record BatchResult(

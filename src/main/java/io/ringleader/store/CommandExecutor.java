@@ -1,13 +1,16 @@
 package io.ringleader.store;
 
 import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.command.BatchReader;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
+import java.util.Arrays;
 
 /**
  * Executes commands on the items of a partition and writes their results, with memcached's semantics. A refused command
@@ -54,6 +57,11 @@ final class CommandExecutor {
         general.hintsReturned = false;
     }
 
+    void begin(BatchReader batch) {
+        items.begin(batch.mostFreeBytes(), batch.rules());
+        begin(batch.partitionMaxBytes(), batch.itemMaxBytes());
+    }
+
     int itemMaxBytes() {
         return itemMaxBytes;
     }
@@ -64,6 +72,33 @@ final class CommandExecutor {
      */
     boolean hintsReturned() {
         return general.hintsReturned;
+    }
+
+    /** Returns the results of this batch as all replicas remember them, without {@link #hintsReturned hints}. */
+    byte[] copyResults(ByteWriter results, int resultsAt) {
+        byte[] copy = Arrays.copyOfRange(results.array(), resultsAt, results.length());
+        if (hintsReturned()) {
+            ResultWriter.forgetHints(copy, 0, copy.length);
+        }
+        return copy;
+    }
+
+    /** Executes a plain command. Returns false if it must wait for evictions; then it has no effect and no result. */
+    boolean executeIfRoom(CommandReader c, ByteWriter results) {
+        int resultAt = results.length();
+        execute(c, results);
+        if (items.awaitsRoom()) {
+            results.truncate(resultAt);
+            return false;
+        }
+        items.compact();
+        return true;
+    }
+
+    /** Returns about how much free memory the command that has found no room and all later commands of its batch need. */
+    long takeLackingBytes(BatchReader batch, int answered) {
+        long laterCommands = batch.commandCount() - answered - 1L;
+        return items.takeAwaitedBytes() + batch.unreadBytes() + laterCommands * Item.OVERHEAD_BYTES;
     }
 
     /**
@@ -96,6 +131,26 @@ final class CommandExecutor {
                 !hasGrown || items.usedBytes() + items.reservedBytes() <= partitionMaxBytes,
                 "items grow only into free room");
         expect(!items.awaitsRoom() || (!hasGrown && items.lastCas() == casBefore), "a waiting command has no effect");
+    }
+
+    /** Appends the result of a read that does not go through the log. The item is null if the key is missing. */
+    void read(CommandReader c, Item item, long readMillis, ByteWriter results) {
+        long nowMillis = Math.max(readMillis, items.timeMillis());
+        require(item == null || item.isVisibleAt(nowMillis), "a read returns no expired item");
+        require(item == null || !items.isFlushDueAt(nowMillis), "a read returns no item after its flush is due");
+        if (item != null && c.op() != Op.LOOK && !c.has(Options.UNSEEN)) {
+            items.cached.onRead(item, nowMillis);
+        }
+        if (c.op() == Op.FETCH) {
+            GeneralExecutor.look(c, item, nowMillis, results);
+        } else if (item == null) {
+            ResultWriter.code(results, Result.MISS);
+        } else if (c.op() == Op.LOOK) {
+            ResultWriter.looked(results, item);
+        } else {
+            item.accessedAt(nowMillis);
+            write(item, results);
+        }
     }
 
     private boolean isOverLimit(CommandReader c) {

@@ -350,7 +350,7 @@ final class Items {
         return pages.surplusBytes();
     }
 
-    /** See {@link PartitionStore#catchUpCompaction}. */
+    /** See {@link StoreMemory#catchUpCompaction}. */
     boolean catchUpCompaction() {
         if (pages.surplusBytes() == 0 || pages.nextToMove() == 0) {
             return false;

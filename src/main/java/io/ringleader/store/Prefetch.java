@@ -1,5 +1,8 @@
 package io.ringleader.store;
 
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Op;
+
 /**
  * Brings the items of many keys into the caches of the processor before the commands for these keys are executed. This
  * makes the commands faster, and does not change their results.
@@ -29,6 +32,16 @@ final class Prefetch {
         if (count < MAX_KEYS) {
             hashes[count++] = hash;
         }
+    }
+
+    /** Reads the items of all these plain commands. */
+    void run(CommandReader command) {
+        while (command.next()) {
+            if (!Op.isFlush(command.op())) {
+                add(command.keyHash());
+            }
+        }
+        run();
     }
 
     /** Reads the items of all added keys, and forgets the keys. */

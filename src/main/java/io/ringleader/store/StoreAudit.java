@@ -1,8 +1,12 @@
 package io.ringleader.store;
 
+import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.store.command.ResultReader;
+import java.util.Arrays;
 
 /**
  * Checks the state of a partition after each entry. In tests and in the simulator, it also recounts the whole state from
@@ -34,6 +38,18 @@ final class StoreAudit {
             entries = 0;
             recount();
         }
+    }
+
+    static void checkResults(int commandCount, int answered, byte[] remembered) {
+        expect(answered <= commandCount, "no command is answered twice");
+        audit(() -> ResultReader.count(remembered) == answered, "each answered command has one result");
+        audit(() -> hasNoHints(remembered), "all replicas remember the same results");
+    }
+
+    private static boolean hasNoHints(byte[] results) {
+        byte[] plain = results.clone();
+        ResultWriter.forgetHints(plain, 0, plain.length);
+        return Arrays.equals(plain, results);
     }
 
     private void recount() {

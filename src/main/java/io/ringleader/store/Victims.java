@@ -121,7 +121,7 @@ public final class Victims {
     private Consumer<Item> taker(PartitionStore store, long nowMillis) {
         boolean hasLocks = store.lockedKeys() > 0;
         return item -> {
-            if ((!hasLocks || !store.isInTheWay(item.hash())) && !store.cached().isFlushed(item)) {
+            if ((!hasLocks || !store.isLocked(item.hash())) && !store.cached().isFlushed(item)) {
                 double coldness = item.coldness(nowMillis) * Math.sqrt(item.sizeBytes());
                 sample.add(new Candidate(store, item, coldness, item.cas()));
                 sampleBytes += item.sizeBytes();

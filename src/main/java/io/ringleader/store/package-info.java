@@ -8,6 +8,7 @@
  * in {@code ItemPages}, finds it by the {@code ItemTable}, and lets it expire by the {@code ExpiryIndex}.
  * {@code CommandExecutor} executes one command. {@code Transactions} locks keys and votes. {@code PartitionStore}
  * applies an entry once ({@code DuplicateTable}), and {@code SnapshotCapture} and {@code StoreSnapshot} save and load the
- * state.
+ * state. {@code PartitionStore} leaves its special cases to {@code Expiry}, {@code LockConflicts},
+ * {@code TransactionBatches} and {@code ControlCommands}.
  */
 package io.ringleader.store;

@@ -70,7 +70,7 @@ final class StoreBehind extends StrictHandler {
 
     private byte[] read(ByteWriter command) {
         ByteWriter results = new ByteWriter();
-        store.read(nowMillis, command.array(), 0, command.length(), 1, results, Integer.MAX_VALUE);
+        store.read(nowMillis, command.toByteArray(), 1, results, Integer.MAX_VALUE);
         return results.toByteArray();
     }
 

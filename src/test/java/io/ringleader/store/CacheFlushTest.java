@@ -48,7 +48,7 @@ class CacheFlushTest {
         here.plain(sets("page:", MANY));
         here.flushCache(0, PAGES);
 
-        for (int entries = 0; entries < MANY && here.store.entriesToPurge() > 0; entries++) {
+        for (int entries = 0; entries < MANY && here.store.expiry().entriesToPurge() > 0; entries++) {
             here.plain();
         }
 
@@ -60,7 +60,9 @@ class CacheFlushTest {
         here.plain(sets("page:", MANY));
         here.flushCache(0, PAGES);
 
-        assertThat(here.store.entriesToPurgeAtOnce()).isEqualTo(4).isLessThan(here.store.entriesToPurge());
+        assertThat(here.store.expiry().entriesToPurgeAtOnce())
+                .isEqualTo(4)
+                .isLessThan(here.store.expiry().entriesToPurge());
     }
 
     @Test
@@ -71,7 +73,9 @@ class CacheFlushTest {
         }
         here.advanceMillis(2_000).plain();
 
-        assertThat(here.store.entriesToPurgeAtOnce()).isOne().isLessThan(here.store.entriesToPurge());
+        assertThat(here.store.expiry().entriesToPurgeAtOnce())
+                .isOne()
+                .isLessThan(here.store.expiry().entriesToPurge());
     }
 
     @Test

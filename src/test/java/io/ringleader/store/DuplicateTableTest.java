@@ -2,7 +2,7 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.PartitionStore.Outcome;
+import io.ringleader.store.Applied.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
@@ -24,7 +24,8 @@ class DuplicateTableTest {
         CommandWriter.delete(writer, KEY, 0, 1);
         byte[] batch = writer.toByteArray();
         CommandBatch.identify(batch, ChannelIds.number(3, false, channel), incarnation, sequence, 1);
-        return store.apply(store.appliedIndex() + 1, CommandBatch.payload(batch, 1, 1 << 20, 100), new ByteWriter());
+        return store.apply(store.appliedIndex() + 1, CommandBatch.payload(batch, 1, 1 << 20, 100), new ByteWriter())
+                .outcome();
     }
 
     @Test

@@ -267,7 +267,7 @@ class EvictionTest {
         fill(1_500);
         assertThat(here.plain(Command.set("a", "1"), Command.set("b", LARGE), Command.set("c", "1")))
                 .containsExactly("STORED");
-        assertThat(here.store.lackingBytes()).isGreaterThan(Item.sizeBytes(1, 900) + Item.sizeBytes(1, 1));
+        assertThat(here.lastApplied.lackingBytes()).isGreaterThan(Item.sizeBytes(1, 900) + Item.sizeBytes(1, 1));
         assertThat(here.store.counters().get(Counter.OUT_OF_MEMORY)).isZero();
         apply(choose(1));
         assertThat(here.plain(Command.set("b", LARGE), Command.set("c", "1"))).containsExactly("STORED", "STORED");
@@ -277,14 +277,14 @@ class EvictionTest {
     void aWriteIsRefusedIfEvenEvictingEverythingMakesNoRoom() {
         fill(Item.sizeBytes(1, 900) - 1);
         assertThat(here.plain(Command.set("b", LARGE))).containsExactly("OUT_OF_MEMORY");
-        assertThat(here.store.lackingBytes()).isZero();
+        assertThat(here.lastApplied.lackingBytes()).isZero();
     }
 
     @Test
     void aTransactionThatWaitsForRoomIsBusy() {
         fill(1_500);
         assertThat(here.prepare(1, set("b", LARGE))).isEqualTo("BUSY");
-        assertThat(here.store.lackingBytes()).isPositive();
+        assertThat(here.lastApplied.lackingBytes()).isPositive();
     }
 
     @Test

@@ -48,7 +48,7 @@ class GeneralOperationsTest {
         ByteWriter w = new ByteWriter();
         command.writeTo(w, KEY, 0, 1);
         ByteWriter results = new ByteWriter();
-        store.read(nowMillis, w.array(), 0, w.length(), 1, results, 1000);
+        store.read(nowMillis, w.toByteArray(), 1, results, 1000);
         result.reset(results.array(), 0, results.length()).next();
         return result;
     }

@@ -40,8 +40,8 @@ class ItemRoomPropertyTest {
 
         PartitionStore loaded = StoreSnapshot.restore(7, 8, new ByteArrayInputStream(file.toByteArray())::read);
 
-        long before = driver.store.itemHeapBytes();
-        assertThat(loaded.itemHeapBytes())
+        long before = driver.store.memory().itemHeapBytes();
+        assertThat(loaded.memory().itemHeapBytes())
                 .isLessThanOrEqualTo(before + before / HeapLimits.LOG_SHARE + LAST_PAGE_BYTES);
     }
 

@@ -59,7 +59,7 @@ class LargeValueTest {
         }
         long bytes = driver.store.usedBytes();
 
-        assertThat(driver.store.heapBytes()).isBetween(bytes, bytes * 115 / 100);
+        assertThat(driver.store.memory().heapBytes()).isBetween(bytes, bytes * 115 / 100);
         assertThat(RetainedHeap.of(List.of(driver.store)).bytes()).isLessThan(bytes * 105 / 100);
     }
 
@@ -146,8 +146,8 @@ class LargeValueTest {
 
         driver.run(Command.delete("k"));
 
-        assertThat(driver.store.keptBytes()).isGreaterThan(1_000_000);
+        assertThat(driver.store.memory().keptBytes()).isGreaterThan(1_000_000);
         capture.release();
-        assertThat(driver.store.heapBytes()).isBetween(0L, 100_000L);
+        assertThat(driver.store.memory().heapBytes()).isBetween(0L, 100_000L);
     }
 }

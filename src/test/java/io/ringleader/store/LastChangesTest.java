@@ -16,7 +16,7 @@ class LastChangesTest {
 
     private long lastChangeOf(String key) {
         assertThat(here.read(key)).doesNotContain("WAITS");
-        return here.store.changes()[0];
+        return here.lastServed.changes()[0];
     }
 
     @Test

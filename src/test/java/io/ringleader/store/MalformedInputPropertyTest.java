@@ -66,7 +66,8 @@ class MalformedInputPropertyTest {
         ByteWriter results = new ByteWriter();
         try {
             int answered = new PartitionStore(1)
-                    .read(0, damaged, 0, damaged.length, gets.size() - random.nextInt(2), results, random.nextInt(9));
+                    .read(0, damaged, gets.size() - random.nextInt(2), results, random.nextInt(9))
+                    .answered();
             assertThat(answered).isBetween(1, gets.size());
             assertThat(Results.decode(results)).hasSize(answered);
         } catch (MalformedBytesException e) {

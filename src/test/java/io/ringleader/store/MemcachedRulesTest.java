@@ -115,7 +115,7 @@ class MemcachedRulesTest {
         store.all(flushAll(Long.MAX_VALUE));
         store.advanceMillis(1_000_000_000_000_000L).tick();
         assertThat(store.value("k")).isEqualTo("one");
-        assertThat(store.store.dueAt(Long.MAX_VALUE - 1)).isFalse();
+        assertThat(store.store.expiry().dueAt(Long.MAX_VALUE - 1)).isFalse();
     }
 
     @Test

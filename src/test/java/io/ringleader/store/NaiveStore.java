@@ -54,7 +54,7 @@ final class NaiveStore {
             entries.clear();
             flushAt = null;
         }
-        for (int i = 0; i < PartitionStore.PURGED_PER_ENTRY + commands.size(); i++) {
+        for (int i = 0; i < Expiry.PURGED_PER_ENTRY + commands.size(); i++) {
             purgeOne();
         }
         if (node == 0) {

@@ -29,6 +29,8 @@ public final class Participant {
 
     public PartitionStore store;
     public byte[] lastEntry;
+    Applied lastApplied;
+    Served lastServed;
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = StoreDriver.START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
@@ -158,7 +160,7 @@ public final class Participant {
         CommandBatch.rules(stamped, rules);
         lastEntry = stamped;
         results.clear();
-        store.apply(store.appliedIndex() + 1, stamped, results);
+        lastApplied = store.apply(store.appliedIndex() + 1, stamped, results);
     }
 
     /** Applies a batch of plain commands from node 1. Returns the results of the commands that did not have to wait. */
@@ -177,8 +179,10 @@ public final class Participant {
         for (String key : keys) {
             byte[] get = Command.encode(List.of(Command.get(key)));
             results.clear();
-            int answered = store.read(nowMillis, get, 0, get.length, 1, results, Integer.MAX_VALUE);
-            String text = answered == 0 ? "WAITS" : Results.decode(results).get(0);
+            lastServed = store.read(nowMillis, get, 1, results, Integer.MAX_VALUE);
+            String text = lastServed.answered() == 0
+                    ? "WAITS"
+                    : Results.decode(results).get(0);
             found.add(text.startsWith("VALUE") ? text.substring(text.indexOf('\'') + 1, text.length() - 1) : text);
         }
         return found;
@@ -228,7 +232,7 @@ public final class Participant {
 
     private ResultReader readOne(byte[] command) {
         results.clear();
-        store.read(nowMillis, command, 0, command.length, 1, results, Integer.MAX_VALUE);
+        store.read(nowMillis, command, 1, results, Integer.MAX_VALUE);
         return firstResult();
     }
 

@@ -4,6 +4,7 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
@@ -36,7 +37,8 @@ public class PartitionStoreBenchmark {
     public void setUp() {
         for (int i = 0; i < BATCHES; i++) {
             sets[i] = batch(i, true);
-            gets[i] = batch(i, false);
+            byte[] reads = batch(i, false);
+            gets[i] = Arrays.copyOfRange(reads, CommandBatch.HEADER_BYTES, reads.length);
         }
         for (int i = 0; i < BATCHES; i++) {
             applySets();
@@ -78,13 +80,6 @@ public class PartitionStoreBenchmark {
         results.clear();
         next = next + 1 == BATCHES ? 0 : next + 1;
         byte[] batch = gets[next];
-        return store.read(
-                1_000_000,
-                batch,
-                CommandBatch.HEADER_BYTES,
-                batch.length - CommandBatch.HEADER_BYTES,
-                COMMANDS,
-                results,
-                1 << 20);
+        return store.read(1_000_000, batch, COMMANDS, results, 1 << 20).answered();
     }
 }

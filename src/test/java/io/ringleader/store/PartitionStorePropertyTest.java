@@ -2,8 +2,8 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.Applied.Outcome;
 import io.ringleader.store.LogOfSteps.LogEntry;
-import io.ringleader.store.PartitionStore.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
@@ -40,8 +40,10 @@ class PartitionStorePropertyTest {
         for (LogEntry entry : LogOfSteps.of(steps)) {
             straightResults.clear();
             restoredResults.clear();
-            Outcome outcome = straight.apply(straight.appliedIndex() + 1, entry.payload(), straightResults);
-            assertThat(restored.apply(restored.appliedIndex() + 1, entry.payload(), restoredResults))
+            Outcome outcome = straight.apply(straight.appliedIndex() + 1, entry.payload(), straightResults)
+                    .outcome();
+            assertThat(restored.apply(restored.appliedIndex() + 1, entry.payload(), restoredResults)
+                            .outcome())
                     .isEqualTo(outcome);
             // A snapshot does not contain the time of the last access. So the test compares texts that leave it out.
             assertThat(Results.decode(restoredResults)).isEqualTo(Results.decode(straightResults));
@@ -91,13 +93,15 @@ class PartitionStorePropertyTest {
         for (LogEntry entry : LogOfSteps.of(steps)) {
             results.clear();
             again.clear();
-            Outcome outcome = once.apply(once.appliedIndex() + 1, entry.payload(), results);
+            Outcome outcome = once.apply(once.appliedIndex() + 1, entry.payload(), results)
+                    .outcome();
             // Instead of the repeated batch, the other store gets a tick. It changes the index and the time in the same
             // way, and nothing else.
             once.apply(once.appliedIndex() + 1, CommandBatch.tick(entry.timeMillis()), results);
             twice.apply(twice.appliedIndex() + 1, entry.payload(), again);
             int firstLength = again.length();
-            Outcome second = twice.apply(twice.appliedIndex() + 1, entry.payload(), again);
+            Outcome second = twice.apply(twice.appliedIndex() + 1, entry.payload(), again)
+                    .outcome();
             assertThat(again.length()).isEqualTo(2 * firstLength);
             assertThat(Results.decode(again.array(), firstLength, firstLength))
                     .isEqualTo(Results.decode(again.array(), 0, firstLength));

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.sim.RetainedHeap;
-import io.ringleader.store.PartitionStore.Outcome;
+import io.ringleader.store.Applied.Outcome;
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
@@ -31,7 +31,10 @@ class PartitionStoreTest {
         byte[] batch = Command.batch(node, incarnation, sequence, List.of(commands));
         results.clear();
         return store.apply(
-                store.appliedIndex() + 1, CommandBatch.stamp(batch, 0, batch.length, T0, 1 << 20, 1 << 20), results);
+                        store.appliedIndex() + 1,
+                        CommandBatch.stamp(batch, 0, batch.length, T0, 1 << 20, 1 << 20),
+                        results)
+                .outcome();
     }
 
     @Test
@@ -54,20 +57,20 @@ class PartitionStoreTest {
     @Test
     void theHeapOfRememberedResultsIsCounted() {
         driver.limits(64 << 20, 2 << 20).given(set("k", "v".repeat(500_000)));
-        long before = driver.store.heapBytes();
+        long before = driver.store.memory().heapBytes();
         driver.run(gat("k", 0));
-        assertThat(driver.store.heapBytes() - before).isGreaterThanOrEqualTo(500_000);
+        assertThat(driver.store.memory().heapBytes() - before).isGreaterThanOrEqualTo(500_000);
     }
 
     @Test
     void oldItemsCountAsHeapWhileACaptureReadsThem() {
         driver.limits(64 << 20, 2 << 20).given(set("k", "v".repeat(500_000)));
-        long before = driver.store.heapBytes();
+        long before = driver.store.memory().heapBytes();
         SnapshotCapture capture = driver.store.beginCapture();
         driver.given(set("k", "w".repeat(500_000)));
-        assertThat(driver.store.heapBytes() - before).isGreaterThanOrEqualTo(500_000);
+        assertThat(driver.store.memory().heapBytes() - before).isGreaterThanOrEqualTo(500_000);
         capture.release();
-        assertThat(driver.store.heapBytes()).isEqualTo(before);
+        assertThat(driver.store.memory().heapBytes()).isEqualTo(before);
     }
 
     @Test
@@ -75,12 +78,12 @@ class PartitionStoreTest {
         driver.limits(64 << 20, 2 << 20).given(set("k", "v".repeat(500_000)));
         driver.store.beginCapture();
         driver.run(flushAll(0));
-        assertThat(driver.store.heapBytes()).isGreaterThanOrEqualTo(500_000);
+        assertThat(driver.store.memory().heapBytes()).isGreaterThanOrEqualTo(500_000);
     }
 
     @Test
     void theHeapOfAnEmptyPartitionIsCounted() {
-        assertThat(store.heapBytes()).isGreaterThanOrEqualTo(48 << 10);
+        assertThat(store.memory().heapBytes()).isGreaterThanOrEqualTo(48 << 10);
     }
 
     @Test
@@ -112,10 +115,10 @@ class PartitionStoreTest {
 
     @Test
     void expiredItemsAreInvisibleAtOnce() {
-        int count = 3 * PartitionStore.PURGED_PER_ENTRY;
+        int count = 3 * Expiry.PURGED_PER_ENTRY;
         fillWithExpiring(count);
         driver.advanceMillis(1_000).tick();
-        assertThat(driver.store.itemCount()).isEqualTo(count - PartitionStore.PURGED_PER_ENTRY);
+        assertThat(driver.store.itemCount()).isEqualTo(count - Expiry.PURGED_PER_ENTRY);
         assertThat(driver.value("key " + (count - 1))).isNull();
         driver.tick();
         driver.tick();
@@ -126,7 +129,7 @@ class PartitionStoreTest {
 
     @Test
     void aWriteWithoutRoomRemovesExpiredItemsThatTheEntryLeft() {
-        int count = 3 * PartitionStore.PURGED_PER_ENTRY;
+        int count = 3 * Expiry.PURGED_PER_ENTRY;
         fillWithExpiring(count);
         driver.limits(driver.store.usedBytes(), 1 << 20).advanceMillis(1_000);
         driver.given(set("big", "x".repeat((int) driver.store.usedBytes() - Item.OVERHEAD_BYTES - 3)));
@@ -135,7 +138,7 @@ class PartitionStoreTest {
 
     @Test
     void unpurgedItemsAreInSnapshotsSoThatReplicasStayEqual() {
-        fillWithExpiring(3 * PartitionStore.PURGED_PER_ENTRY);
+        fillWithExpiring(3 * Expiry.PURGED_PER_ENTRY);
         driver.advanceMillis(1_000).tick();
         PartitionStore restored = Results.restore(7, Results.snapshot(driver.store));
         assertThat(restored.itemCount()).isEqualTo(driver.store.itemCount());
@@ -155,12 +158,12 @@ class PartitionStoreTest {
 
     @Test
     void dueAtLooksPastExpiredItemsThatAreNotPurgedYet() {
-        fillWithExpiring(3 * PartitionStore.PURGED_PER_ENTRY);
+        fillWithExpiring(3 * Expiry.PURGED_PER_ENTRY);
         driver.given(set("later", 0, 10, "x"));
         driver.advanceMillis(1_000).tick();
         assertThat(driver.store.itemCount()).isGreaterThan(1);
-        assertThat(driver.store.dueAt(T0 + 9_999)).isFalse();
-        assertThat(driver.store.dueAt(T0 + 10_000)).isTrue();
+        assertThat(driver.store.expiry().dueAt(T0 + 9_999)).isFalse();
+        assertThat(driver.store.expiry().dueAt(T0 + 10_000)).isTrue();
     }
 
     @Test
@@ -192,7 +195,7 @@ class PartitionStoreTest {
 
     private int read(byte[] commands, int count, int maxResultBytes) {
         results.clear();
-        return driver.store.read(0, commands, 0, commands.length, count, results, maxResultBytes);
+        return driver.store.read(0, commands, count, results, maxResultBytes).answered();
     }
 
     @Test

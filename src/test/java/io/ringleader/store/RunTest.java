@@ -135,7 +135,7 @@ class RunTest {
 
     @Test
     void aRunFindsRoomThatExpiredItemsHadTaken() {
-        int count = 3 * PartitionStore.PURGED_PER_ENTRY;
+        int count = 3 * Expiry.PURGED_PER_ENTRY;
         here.partitionMaxBytes(count * Item.sizeBytes(4, 1));
         for (int i = 0; i < count; i++) {
             here.plain(Command.set("old" + (char) i, 0, 1, "1"));

@@ -192,7 +192,7 @@ final class RunsBesideOthers {
             byte[] key = command.key().getBytes(ISO_8859_1);
             return command.op() == Op.GET
                     ? !partition.read(command.key()).contains("WAITS")
-                    : !partition.store.isInTheWay(Hash64.hash(key, 0, key.length));
+                    : !partition.store.isLocked(Hash64.hash(key, 0, key.length));
         }
 
         private void sendNext() {

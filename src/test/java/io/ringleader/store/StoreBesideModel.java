@@ -2,8 +2,8 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.Applied.Outcome;
 import io.ringleader.store.LogOfSteps.LogEntry;
-import io.ringleader.store.PartitionStore.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import java.util.List;
 import java.util.Random;
@@ -49,7 +49,8 @@ public final class StoreBesideModel {
      */
     void apply(LogEntry entry) {
         results.clear();
-        Outcome outcome = store.apply(store.appliedIndex() + 1, entry.payload(), results);
+        Outcome outcome =
+                store.apply(store.appliedIndex() + 1, entry.payload(), results).outcome();
         if (entry.payload().length > 0) {
             List<String> expected = model.apply(
                     entry.timeMillis(),
@@ -81,13 +82,14 @@ public final class StoreBesideModel {
         assertThat(store.itemCount()).as("items").isEqualTo(model.entries.size());
         byte[] gets = Command.encode(Step.KEYS.stream().map(Command::get).toList());
         ByteWriter found = new ByteWriter();
-        int answered = store.read(0, gets, 0, gets.length, Step.KEYS.size(), found, Integer.MAX_VALUE);
+        int answered =
+                store.read(0, gets, Step.KEYS.size(), found, Integer.MAX_VALUE).answered();
         assertThat(answered).isEqualTo(Step.KEYS.size());
         assertThat(Results.decode(found))
                 .as("what is read")
                 .isEqualTo(Step.KEYS.stream().map(model::read).toList());
         for (long ahead : new long[] {0, 1, 999, 1000, 1001, 5000, 30_000, 3_000_000_000L}) {
-            assertThat(store.dueAt(model.time + ahead))
+            assertThat(store.expiry().dueAt(model.time + ahead))
                     .as("whether something expires within %s ms", ahead)
                     .isEqualTo(model.dueAt(model.time + ahead));
         }

@@ -28,8 +28,8 @@ class StoreSnapshotTest {
         assertThat(Results.snapshot(restored)).isEqualTo(Results.snapshot(driver.store));
         assertThat(restored.usedBytes()).isEqualTo(driver.store.usedBytes());
         assertThat(restored.stateTimeMillis()).isEqualTo(driver.store.stateTimeMillis());
-        assertThat(restored.dueAt(driver.nowMillis() + 9_999)).isFalse();
-        assertThat(restored.dueAt(driver.nowMillis() + 10_000)).isTrue();
+        assertThat(restored.expiry().dueAt(driver.nowMillis() + 9_999)).isFalse();
+        assertThat(restored.expiry().dueAt(driver.nowMillis() + 10_000)).isTrue();
     }
 
     @Test

@@ -56,7 +56,9 @@ class TransactionsTest {
         here.advanceMillis(3_600_000).plain();
         assertThat(here.read("k")).containsExactly("LOCKED");
         byte[] get = Command.encode(List.of(Command.get("k")));
-        assertThat(here.store.read(here.nowMillis(), get, 1, new ByteWriter(), 1_000, ReadKeys.of(get), false))
+        assertThat(here.store
+                        .read(here.nowMillis(), get, 1, new ByteWriter(), 1_000, ReadKeys.of(get), false)
+                        .answered())
                 .isZero();
     }
 
@@ -78,12 +80,12 @@ class TransactionsTest {
         here.prepare(1, set("locked", "x"));
         assertThat(here.plain(Command.set("a", "1"), Command.set("locked", "2"), Command.set("b", "3")))
                 .containsExactly("STORED");
-        assertThat(here.store.answered()).isEqualTo(1);
-        long obstacle = here.store.obstacle();
-        assertThat(here.store.isInTheWay(obstacle)).isTrue();
+        assertThat(here.lastApplied.answered()).isEqualTo(1);
+        long keyHash = here.lastApplied.lockedKey().orElseThrow();
+        assertThat(here.store.isLocked(keyHash)).isTrue();
         assertThat(here.read("a", "b")).containsExactly("1", "MISS");
         here.tell(Op.COMMIT, 1);
-        assertThat(here.store.isInTheWay(obstacle)).isFalse();
+        assertThat(here.store.isLocked(keyHash)).isFalse();
     }
 
     @Test
@@ -179,9 +181,9 @@ class TransactionsTest {
         byte[] entry = Command.stamped(batch, here.nowMillis());
         for (int times = 0; times < 2; times++) {
             ByteWriter results = new ByteWriter();
-            here.store.apply(here.store.appliedIndex() + 1, entry, results);
+            Applied applied = here.store.apply(here.store.appliedIndex() + 1, entry, results);
             assertThat(Results.decode(results)).containsExactly("NOT_FOUND");
-            assertThat(here.store.answered()).isEqualTo(1);
+            assertThat(applied.answered()).isEqualTo(1);
         }
     }
 

@@ -24,7 +24,7 @@ final class LockWaiters {
      */
     static final long HELD_NANOS = 50_000_000L;
 
-    private record Waiter(int partition, long obstacle, long untilNanos, Runnable then) {}
+    private record Waiter(int partition, long keyHash, long untilNanos, Runnable then) {}
 
     private final Loop loop;
     private final Clock clock;
@@ -43,11 +43,11 @@ final class LockWaiters {
      * Runs {@code then} when no transaction locks the key of the waiting command any more. After {@link #HELD_NANOS},
      * runs it even if the key is still locked.
      *
-     * @param obstacle the hash of that key, see {@link PartitionStore#obstacle}
+     * @param keyHash the hash of that key
      */
-    void add(int partition, long obstacle, Runnable then) {
+    void add(int partition, long keyHash, Runnable then) {
         Marks.reached("a command waits for the lock of a transaction");
-        waiters.add(new Waiter(partition, obstacle, clock.monotonicNanos() + HELD_NANOS, then));
+        waiters.add(new Waiter(partition, keyHash, clock.monotonicNanos() + HELD_NANOS, then));
         if (!ticking) {
             ticking = true;
             loop.schedule(HELD_NANOS, this::tick);
@@ -79,7 +79,7 @@ final class LockWaiters {
             Waiter waiter = each.next();
             boolean over = nowNanos >= waiter.untilNanos;
             PartitionStore store = stores.apply(waiter.partition);
-            if (over || store == null || !store.isInTheWay(waiter.obstacle)) {
+            if (over || store == null || !store.isLocked(waiter.keyHash)) {
                 each.remove();
                 free.add(waiter.then);
             }

@@ -228,16 +228,16 @@ public final class StoreCache {
      * <p>The session wants more room with each repetition. Suppose small writes of other clients take the room again
      * and again: otherwise a large write might never fit.
      */
-    void answer(PartitionStore store, int channelId, Runnable answer) {
-        if (store.lackingBytes() == 0) {
-            isReportDue |= isOn() && waitersOf(store.partition()).remove(channelId) != null;
+    void answer(int partition, int channelId, long lackingBytes, Runnable answer) {
+        if (lackingBytes == 0) {
+            isReportDue |= isOn() && waitersOf(partition).remove(channelId) != null;
             answer.run();
             return;
         }
         Marks.reached("a write waits for evictions");
-        Waiter waiter = waitersOf(store.partition()).computeIfAbsent(channelId, none -> new Waiter());
+        Waiter waiter = waitersOf(partition).computeIfAbsent(channelId, none -> new Waiter());
         waiter.release();
-        waiter.bytes += store.lackingBytes();
+        waiter.bytes += lackingBytes;
         waiter.sinceNanos = clock.monotonicNanos();
         expect(waiter.answer == null, "each delayed result is sent");
         waiter.answer = answer;

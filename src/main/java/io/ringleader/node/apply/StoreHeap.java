@@ -110,7 +110,7 @@ public final class StoreHeap {
     }
 
     void onChanged(PartitionStore store) {
-        peaks.onSize(store.partition(), store.itemHeapBytes());
+        peaks.onSize(store.partition(), store.memory().itemHeapBytes());
     }
 
     void onSnapshot(PartitionStore store) {
@@ -143,7 +143,7 @@ public final class StoreHeap {
         HeapUse use = heapUse();
         reportedKeptBytes = use.keptBytes();
         expect(use.presentBytes() >= 0 && use.keptBytes() >= 0, "no store frees more heap than it has taken");
-        heap.onStored(sum(PartitionStore::itemHeapBytes), reportedSum);
+        heap.onStored(sum(store -> store.memory().itemHeapBytes()), reportedSum);
         cache.report();
         whenUsed.accept(use.presentBytes() + Math.max(0, use.oldBytes() - itemHeapBytes / HeapLimits.LOG_SHARE));
         if (hasReplayed.getAsBoolean()) {
@@ -157,9 +157,9 @@ public final class StoreHeap {
         long keptBytes = 0;
         long copyBytes = 0;
         for (PartitionStore store : stores.values()) {
-            presentBytes += store.heapBytes() - store.keptBytes();
-            keptBytes += store.keptBytes();
-            copyBytes = Math.max(copyBytes, store.itemHeapBytes());
+            presentBytes += store.memory().heapBytes() - store.memory().keptBytes();
+            keptBytes += store.memory().keptBytes();
+            copyBytes = Math.max(copyBytes, store.memory().itemHeapBytes());
         }
         return new HeapUse(presentBytes, keptBytes, copyBytes);
     }
@@ -180,7 +180,7 @@ public final class StoreHeap {
         if (use.keptBytes() <= use.copyBytes() || lackingBytes <= 0) {
             // With few partitions, the room for a snapshot is large. Holes must leave most of it free, because the next
             // snapshot would keep them, too, and the node would evict as much.
-            long holeBytes = sum(PartitionStore::surplusBytes);
+            long holeBytes = sum(store -> store.memory().surplusBytes());
             if (holeBytes > 2 * spareBytes
                     && use.presentBytes() + use.copyBytes() + holeBytes > roomBytes + 2 * spareBytes
                     && !compact()) {
@@ -199,7 +199,7 @@ public final class StoreHeap {
 
     /** Returns whether a partition had holes that have piled up. */
     private boolean compact() {
-        return stores.values().stream().anyMatch(PartitionStore::catchUpCompaction);
+        return stores.values().stream().anyMatch(store -> store.memory().catchUpCompaction());
     }
 
     private long sum(ToLongFunction<PartitionStore> bytes) {

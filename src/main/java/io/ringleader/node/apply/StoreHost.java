@@ -15,7 +15,9 @@ import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.store.Applied;
 import io.ringleader.store.CachedItems;
+import io.ringleader.store.Expiry;
 import io.ringleader.store.Item;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
@@ -58,7 +60,7 @@ public final class StoreHost {
     private static final int SNAPSHOT_ITEM_BYTES = 26;
 
     /**
-     * A leader appends {@link PartitionStore#entriesToPurgeAtOnce} in this time to remove expired items. So it removes
+     * A leader appends {@link Expiry#entriesToPurgeAtOnce} in this time to remove expired items. So it removes
      * up to 400,000 items per second, and clients wait for some milliseconds.
      */
     private static final long PURGE_NANOS = 5_000_000L;
@@ -276,11 +278,17 @@ public final class StoreHost {
     public record Memory(long keptBytes, long rememberedBytes, long preparedBytes, long preparedLimitBytes) {
         static Memory of(Collection<PartitionStore> stores) {
             return new Memory(
-                    stores.stream().mapToLong(PartitionStore::keptBytes).sum(),
-                    stores.stream().mapToLong(PartitionStore::rememberedBytes).sum(),
-                    stores.stream().mapToLong(PartitionStore::preparedBytes).sum(),
                     stores.stream()
-                            .mapToLong(PartitionStore::preparedLimitBytes)
+                            .mapToLong(store -> store.memory().keptBytes())
+                            .sum(),
+                    stores.stream()
+                            .mapToLong(store -> store.memory().rememberedBytes())
+                            .sum(),
+                    stores.stream()
+                            .mapToLong(store -> store.memory().preparedBytes())
+                            .sum(),
+                    stores.stream()
+                            .mapToLong(store -> store.memory().preparedLimitBytes())
                             .sum());
         }
     }
@@ -331,11 +339,11 @@ public final class StoreHost {
         long itemsBefore = slot.store.itemCount();
         long bytesBefore = slot.store.usedBytes();
         for (Committed each : committed) {
-            apply(partition, slot, each);
+            Applied applied = apply(partition, slot, each);
             if (PartitionTimes.hasStamp(each.entry())) {
                 times.applied(partition, slot.store.stateTimeMillis(), arrived, each.proposal() != null);
             }
-            compare(partition, slot.store, committed);
+            compare(partition, slot.store, applied, committed);
             heap.onChanged(slot.store);
             waiters.look(); // the next entry may lock the same key again
         }
@@ -344,20 +352,20 @@ public final class StoreHost {
         if (slot.store.hasUnsettled()) {
             transactions.start();
         }
-        if (slot.store.entriesToPurge() > 0) {
+        if (slot.store.expiry().entriesToPurge() > 0) {
             purging.start();
         }
         lookAtRing(slot.store);
     }
 
-    private void compare(int partition, PartitionStore store, List<Committed> committed) {
-        if (store.isDigestWanted() && newestStampMillis(committed) - store.stateTimeMillis() < RECENT_MILLIS) {
+    private void compare(int partition, PartitionStore store, Applied applied, List<Committed> committed) {
+        if (applied.isDigestWanted() && newestStampMillis(committed) - store.stateTimeMillis() < RECENT_MILLIS) {
             SnapshotCapture capture = store.beginCapture();
             heap.readers.add(capture, null, () -> comparison.drop(capture));
             comparison.digest(capture);
         }
-        if (!store.digests().isEmpty()) {
-            comparison.onDigests(partition, store.digests());
+        if (!applied.digests().isEmpty()) {
+            comparison.onDigests(partition, applied.digests());
         }
     }
 
@@ -391,7 +399,7 @@ public final class StoreHost {
         return any;
     }
 
-    private void apply(int partition, Slot slot, Committed committed) {
+    private Applied apply(int partition, Slot slot, Committed committed) {
         Entry entry = committed.entry();
         expect(entry.term() >= slot.appliedTerm, "the terms of applied entries never fall");
         results.clear();
@@ -401,8 +409,7 @@ public final class StoreHost {
         boolean wasCache = cache.isOn() && cached.durableBytes() == 0 && !slot.store.hasUnsettled();
         long durableStores = cached.durableStores();
         int commandBytes = entry.type() == EntryType.COMMANDS ? entry.length() : 0;
-        PartitionStore.Outcome outcome =
-                slot.store.apply(entry.index(), entry.bytes(), entry.offset(), commandBytes, results);
+        Applied applied = slot.store.apply(entry.index(), entry.bytes(), entry.offset(), commandBytes, results);
         if (slot.store.flushIndex() == entry.index()) {
             boolean isOfCache = cache.isEverything() || (wasCache && cached.durableStores() == durableStores);
             slot.flushes = slot.flushes.with(entry.index(), isOfCache);
@@ -415,27 +422,31 @@ public final class StoreHost {
         }
         slot.appliedTerm = entry.term();
         cache.onApplied(entry);
-        Proposal proposal = committed.proposal();
-        if (proposal == null) {
-            return;
+        if (committed.proposal() != null) {
+            answer(partition, entry, committed.proposal(), applied);
         }
+        return applied;
+    }
+
+    /** Answers the requests that have waited for the entry. */
+    private void answer(int partition, Entry entry, Proposal proposal, Applied applied) {
         require(proposal.index == entry.index() && proposal.term == entry.term(), "a request gets its own results");
         if (!proposal.writes.isEmpty()) {
             int channelId = CommandBatch.channelId(entry.bytes(), entry.offset());
             byte[] bytes = results.toByteArray();
             List<Runnable> sends = new ArrayList<>(proposal.writes.size());
             for (BatchRequest request : proposal.writes) {
-                BatchResult result = outcome == PartitionStore.Outcome.STALE
-                        ? BatchResult.stale(request.id(), slot.store.incarnationOf(channelId))
-                        : BatchResult.ok(request.id(), slot.store.answered(), bytes)
+                BatchResult result = applied.outcome() == Applied.Outcome.STALE
+                        ? BatchResult.stale(request.id(), storeOf(partition).incarnationOf(channelId))
+                        : BatchResult.ok(request.id(), applied.answered(), bytes)
                                 .at(entry.index(), 0, BatchResult.NO_CHANGES);
                 sends.add(() -> resultSender.sendResult(request.from(), result));
             }
             Runnable answer = () -> sends.forEach(Runnable::run);
-            if (slot.store.hasMetLock() && slot.store.answered() == 0) {
-                waiters.add(partition, slot.store.obstacle(), answer);
+            if (applied.lockedKey().isPresent() && applied.answered() == 0) {
+                waiters.add(partition, applied.lockedKey().getAsLong(), answer);
             } else {
-                cache.answer(slot.store, channelId, answer);
+                cache.answer(partition, channelId, applied.lackingBytes(), answer);
             }
         }
         for (ReadWork read : proposal.reads) {
@@ -585,7 +596,7 @@ public final class StoreHost {
      * late, and then becomes the leader: without a newer stamp, items would live 30 s too long.
      */
     public void renewStamp(int partition) {
-        if (slots.get(partition).store.canExpire()) {
+        if (slots.get(partition).store.expiry().canExpire()) {
             long nowMillis = times.millis(partition);
             raft.run(ticks -> ticks.onTickNeeded(partition, null, nowMillis));
         }
@@ -594,7 +605,8 @@ public final class StoreHost {
     /** Reports the partitions with expired items. Returns whether there are any. */
     private boolean reportExpired() {
         Map<Integer, Long> entries = new TreeMap<>();
-        slots.forEach((partition, slot) -> entries.put(partition, slot.store.entriesToPurgeAtOnce()));
+        slots.forEach(
+                (partition, slot) -> entries.put(partition, slot.store.expiry().entriesToPurgeAtOnce()));
         entries.values().removeIf(count -> count == 0);
         raft.run(ticks -> ticks.onExpired(entries));
         return !entries.isEmpty();
@@ -610,11 +622,11 @@ public final class StoreHost {
         slots.forEach((partition, slot) -> {
             long nowMillis = times.millis(partition);
             long sinceStampMillis = nowMillis - slot.store.stateTimeMillis();
-            boolean needsStamp = slot.store.canExpire() && sinceStampMillis >= PartitionTimes.STAMP_MILLIS;
-            if (slot.store.entriesToPurge() > 0) {
+            boolean needsStamp = slot.store.expiry().canExpire() && sinceStampMillis >= PartitionTimes.STAMP_MILLIS;
+            if (slot.store.expiry().entriesToPurge() > 0) {
                 purging.start();
             }
-            if (needsStamp || slot.store.dueAt(nowMillis)) {
+            if (needsStamp || slot.store.expiry().dueAt(nowMillis)) {
                 raft.run(ticks -> ticks.onTickNeeded(partition, null, nowMillis));
             }
         });

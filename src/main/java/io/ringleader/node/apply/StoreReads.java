@@ -9,6 +9,7 @@ import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.store.PartitionStore;
+import io.ringleader.store.Served;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.ReadKeys;
@@ -74,14 +75,14 @@ public final class StoreReads {
     public void serveByLease(ReadWork read, ReadKeys keys, long stampMillis, boolean isOwn, Runnable otherwise) {
         BatchRequest request = read.request();
         whenThereIsRoom(request, store -> {
-            int answered = read(store, request, Math.max(timeOf(read), stampMillis), keys);
-            if (answered == 0) {
+            Served served = read(store, request, Math.max(timeOf(read), stampMillis), keys);
+            if (served.answered() == 0) {
                 Marks.reached("the holder of a read lease finds a key locked or due");
                 otherwise.run();
                 return 0;
             }
-            local += isOwn ? answered - store.deferred() : 0;
-            return send(store, request);
+            local += isOwn ? served.answered() - served.deferred() : 0;
+            return send(store, request, served);
         });
     }
 
@@ -131,7 +132,7 @@ public final class StoreReads {
         return Math.min(read.nowMillis(), times.millis(read.request().partition()));
     }
 
-    private int read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease) {
+    private Served read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease) {
         return store.read(
                 nowMillis,
                 request.bytes(),
@@ -146,10 +147,11 @@ public final class StoreReads {
         BatchRequest request = read.request();
         int partition = request.partition();
         long nowMillis = timeOf(read);
-        if (read(store, request, nowMillis, null) > 0) {
-            return send(store, request);
+        Served served = read(store, request, nowMillis, null);
+        if (served.answered() > 0) {
+            return send(store, request, served);
         }
-        if (!store.hasMetLock()) {
+        if (served.lockedKey().isEmpty()) {
             // The first item is due. Items expire only by the time stamps in the log, so the leader must first append
             // an entry with the time of this read. Suppose this replica used its own clock instead: another replica,
             // whose clock is behind, could still return the item to a later read.
@@ -158,24 +160,24 @@ public final class StoreReads {
         }
         if (mayWaitForLock) {
             long sinceIndex = store.appliedIndex();
-            waiters.add(partition, store.obstacle(), () -> {
+            waiters.add(partition, served.lockedKey().getAsLong(), () -> {
                 if (hasApplied(partition, sinceIndex)) {
                     whenThereIsRoom(request, later -> answer(later, read, false));
                 }
             });
             return 0;
         }
-        return send(store, request);
+        return send(store, request, served);
     }
 
-    private int send(PartitionStore store, BatchRequest request) {
+    private int send(PartitionStore store, BatchRequest request, Served served) {
         require(store == stores.apply(request.partition()), "only the present store answers reads");
-        expect(store.answered() <= Math.max(0, request.commandCount()), "each read has at most one result");
-        BatchResult result = BatchResult.ok(request.id(), store.answered(), results.toByteArray());
+        expect(served.answered() <= Math.max(0, request.commandCount()), "each read has at most one result");
+        BatchResult result = BatchResult.ok(request.id(), served.answered(), results.toByteArray());
         sender.sendResult(
                 request.from(),
-                result.at(store.appliedIndex(), times.millis(request.partition()), store.changes())
-                        .withWriters(store.writers()));
+                result.at(store.appliedIndex(), times.millis(request.partition()), served.changes())
+                        .withWriters(served.writers()));
         return results.length();
     }
 

@@ -288,6 +288,22 @@ public final class CommandBatch {
         }
     }
 
+    /** @throws MalformedBytesException unless the reader has exactly this many commands, and all of them are reads */
+    public static void validateReads(CommandReader reader, int commandCount) {
+        int found = 0;
+        while (reader.next()) {
+            if (!reader.isRead()) {
+                throw new MalformedBytesException(
+                        "A read contains a " + Op.name(reader.op()) + ", which has to go through the log.");
+            }
+            found++;
+        }
+        if (found != commandCount || found == 0) {
+            throw new MalformedBytesException("A read announces " + commandCount + " commands and contains " + found
+                    + "; it needs at least one.");
+        }
+    }
+
     private static void validateLength(int length, int headerBytes) {
         if (length < headerBytes) {
             throw new MalformedBytesException(

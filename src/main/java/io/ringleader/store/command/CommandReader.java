@@ -211,6 +211,10 @@ public final class CommandReader extends ByteCursor {
         return keyLength;
     }
 
+    public long keyHash() {
+        return Hash64.hash(buffer(), keyOffset(), keyLength());
+    }
+
     /**
      * Returns the prefixes of a {@link Op#FLUSH_CACHE}.
      *

@@ -37,6 +37,16 @@ public final class ResultReader extends ByteCursor {
         return this;
     }
 
+    /** Returns how many results the array contains. */
+    public static int count(byte[] results) {
+        ResultReader reader = new ResultReader().reset(results, 0, results.length);
+        int count = 0;
+        while (reader.next()) {
+            count++;
+        }
+        return count;
+    }
+
     /**
      * Moves to the next result.
      *

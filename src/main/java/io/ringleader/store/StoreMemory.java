@@ -1,0 +1,64 @@
+package io.ringleader.store;
+
+import io.ringleader.budget.Regions;
+
+/** Tells how much heap the state of one partition takes. */
+public final class StoreMemory {
+    private final Items items;
+    private final DuplicateTable duplicates;
+    private final Transactions transactions;
+
+    StoreMemory(Items items, DuplicateTable duplicates, Transactions transactions) {
+        this.items = items;
+        this.duplicates = duplicates;
+        this.transactions = transactions;
+    }
+
+    /**
+     * Returns an upper limit for the heap that the present items use. It includes room for the holes that can appear
+     * between items when clients change them. It also includes the prepared transactions, and the results that the
+     * partition remembers, because they can contain large values, for example after a gat. Unlike {@link Items#usedBytes},
+     * the result can differ between replicas.
+     */
+    public long heapBytes() {
+        return items.heapBytes() + rememberedBytes() + preparedBytes();
+    }
+
+    /** The part of {@link #heapBytes} that belongs to the present items. */
+    public long itemHeapBytes() {
+        return items.heapBytes() - items.keptBytes();
+    }
+
+    /** How much heap the results take that the partition remembers for the last batch of each session. */
+    public long rememberedBytes() {
+        long bytes = 0;
+        for (LastBatch lastBatch : duplicates.all()) {
+            bytes += Regions.of(lastBatch.results().length);
+        }
+        return bytes;
+    }
+
+    /** How much heap the prepared transactions take, with the old versions of items that runs save. */
+    public long preparedBytes() {
+        return transactions.prepared().bytes();
+    }
+
+    public long preparedLimitBytes() {
+        return transactions.prepared().limitBytes();
+    }
+
+    /** The part of {@link #heapBytes} that belongs to old versions of items, which only captures still read. */
+    public long keptBytes() {
+        return items.keptBytes();
+    }
+
+    /** The part of {@link #keptBytes} that belongs to holes which have piled up during a slow capture. */
+    public long surplusBytes() {
+        return items.surplusBytes();
+    }
+
+    /** Closes some of the holes that have piled up during a slow capture. Returns whether more such work is left. */
+    public boolean catchUpCompaction() {
+        return items.catchUpCompaction();
+    }
+}

@@ -1,0 +1,42 @@
+package io.ringleader.store;
+
+import io.ringleader.store.command.BatchReader;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Op;
+
+/** Executes the batches with entries of transactions, such as PREPARE and COMMIT. Such a batch never stops early. */
+final class TransactionBatches {
+    private final Items items;
+    private final Transactions transactions;
+    private final Prefetch prefetch;
+
+    TransactionBatches(Items items, Transactions transactions, Prefetch prefetch) {
+        this.items = items;
+        this.transactions = transactions;
+        this.prefetch = prefetch;
+    }
+
+    Applied execute(BatchReader batch, ByteWriter results) {
+        prefetch(batch.commands());
+        transactions.begin(batch.partitionMaxBytes(), batch.itemMaxBytes(), batch.rules());
+        long lackingBytes = 0;
+        CommandReader command = batch.commands();
+        while (command.next()) {
+            transactions.execute(command, results);
+            long awaitedBytes = items.takeAwaitedBytes();
+            lackingBytes += awaitedBytes;
+            if (awaitedBytes > 0 && command.op() == Op.RUN) {
+                lackingBytes += command.valueLength(); // the run is undone, so its earlier commands need room again
+            }
+        }
+        return Applied.lacking(batch.commandCount(), lackingBytes);
+    }
+
+    private void prefetch(CommandReader command) {
+        while (command.next()) {
+            transactions.prefetch(command, prefetch);
+        }
+        prefetch.run();
+    }
+}
