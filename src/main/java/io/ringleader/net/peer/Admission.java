@@ -1,5 +1,10 @@
 package io.ringleader.net.peer;
 
+import io.ringleader.net.peer.AdmissionPolicy.Incarnations;
+import io.ringleader.net.peer.AdmissionPolicy.Incumbent;
+import io.ringleader.net.peer.AdmissionPolicy.Newcomer;
+import io.ringleader.net.peer.AdmissionPolicy.Self;
+import io.ringleader.net.peer.AdmissionPolicy.Verdict;
 import io.ringleader.net.peer.Claim.State;
 import io.ringleader.net.peer.Handshake.Done;
 import io.ringleader.net.peer.Handshake.Newest;
@@ -15,13 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides at the end of each handshake whether both processes are the nodes that they say they are. Only the loop of
- * the {@link Peers} uses this class, except for {@link #isReplaced}.
- *
- * <p>A process that is connected to this node in both directions is the <em>incumbent</em> of its node id, and this
- * node refuses all other processes with that id. So a process that was started with a wrong id cannot push out a
- * healthy node. If there is no incumbent, any process may connect. But it first needs a higher incarnation than all
- * earlier processes of its node, because partitions refuse the writes of lower incarnations.
+ * Admits or refuses a peer at the end of each handshake. This class collects the facts, and carries out what
+ * {@link AdmissionPolicy} and {@link Claim} decide. Only the loop of the {@link Peers} uses this class, except for
+ * {@link #isReplaced}.
  *
  * <p>This node believes nothing that a refused process says about its data. Suppose an operator has practised a recovery
  * on a copy of a node: the real nodes must not give up their replicas when this copy connects.
@@ -86,14 +87,29 @@ final class Admission {
     }
 
     /** Returns the refusal; empty if both processes may use the connection. */
-    Optional<Refused> object(PeerConnection connection, Handshake handshake, Done done) {
+    Optional<Refused> check(PeerConnection connection, Handshake handshake, Done done) {
         PeerConnection incumbent = owner.incumbent(done.peer());
-        if (incumbent != null && !mayFollow(incumbent, connection, done)) {
-            if (done.incarnation() > 0 && done.ids().isOtherProcessWithDirectoryOf(incumbent.ids())) {
+        if (incumbent == null) {
+            return checkIncarnations(connection, handshake, done);
+        }
+        Newcomer newcomer = AdmissionPolicy.identify(
+                done,
+                hostOf(connection),
+                new Incumbent(incumbent.ids(), incumbent.incarnation(), hostOf(incumbent), !owner.isReached(done.peer())));
+        if (newcomer == Newcomer.SUSPECTED_CLONE || newcomer == Newcomer.DUPLICATE) {
+            if (newcomer == Newcomer.SUSPECTED_CLONE) {
                 owner.suspectedClone(done.peer(), done.process());
             }
             return refuseDuplicate(incumbent, connection, handshake, done);
         }
+        Optional<Refused> refusal = checkIncarnations(connection, handshake, done);
+        if (refusal.isEmpty() && newcomer != Newcomer.INCUMBENT) {
+            incumbent.fail("node " + done.peer() + " has restarted");
+        }
+        return refusal;
+    }
+
+    private Optional<Refused> checkIncarnations(PeerConnection connection, Handshake handshake, Done done) {
         boolean isOutdated = done.incarnation() < book.incarnation(done.peer());
         long told = connection.isDialled()
                 ? handshake.toldIncarnation()
@@ -104,27 +120,23 @@ final class Admission {
             owner.recovered(done.peer(), done.clusterId(), done.recovery());
         }
         if (objects || !isActive()) {
-            return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING);
+            return giveWay();
         }
-        // Even an outdated process may raise the incarnation. Otherwise two outdated processes would never connect.
-        goOnFrom(done.newestHere().incarnation());
-        if (done.newestHere().incarnation() > book.incarnation(self.nodeId())) {
-            return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING); // another node objects
+        // Even an outdated peer may raise the incarnation. Otherwise two outdated processes would never connect.
+        long known = done.newestHere().incarnation();
+        raiseIncarnation(known);
+        Incarnations incarnations = new Incarnations(known, told, book.incarnation(self.nodeId()));
+        Verdict verdict = AdmissionPolicy.decide(incarnations, isOutdated, connection.isDialled());
+        if (verdict == Verdict.ADMIT || verdict == Verdict.DIAL_AGAIN) {
+            done.newestHere().logEnds().forEach(logEnd -> owner.remembered(done.peer(), logEnd));
         }
-        if (isOutdated) {
-            return refusal(
+        return switch (verdict) {
+            case ADMIT -> Optional.empty();
+            case GIVE_WAY -> giveWay();
+            case REFUSE_OUTDATED -> refusal(
                     Problem.OUTDATED, "this node knows a newer process of node " + done.peer(), handshake.welcome());
-        }
-        done.newestHere().logEnds().forEach(logEnd -> owner.remembered(done.peer(), logEnd));
-        boolean wasTooLow =
-                done.newestHere().incarnation() > told || (told == 0 && book.incarnation(self.nodeId()) > 0);
-        if (connection.isDialled() && wasTooLow) {
-            return refusal(Problem.RENUMBERED, "it knows a newer process of this node", NOTHING);
-        }
-        if (incumbent != null && incumbent.process() != done.process()) {
-            incumbent.fail("node " + done.peer() + " has restarted");
-        }
-        return Optional.empty();
+            case DIAL_AGAIN -> refusal(Problem.RENUMBERED, "it knows a newer process of this node", NOTHING);
+        };
     }
 
     // ---- this process
@@ -143,19 +155,16 @@ final class Admission {
         if (owner.connections().isEmpty()) {
             claim.onAlone(owner.nowNanos());
         }
-        // Without INCUMBENTS, a node accepts every higher incarnation, even if it is connected to another process.
-        boolean refuses = Feature.INCUMBENTS.isIn(done.version()) || other.incarnation() > toldIncarnation;
         long own = book.incarnation(self.nodeId());
-        boolean isRival =
-                other.ids().areKnown() ? other.ids().process() != self.ids().process() : other.incarnation() != own;
-        boolean objects = other.isConnected() && isRival && refuses;
+        boolean isLogBehind = other.logEnds().stream().anyMatch(owner::lacks);
+        Self facts = new Self(self.ids(), self.address(), own, toldIncarnation, wasMember(), isLogBehind);
+        boolean objects = AdmissionPolicy.objects(done, facts);
         if (objects) {
             rival = other.place();
-            claim.onObjection(done.peer(), other.incarnation() > own, mayReturnAfter(other), owner.nowNanos());
+            boolean mayReturn = AdmissionPolicy.mayReturnAfter(other, facts);
+            claim.onObjection(done.peer(), other.incarnation() > own, mayReturn, owner.nowNanos());
         }
-        boolean isProvenClone =
-                self.ids().areKnown() && other.provenClone() == self.ids().process();
-        if (!isActive() && (isProvenClone || (objects && isOutdatedCloneOf(other)))) {
+        if (!isActive() && AdmissionPolicy.isClone(done, facts)) {
             claim.bar();
         }
         if (!objects) {
@@ -167,38 +176,8 @@ final class Admission {
         return objects;
     }
 
-    /**
-     * Returns whether this process may take the place of the rival when the rival has gone. It must not if its directory
-     * is empty, as after a start with a wrong id. It also must not if one directory is a copy of the other directory,
-     * because both have the same replicas, and only the rival has their latest votes and entries.
-     */
-    private boolean mayReturnAfter(Newest other) {
-        return wasMember() && directoryOf(other) != self.ids().directory();
-    }
-
-    /**
-     * Returns whether the rival listens at another address, and has written this node's log beyond what this directory
-     * has. Then it does not matter whether the rival still lives. At the same address, it may be the previous process
-     * of a reverted machine.
-     */
-    private boolean isOutdatedCloneOf(Newest other) {
-        return !PeerConnection.listensAt(other.place(), self.address())
-                && directoryOf(other) == self.ids().directory()
-                && other.logEnds().stream().anyMatch(owner::lacks);
-    }
-
-    /**
-     * Returns the id of the rival's directory. An earlier release sends none, but a directory is named after a log, and
-     * the last mark names the rival's log. Without a mark, the rival may have the directory of this process.
-     */
-    private long directoryOf(Newest other) {
-        if (other.ids().areKnown()) {
-            return other.ids().directory();
-        }
-        List<LogEnd> logEnds = other.logEnds();
-        return logEnds.isEmpty()
-                ? self.ids().directory()
-                : logEnds.get(logEnds.size() - 1).log();
+    private Optional<Refused> giveWay() {
+        return refusal(Problem.REPLACED, replacing(self.nodeId(), rival), NOTHING);
     }
 
     /** The book learns incarnations of other nodes only through connections, and the data directory keeps them. */
@@ -231,7 +210,7 @@ final class Admission {
      * <p>While a node objects, this process keeps its number. Otherwise two running processes would outbid each other
      * again and again.
      */
-    void goOnFrom(long incarnation) {
+    void raiseIncarnation(long incarnation) {
         if (incarnation > book.incarnation(self.nodeId()) && claim.isUndisputed(owner.nowNanos())) {
             book.learn(self.nodeId(), new AddressBook.Entry(AddressBook.above(incarnation, random), self.address()));
             owner.renumbered();
@@ -258,19 +237,8 @@ final class Admission {
                 : Optional.of(handshake.refuse(Problem.DUPLICATE, reason));
     }
 
-    /**
-     * Returns whether the new connection may replace the connection of the incumbent at once. This is so if the
-     * incumbent itself has dialled again. It is also so if the incumbent is silent, and the new process has the same
-     * data directory. Suppose a machine loses power and restarts before its connections time out.
-     */
-    private boolean mayFollow(PeerConnection incumbent, PeerConnection connection, Done done) {
-        boolean isSameProcess = done.process() == incumbent.process();
-        // A clone of a running machine has even the id of the process.
-        boolean isSameHost = Peers.hostOf(incumbent.remoteAddress()).equals(Peers.hostOf(connection.remoteAddress()));
-        boolean isNextStart = done.ids().areKnown()
-                && done.ids().directory() == incumbent.ids().directory()
-                && done.incarnation() > incumbent.incarnation();
-        return (isSameProcess && isSameHost) || ((isSameProcess || isNextStart) && !owner.isReached(done.peer()));
+    private static String hostOf(PeerConnection connection) {
+        return Peers.hostOf(connection.remoteAddress());
     }
 
     private static Optional<Refused> refusal(Problem problem, String reason, byte[] bytes) {

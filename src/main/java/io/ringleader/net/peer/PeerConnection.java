@@ -182,7 +182,7 @@ final class PeerConnection implements ConnectionHandler {
         Handshake.Outcome outcome = handshake.receive(in);
         if (outcome instanceof Handshake.Done done) {
             outcome = owner.admission
-                    .object(this, handshake, done)
+                    .check(this, handshake, done)
                     .<Handshake.Outcome>map(refused -> refused)
                     .orElse(done);
         }

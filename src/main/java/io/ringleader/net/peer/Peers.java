@@ -342,7 +342,7 @@ public final class Peers {
 
     /**
      * Called when another node has sent which process of {@code node} is the newest. If this node knew only an older
-     * process, it dials the newer one. But this node never gives up an {@linkplain Admission incumbent} because a third
+     * process, it dials the newer one. But this node never gives up an {@linkplain AdmissionPolicy incumbent} because a third
      * node has accepted another process.
      */
     public void learn(int node, AddressBook.Entry newest) {
@@ -384,8 +384,8 @@ public final class Peers {
     }
 
     /** Called when a partition has refused commands of this process, because it knows this higher incarnation. */
-    public void goOnFrom(long incarnation) {
-        admission.goOnFrom(incarnation);
+    public void raiseIncarnation(long incarnation) {
+        admission.raiseIncarnation(incarnation);
     }
 
     /** Called when the {@link ClusterVersion} has risen. Closes the connections of processes that are too old now. */

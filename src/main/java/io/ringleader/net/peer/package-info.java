@@ -2,7 +2,7 @@
  * The links between the nodes of a cluster.
  *
  * <p>Read {@code Peers} first, which dials the nodes of the {@code AddressBook}. Each {@code PeerConnection} begins
- * with a {@code Handshake}. At its end, {@code Admission} admits or refuses the peer, and {@code Claim} decides whether
+ * with a {@code Handshake}. At its end, {@code AdmissionPolicy} admits or refuses the peer, and {@code Claim} decides whether
  * this process gives way to another process with its id. {@code Feature} says which release understands what.
  */
 package io.ringleader.net.peer;

@@ -198,7 +198,7 @@ public final class PeerDirectory {
      * the incarnation of this process, and partitions would take new batches for repetitions of old batches.
      */
     void renumber() {
-        peers.goOnFrom(incarnation() + 1);
+        peers.raiseIncarnation(incarnation() + 1);
     }
 
     /** Called when another node has sent the address and the incarnation of its own process, or of a third node. */
