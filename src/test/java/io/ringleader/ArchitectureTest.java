@@ -302,6 +302,15 @@ class ArchitectureTest {
                         .anyMatch(line -> line.matches(".*(@Timeout|ProcessBuilder|new Socket|Await\\.).*")));
     }
 
+    /** The driver is left out, because it is a library that a node does not use. */
+    @Test
+    void noTwoClassesOfTheProductHaveTheSameName() {
+        assertThat(sources("main").stream()
+                        .filter(file -> !file.getParent().endsWith("driver") && !file.endsWith("package-info.java"))
+                        .map(Path::getFileName))
+                .doesNotHaveDuplicates();
+    }
+
     @Test
     void theLabHasItsOwnPackages() {
         assertThat(sources("lab/java")).allMatch(file -> file.startsWith("src/lab/java/io/ringleader/lab"));

@@ -35,14 +35,19 @@ final class Payloads {
      * of this log gets an array of its own.
      *
      * @param bytesInMemory how much of the log is in memory now
-     * @param keptBytes how much of the log may stay in memory. Large payloads soon reach this size
+     * @param keptBytes how much of the log may stay in memory.
      */
     Entry keep(Entry entry, long bytesInMemory, long keptBytes) {
         int length = entry.length();
-        long logBytes = length > PAGE_BYTES / PAGES ? keptBytes : Math.min(bytesInMemory, keptBytes);
+        // Large payloads soon fill the memory of the log, so their pages get the final size from the start.
+        boolean isLarge = length > PAGE_BYTES / PAGES;
+        long logBytes = isLarge ? keptBytes : Math.min(bytesInMemory, keptBytes);
+        // A page that has no room for two such payloads could stay half empty. A small page is no such waste, because
+        // it can have exactly the length of the payload.
+        boolean needsOwnArray = length > pageBytes(logBytes / PAGES) / 2 && length > MAX_SMALL_PAGE_BYTES;
         byte[] to = EMPTY;
         int offset = 0;
-        if (length > Math.max(MAX_SMALL_PAGE_BYTES, pageBytes(logBytes / PAGES) / 2)) {
+        if (needsOwnArray) {
             to = new byte[length];
         } else if (length > 0) {
             if (page.length - filledBytes < length) {

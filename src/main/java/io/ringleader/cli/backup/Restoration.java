@@ -30,7 +30,7 @@ public final class Restoration {
      * After these replies, the command tries again, because the problem may be over soon. For example, a partition may
      * have no leader for a moment.
      */
-    private static final Pattern PASSING = Pattern.compile(
+    private static final Pattern TRANSIENT = Pattern.compile(
             "SERVER_ERROR (not applied(?!: some nodes run release)|outcome unknown|this node|too many open)");
 
     /** The command sends at most this many bytes, and this many items, before it reads the replies. */
@@ -249,22 +249,29 @@ public final class Restoration {
             if (!keepsExisting) {
                 sent += ItemRestorer.store(item, nowMillis, node::send) ? 1 : 0;
             } else if (item.stale()) {
-                stale++; // the mark needs a second command, which could hit a value that a client has just stored
+                stale++; // only a second command makes an item stale, and it could hit a value that a client has just stored
             } else {
                 sent += ItemRestorer.store(item, nowMillis, " q ME", node::send) ? 1 : 0;
             }
         }
+        long existing = countExisting(node);
+        // Suppose the cluster was empty, and a failed attempt has stored some items: these items count as stored.
+        long kept = keepsExisting ? existing : Math.max(0, existing - unsureItems);
+        long stored = sent - kept;
+        long expired = piece.size() - sent - stale;
+        return new Counts(stored, expired, kept, stale);
+    }
+
+    /** Waits until the node has handled all sent items. Returns how many of their keys already had an item. */
+    private long countExisting(NodeConnection node) throws IOException {
         // The node sends no reply for an item that it stores. It answers NS if the key has an item, and MN to mn.
-        long kept = 0;
+        long existing = 0;
         String reply = node.ask("mn");
         for (; reply.startsWith("NS"); reply = node.line()) {
-            kept++;
+            existing++;
         }
         require("MN", reply);
-        if (!keepsExisting) {
-            kept = Math.max(0, kept - unsureItems);
-        }
-        return new Counts(sent - kept, piece.size() - sent - stale, kept, stale);
+        return existing;
     }
 
     /**
@@ -297,7 +304,7 @@ public final class Restoration {
         if (reply.equals(expected)) {
             return reply;
         }
-        isRefused = !PASSING.matcher(reply).lookingAt();
+        isRefused = !TRANSIENT.matcher(reply).lookingAt();
         throw new IOException("it answers " + reply);
     }
 

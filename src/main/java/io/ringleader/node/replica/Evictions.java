@@ -266,15 +266,20 @@ public final class Evictions implements StoreCache.Listener {
             for (int node : group.voters()) {
                 bytes = Math.min(bytes, byNode.getOrDefault(node, Long.MAX_VALUE));
             }
-            // If a write is committed, its own partition can evict again, even if the partition was silent until now.
-            bytes +=
-                    silent.contains(group.partition) ? describe(group.partition).cachedBytes() : 0;
+            if (silent.contains(group.partition)) {
+                // The shortages leave out the cached items of a silent partition. But they count for the partition's
+                // own writes, because a partition that commits a write can also commit an eviction.
+                bytes += describe(group.partition).cachedBytes();
+            }
             byPartition.put(group.partition, bytes);
         }
         return byPartition;
     }
 
-    /** Suppose this node is cut off: its lost connections then say nothing about the quorum of other partitions. */
+    /**
+     * Finds the partitions that probably cannot evict: their last report is old, or this node has lost the connections
+     * to their quorum. Lost connections count only while this node can evict, because otherwise it may be cut off itself.
+     */
     private void findSilent() {
         silent.clear();
         boolean hasLostNodes = !shares.rooms().keySet().stream().allMatch(health::isConnected) && canEvictAny();
@@ -295,14 +300,14 @@ public final class Evictions implements StoreCache.Listener {
     }
 
     private Shortage.Partition describe(int partition) {
-
         Usage usage = ofLeaders.getOrDefault(partition, own.get(partition));
         InFlight entry = inFlight.get(partition);
+        long evictedBytes = entry == null || silent.contains(partition) ? 0 : entry.itemBytes;
         return new Shortage.Partition(
                 partition,
                 leads(partition),
                 silent.contains(partition),
-                shares.assumedSize(partition) - (entry == null || silent.contains(partition) ? 0 : entry.itemBytes),
+                shares.assumedSize(partition) - evictedBytes,
                 usage == null ? CachedItems.UNKNOWN : usage.durableBytes(),
                 usage == null ? 0 : usage.wantedBytes());
     }

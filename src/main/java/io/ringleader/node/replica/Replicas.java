@@ -187,15 +187,23 @@ public final class Replicas {
      * learner instead. Suppose a partition of 1 GiB moves to this node, and another node of the partition dies before
      * the learner votes. Without this method, the 1 GiB would stay in the log until that node is back.
      *
-     * <p>The learner must not delete itself without asking, because the leader may just have made it a voter. So the
-     * learner reports that it is a voter of the first configuration. If the learner neither is a voter nor will soon be
-     * one, the leader replies that the group has removed it.
+     * <p>The learner must not delete itself without asking, because the leader may just have made it a voter.
      */
     void giveUpIdleCopy(PartitionGroup group, long nowNanos) {
         Raft raft = group.raft;
         if (raft.configuration().equals(Configuration.NONE) && raft.isElectionOverdue(IDLE_NANOS, nowNanos)) {
-            others.announceReplica(group.partition, new ReplicaStatus(raft.id(), raft.term(), true, 0, 0));
+            others.announceReplica(group.partition, removalRequest(raft));
         }
+    }
+
+    /**
+     * Returns the status by which a learner asks for its removal. The protocol has no message for this, but a leader
+     * tells each former voter that the group has removed it. So the learner reports the status of a former voter. The
+     * leader does not remove a replica that is a voter now, or will soon be one.
+     */
+    private static ReplicaStatus removalRequest(Raft learner) {
+        return new ReplicaStatus(
+                learner.id(), learner.term(), /* voter= */ true, /* configurationTerm= */ 0, /* configurationIndex= */ 0);
     }
 
     private Seen seenIn(PartitionGroup group) {
