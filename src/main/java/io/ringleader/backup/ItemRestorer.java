@@ -38,7 +38,7 @@ public final class ItemRestorer {
     }
 
     /**
-     * Sends the item, but not the mark that its value is stale. So the node stores a stale value like any other value.
+     * Sends the item, but not the attribute "stale". So the node stores a stale value like any other value.
      *
      * @param unixMillis the time now
      * @param flags flags for the command {@code ms}, each with a space before it

@@ -102,7 +102,7 @@ public final class StoppedNode implements Closeable {
         this.node = node;
         this.lock = lock;
         isFirst = FirstFormats.areIn(disk);
-        seen = isFirst ? FirstFormats.look(disk) : NodeLoader.look(disk, upToDamage);
+        seen = isFirst ? FirstFormats.inspect(disk) : NodeLoader.inspect(disk, upToDamage);
         logEnds = NodesFile.read(disk).logEnds();
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
         trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);

@@ -17,7 +17,7 @@ public final class Pace {
     }
 
     /**
-     * Returns whether the other end has made no progress for two fifths of the budget's patience. So a waiter of the
+     * Returns whether the other end has made no progress for two fifths of the budget's maximum wait. So a waiter of the
      * budget can still be served in time after this connection was closed.
      *
      * @param movedBytes how many bytes the other end has read or sent since the connection was opened

@@ -17,7 +17,7 @@ import java.util.List;
  * system.
  */
 final class TextFile {
-    private static final String MARK = "\ufeff";
+    private static final String BYTE_ORDER_MARK = "\ufeff";
     /**
      * Characters that look like a quotation mark, an apostrophe or a minus, but that {@link #isOdd} cannot recognize by
      * their Unicode category.
@@ -46,7 +46,7 @@ final class TextFile {
             throw unreadable(file, 0, "The file cannot be read: " + Reason.of(e) + ".", "");
         }
         String text = decode(file, bytes);
-        return (text.startsWith(MARK) ? text.substring(1) : text).replaceAll("\r\n?", "\n");
+        return (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).replaceAll("\r\n?", "\n");
     }
 
     static boolean exists(Path path) {

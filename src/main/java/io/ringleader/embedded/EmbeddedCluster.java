@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedCluster implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EmbeddedCluster.class);
     private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
     private static final String SETTINGS = """
             [limits]
             memory_bytes = 67_108_864
@@ -136,7 +136,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                     if (failure.get() != null || System.nanoTime() - deadlineNanos > 0) {
                         throw new IOException("The cluster has not elected its leaders. Its log says why.");
                     }
-                    Thread.sleep(LOOK_MILLIS);
+                    Thread.sleep(POLL_MILLIS);
                 }
             }
         } catch (InterruptedException e) {

@@ -31,7 +31,7 @@ final class Lobby implements Runnable, Closeable {
 
     private static final Logger log = LoggerFactory.getLogger(Lobby.class);
     private static final int BUFFER_BYTES = 8 << 10;
-    private static final long LOOK_MILLIS = 500;
+    private static final long CHECK_MILLIS = 500;
 
     /**
      * @param silentNanos a connection is closed if it sends nothing for this long after it was opened
@@ -70,13 +70,13 @@ final class Lobby implements Runnable, Closeable {
     public void run() {
         try (selector;
                 listener) {
-            long lookedNanos = clock.monotonicNanos();
+            long checkedNanos = clock.monotonicNanos();
             while (!isClosed) {
-                selector.select(LOOK_MILLIS);
+                selector.select(CHECK_MILLIS);
                 serveSelected();
-                if (clock.monotonicNanos() - lookedNanos >= LOOK_MILLIS * Clock.NANOS_PER_MILLI) {
-                    lookedNanos = clock.monotonicNanos();
-                    closeOverdue(lookedNanos);
+                if (clock.monotonicNanos() - checkedNanos >= CHECK_MILLIS * Clock.NANOS_PER_MILLI) {
+                    checkedNanos = clock.monotonicNanos();
+                    closeOverdue(checkedNanos);
                     listener.keyFor(selector).interestOps(SelectionKey.OP_ACCEPT);
                 }
             }
@@ -115,7 +115,7 @@ final class Lobby implements Runnable, Closeable {
                 client = null;
             }
         } catch (IOException e) {
-            // Suppose no descriptor is left: without a pause until the next look, this thread would spin.
+            // Suppose no descriptor is left: without a pause until the next check, this thread would spin.
             log.debug("A connection cannot be accepted: {}", Reason.of(e));
             listener.keyFor(selector).interestOps(0);
         } finally {

@@ -269,16 +269,17 @@ public sealed interface Administration {
         }
         String kind = arguments.size() == 3 ? arguments.get(2) : "";
         boolean hasCasIds = isOneOf(kind, "cas", "keys", "lenient", "durable");
-        Cached cached =
-                kind.equals("durable") ? Cached.OMITTED : kind.equals("lenient") ? Cached.OPTIONAL : Cached.NEEDED;
-        return isHeld && (arguments.size() == 2 || hasCasIds) && first.matches("\\d{1,5}")
-                ? new Backup(
-                        Integer.parseInt(first),
-                        Integer.parseInt(arguments.get(1)),
-                        hasCasIds,
-                        kind.equals("keys"),
-                        cached)
-                : error();
+        if (!isHeld || !first.matches("\\d{1,5}") || (arguments.size() > 2 && !hasCasIds)) {
+            return error();
+        }
+        Cached cached = switch (kind) {
+            case "durable" -> Cached.OMITTED;
+            case "lenient" -> Cached.OPTIONAL;
+            default -> Cached.NEEDED;
+        };
+        int partition = Integer.parseInt(first);
+        int holder = Integer.parseInt(arguments.get(1));
+        return new Backup(partition, holder, hasCasIds, kind.equals("keys"), cached);
     }
 
     private static Administration watch(List<String> arguments) {

@@ -234,8 +234,16 @@ final class MetaLine {
         ItemCommand item = new ItemCommand().fetch().with(Options.UNSEEN);
         byte[] keyText = words.bytes(1);
         request.itemCommand = item;
-        request.meta =
-                new MetaCommand(request.op, item, Words.NO_BYTES, keyText, false, Words.NO_BYTES, false, false, 0);
+        request.meta = new MetaCommand(
+                request.op,
+                item,
+                Words.NO_BYTES,
+                keyText,
+                /* binaryKey= */ false,
+                /* opaque= */ Words.NO_BYTES,
+                /* quiet= */ false,
+                /* showsValue= */ false,
+                /* valueLength= */ 0);
         return null;
     }
 

@@ -177,7 +177,12 @@ final class Words {
     boolean parseLooseSigned(int word) {
         int at = skipWhitespace(starts[word]);
         boolean negative = at < lineEnd && array[at] == '-';
-        if (!parseLooseDigits(at) || (number < 0 && !(negative && number == Long.MIN_VALUE))) {
+        if (!parseLooseDigits(at)) {
+            return false;
+        }
+        // The digits are unsigned, so 2^63 and above look negative. Of these numbers, only -2^63 fits.
+        boolean fits = number >= 0 || (negative && number == Long.MIN_VALUE);
+        if (!fits) {
             return false;
         }
         number = negative ? -number : number;

@@ -20,7 +20,7 @@ public record BatchRequest(
     }
 
     /**
-     * Returns the session that a batch of writes names. Returns 0 for reads, and for a malformed batch that is shorter
+     * Returns the channel that a batch of writes names. Returns 0 for reads, and for a malformed batch that is shorter
      * than its header.
      */
     public int channelId() {

@@ -171,6 +171,7 @@ public record ClusterFile(
         }
         reverted.forEach((partition, server) ->
                 later.append(String.format(Locale.ROOT, "reverted %d %016x\n", partition, server)));
+        int formatWithoutRecovery = later.isEmpty() ? 1 : 2;
         CheckedText.replace(
                 disk,
                 FILE,
@@ -178,7 +179,7 @@ public record ClusterFile(
                 String.format(
                         Locale.ROOT,
                         "ringleader cluster, format %d\ncluster %016x\npartitions %d\nserver %016x\nfounded %s\nring %s\n%s",
-                        hasRecovery ? recovery.format() : later.isEmpty() ? 1 : 2,
+                        hasRecovery ? recovery.format() : formatWithoutRecovery,
                         clusterId,
                         partitions,
                         foundingServer,

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads a data directory that an old version of Ringleader (commit 6e06ac9) wrote, to make a backup of its items. This
- * class presents the old files as if the current release had written them. So the usual recovery can read them, and no
+ * class presents the old files as if the current release had written them. So the usual loader can read them, and no
  * other class has to know the old formats. The differences:
  *
  * <pre>
@@ -90,11 +90,11 @@ public final class FirstFormats extends ReadOnlyDisk {
         return disk.exists(LAYOUT) && !disk.exists(ClusterFile.FILE);
     }
 
-    /** Does the same as {@link NodeLoader#look(Disk)}, for a data directory of commit 6e06ac9. */
-    public static NodeLoader.Seen look(Disk disk) throws IOException {
+    /** Does the same as {@link NodeLoader#inspect(Disk)}, for a data directory of commit 6e06ac9. */
+    public static NodeLoader.Seen inspect(Disk disk) throws IOException {
         FirstFormats files = new FirstFormats(disk);
         ClusterFile cluster = new ClusterFile(0, files.partitions, 0, false, new byte[0]);
-        return NodeLoader.look(files, cluster, new Snapshots(files));
+        return NodeLoader.inspect(files, cluster, new Snapshots(files));
     }
 
     /**
@@ -106,7 +106,7 @@ public final class FirstFormats extends ReadOnlyDisk {
     public List<String> list(String directory) throws IOException {
         List<String> names = super.list(directory);
         // If nothing was ever written to the log, the file that names the newest segment may be missing. Without that
-        // file, recovery refuses a log that contains records. The additional segment contains records, so do not add
+        // file, the loader refuses a log that contains records. The additional segment contains records, so do not add
         // it.
         boolean begins = directory.equals(WriteAheadLog.DIRECTORY)
                 && oldest > 0
@@ -130,7 +130,7 @@ public final class FirstFormats extends ReadOnlyDisk {
         }
         DiskFile file = super.open(path);
         ByteBuffer header = ByteBuffer.allocate(SegmentHeader.BYTES);
-        // leave a damaged header as it is, so that recovery reports the damage
+        // leave a damaged header as it is, so that the loader reports the damage
         if (file.read(0, header) == SegmentHeader.BYTES
                 && header.getInt(VERSION_AT) == LOG_VERSION
                 && header.getInt(CRC_AT) == SegmentHeader.crc(header)) {

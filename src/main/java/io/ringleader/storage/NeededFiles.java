@@ -91,7 +91,7 @@ final class NeededFiles {
     }
 
     /**
-     * Accepts each file that has not become shorter. Suppose the files come from the image of a container: the recovery
+     * Accepts each file that has not become shorter. Suppose the files come from the image of a container: the loader
      * writes to some of them, and an overlay file system may then give them new inode numbers.
      */
     void onLoaded() {

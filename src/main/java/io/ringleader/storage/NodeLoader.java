@@ -27,18 +27,17 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Opens all data of a node. For each group, it compares the newest snapshot file with the <em>mark</em>, which is the
- * last {@link SnapshotPoint} of the group in the log. The mark says that the entries up to this point are in a
- * snapshot.
+ * Opens all data of a node. For each group, it compares the newest snapshot file with the last {@link SnapshotPoint} of
+ * the group in the log. The entries up to this point are in a snapshot.
  *
  * <pre>
- * newest file      mark in the log    decision
+ * newest file      point in the log   decision
  * none             none               the replica starts from its first entry
- * at the mark      the mark           the replica starts from the snapshot
- * after the mark   any or none        the replica starts from the snapshot: the node stopped before it wrote the mark.
- *                                     The mark is buffered now, so that it comes before all later records
- * before the mark,
- * or none          the mark           refuse to start: the missing file had entries that are nowhere else
+ * at the point     the point          the replica starts from the snapshot
+ * after the point  any or none        the replica starts from the snapshot: the node stopped before it wrote the point.
+ *                                     The point is buffered now, so that it comes before all later records
+ * before the point,
+ * or none          the point          refuse to start: the missing file had entries that are nowhere else
  * of a later term than the log has    refuse to start: the node syncs a term before it writes a snapshot of this term,
  *                                     so the end of the log is lost
  * any              group unknown      refuse to start: the log had records of this group, and they are lost. Among them
@@ -66,7 +65,7 @@ public final class NodeLoader {
     public static final String SNAPSHOT_DIRECTORY = "snapshots";
 
     /**
-     * @param log ready for new records; it may have buffered snapshot marks, which the next sync writes
+     * @param log ready for new records; it may have buffered snapshot points, which the next sync writes
      * @param snapshots the snapshot files
      * @param groups the state from which Raft starts, by the number of the group. If the group has a snapshot, the
      *     caller must also load the state machine from the snapshot file
@@ -82,7 +81,7 @@ public final class NodeLoader {
      * @param damaged the replicas whose snapshot is damaged or missing, by the number of the group. The exception says
      *     what is wrong with the snapshot
      * @param log only for {@link WriteAheadLog#locate}: it finds the payloads of the entries, which are not in memory
-     * @param lostEnd see {@link WriteAheadLog.Recovery}
+     * @param lostEnd see {@link WriteAheadLog.Opened}
      */
     public record Seen(
             ClusterFile cluster,
@@ -103,23 +102,23 @@ public final class NodeLoader {
      *
      * @throws DamagedFileException if the log is damaged in another way, or if the file {@code cluster} is damaged
      */
-    public static Seen look(Disk disk) throws IOException {
-        return look(disk, false);
+    public static Seen inspect(Disk disk) throws IOException {
+        return inspect(disk, false);
     }
 
     /** @param upToDamage whether any damage in the log counts as a lost end */
-    public static Seen look(Disk disk, boolean upToDamage) throws IOException {
+    public static Seen inspect(Disk disk, boolean upToDamage) throws IOException {
         ClusterFile cluster = ClusterFile.read(disk)
                 .orElseThrow(() -> new DataDirectoryException("There is no data in " + disk.describe("") + "."));
         ReadOnlyDisk untouched = new ReadOnlyDisk(disk);
         SnapshotFiles snapshots = new SnapshotFiles(untouched, SNAPSHOT_DIRECTORY, 1 << 16);
         try {
-            return look(untouched, cluster, snapshots);
+            return inspect(untouched, cluster, snapshots);
         } catch (DamagedFileException e) {
             if (!upToDamage) {
                 throw e;
             }
-            return look(
+            return inspect(
                     untouched,
                     cluster,
                     snapshots,
@@ -133,11 +132,11 @@ public final class NodeLoader {
     }
 
     /** @param disk a disk that refuses changes */
-    static Seen look(Disk disk, ClusterFile cluster, SnapshotFiles snapshots) throws IOException {
-        return look(disk, cluster, snapshots, openLog(disk, SMALL, snapshots, new SplittableRandom(0)));
+    static Seen inspect(Disk disk, ClusterFile cluster, SnapshotFiles snapshots) throws IOException {
+        return inspect(disk, cluster, snapshots, openLog(disk, SMALL, snapshots, new SplittableRandom(0)));
     }
 
-    private static Seen look(Disk disk, ClusterFile cluster, SnapshotFiles snapshots, WriteAheadLog.Recovery found)
+    private static Seen inspect(Disk disk, ClusterFile cluster, SnapshotFiles snapshots, WriteAheadLog.Opened found)
             throws IOException {
         Map<Integer, SnapshotId> newest = snapshots.newest();
         Map<Integer, PersistentState> groups = new TreeMap<>();
@@ -176,7 +175,7 @@ public final class NodeLoader {
             Disk disk, WriteAheadLog.Options options, int snapshotBlockBytes, RandomGenerator saltSource)
             throws IOException {
         SnapshotFiles snapshots = new SnapshotFiles(disk, SNAPSHOT_DIRECTORY, snapshotBlockBytes);
-        WriteAheadLog.Recovery found = openLog(disk, options, snapshots, saltSource);
+        WriteAheadLog.Opened found = openLog(disk, options, snapshots, saltSource);
         if (found.lostEnd().isPresent()) {
             throw found.lostEnd().get();
         }
@@ -203,7 +202,7 @@ public final class NodeLoader {
      * @throws DiskFullException if there is no space; then nothing has changed
      */
     static void endReplicas(Disk disk, Set<Integer> groups, RandomGenerator saltSource) throws IOException {
-        WriteAheadLog.Recovery found = openLog(disk, SMALL, saltSource);
+        WriteAheadLog.Opened found = openLog(disk, SMALL, saltSource);
         try (WriteAheadLog log = found.log()) {
             for (int group : groups) {
                 if (found.groups().containsKey(group)) {
@@ -219,11 +218,11 @@ public final class NodeLoader {
      * last term of the group in the log is 6: then the end of the log is lost. The name of a snapshot file proves this
      * even if the file is damaged.
      */
-    private static WriteAheadLog.Recovery openLog(
+    private static WriteAheadLog.Opened openLog(
             Disk disk, WriteAheadLog.Options options, SnapshotFiles snapshots, RandomGenerator saltSource)
             throws IOException {
         Map<Integer, SnapshotId> newest = snapshots.newest();
-        WriteAheadLog.Recovery found = openLog(disk, options, saltSource);
+        WriteAheadLog.Opened found = openLog(disk, options, saltSource);
         newest.keySet().removeAll(found.deleted());
         for (SnapshotId file : newest.values()) {
             PersistentState group = found.groups().get(file.group());
@@ -247,7 +246,7 @@ public final class NodeLoader {
     }
 
     /** Opens the log. The payloads of the entries stay on disk, because they may need more memory than there is. */
-    private static WriteAheadLog.Recovery openLog(Disk disk, WriteAheadLog.Options options, RandomGenerator saltSource)
+    private static WriteAheadLog.Opened openLog(Disk disk, WriteAheadLog.Options options, RandomGenerator saltSource)
             throws IOException {
         return WriteAheadLog.open(disk, WriteAheadLog.DIRECTORY, options, saltSource, group -> Long.MAX_VALUE);
     }

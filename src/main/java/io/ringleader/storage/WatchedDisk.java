@@ -46,7 +46,7 @@ public final class WatchedDisk implements Disk {
         needed = new NeededFiles(disk);
     }
 
-    /** Called after the recovery, which must get the original failures of the disk. */
+    /** Called after the node has loaded its data. The loader must get the original failures of the disk. */
     public void watch() {
         needed.onLoaded();
         isWatching = true;

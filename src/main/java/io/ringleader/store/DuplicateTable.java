@@ -10,11 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The sessions of one partition, by which it applies each batch only once (thesis §6.3).
+ * Lets a partition apply each batch only once, even if a node repeats the batch.
  *
- * <p>A node is two <em>senders</em>: one for plain writes, and one for the entries of transactions. A sender has up to
- * {@link ChannelIds#CHANNELS} batches in flight, each in a {@link LastBatch} of its own. All sessions of a sender share one sequence
- * of numbers, and their batches may be applied in any order.
+ * <p>A node sends its batches in <em>channels</em>, which §6.3 of the thesis calls client sessions. A channel has one
+ * batch in flight, so this table needs only the {@link LastBatch} of each channel.
+ *
+ * <p>A node is two <em>senders</em>: one for plain writes, and one for the entries of transactions. Each sender has
+ * {@link ChannelIds#CHANNELS} channels. They share one sequence of numbers, and their batches may be applied in any order.
  */
 public final class DuplicateTable {
 
@@ -26,10 +28,10 @@ public final class DuplicateTable {
 
     private final SortedMap<Integer, LastBatch> byNumber = new TreeMap<>();
 
-    /** By sender: its session with the newest batch. */
+    /** By sender: the newest batch of all its channels. */
     private final Map<Integer, LastBatch> newest = new HashMap<>();
 
-    /** Returns the remembered results if this is the last batch that the session has applied; otherwise null. */
+    /** Returns the remembered results if this is the last batch of the channel; otherwise null. */
     byte[] resultsOf(int number, long incarnation, long sequence) {
         LastBatch last = byNumber.get(number);
         return last != null && last.incarnation() == incarnation && last.sequence() == sequence ? last.results() : null;
@@ -47,25 +49,25 @@ public final class DuplicateTable {
     }
 
     void put(LastBatch lastBatch) {
-        LastBatch last = byNumber.put(lastBatch.node(), lastBatch);
-        expect(last == null || isNewer(lastBatch, last), "a session applies each batch once, and in order");
+        LastBatch last = byNumber.put(lastBatch.channelId(), lastBatch);
+        expect(last == null || isNewer(lastBatch, last), "the batches of a channel are applied once, and in order");
         expect(
-                last == null || lastBatch.incarnation() >= incarnationOf(lastBatch.node()),
-                "a restart ends all sessions");
-        newest.merge(ChannelIds.senderOf(lastBatch.node()), lastBatch, (a, b) -> isNewer(a, b) ? a : b);
+                last == null || lastBatch.incarnation() >= incarnationOf(lastBatch.channelId()),
+                "a restart ends all channels");
+        newest.merge(ChannelIds.senderOf(lastBatch.channelId()), lastBatch, (a, b) -> isNewer(a, b) ? a : b);
     }
 
     private static boolean isNewer(LastBatch a, LastBatch b) {
         return a.incarnation() == b.incarnation() ? a.sequence() > b.sequence() : a.incarnation() > b.incarnation();
     }
 
-    /** Returns the highest incarnation of the session's sender; 0 if it has sent nothing yet. */
+    /** Returns the highest incarnation of the channel's sender; 0 if it has sent nothing yet. */
     long incarnationOf(int number) {
         LastBatch ofSender = newest.get(ChannelIds.senderOf(number));
         return ofSender == null ? 0 : ofSender.incarnation();
     }
 
-    /** In ascending order of their numbers. */
+    /** In ascending order of the ids of their channels. */
     Collection<LastBatch> all() {
         return byNumber.values();
     }

@@ -78,7 +78,7 @@ public final class SnapshotEncoder {
         chunk.putInt(capture.ring.bytes().length);
         put(capture.ring.bytes(), 0, capture.ring.bytes().length, sink);
         for (LastBatch lastBatch : capture.lastBatches) {
-            chunk.putInt(lastBatch.node());
+            chunk.putInt(lastBatch.channelId());
             chunk.putLong(lastBatch.incarnation());
             chunk.putLong(lastBatch.sequence());
             chunk.putInt(lastBatch.results().length);

@@ -82,9 +82,9 @@ public final class TransactionView {
             return true;
         }
         Look look = looks.get(text(key));
-        // A general operation can mark the item or choose its cas id. Only an exact copy of the item keeps both, and
-        // such a copy needs the time of the partition. Suppose a client sends "set k 0 0 1" and then "md k I". The set
-        // reads nothing, so the transaction has to read k before the "md" to learn this time.
+        // A general operation can set attributes of the item, or choose its cas id. Only an exact copy of the item
+        // keeps both, and such a copy needs the time of the partition. Suppose a client sends "set k 0 0 1" and then
+        // "md k I". The set reads nothing, so the transaction has to read k before the "md" to learn this time.
         return look != null && (look.seen != Seen.NOTHING || !Op.isGeneral(reader.op()));
     }
 

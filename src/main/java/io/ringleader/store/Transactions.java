@@ -57,7 +57,7 @@ import java.util.function.BooleanSupplier;
 final class Transactions {
     /**
      * A plain command that waits for a locked key keeps new transactions from locking this key, but at most for this
-     * time. Without this rule, new transactions with a condition on the key could keep the command waiting for ever.
+     * time. Without this rule, new transactions with a condition on the key could keep the command waiting forever.
      */
     static final long AWAITED_MILLIS = 1_000;
 
@@ -69,7 +69,7 @@ final class Transactions {
     private static final int AWAITED_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
     /**
-     * A key for which the plain writes of a {@link LastBatch} wait. Until the partition's time {@code untilMillis}, new
+     * A key for which the plain writes of a channel wait. Until the partition's time {@code untilMillis}, new
      * transactions cannot lock the key.
      */
     private record Awaited(long hash, long untilMillis) {}
@@ -80,7 +80,7 @@ final class Transactions {
     private final TransactionRecords records = new TransactionRecords();
     private final KeyLocks locks = new KeyLocks();
     /**
-     * By the number of the session: the key for which the session waits. A {@link #hold} is here, too, under the
+     * By the id of the channel: the key for which the channel waits. A {@link #hold} is here, too, under the
      * negative number of its holder.
      */
     private final TreeMap<Integer, Awaited> awaited = new TreeMap<>();
@@ -665,16 +665,16 @@ final class Transactions {
     }
 
     /**
-     * Called when the plain writes of a session begin to wait for a key. New transactions cannot lock this key until
-     * the session sends its next batch, or until {@link #AWAITED_MILLIS} have passed.
+     * Called when the plain writes of a channel begin to wait for a key. New transactions cannot lock this key until
+     * the channel sends its next batch, or until {@link #AWAITED_MILLIS} have passed.
      */
     void await(int node, long hash) {
         awaited.put(node, new Awaited(hash, items.timeMillis() + AWAITED_MILLIS));
     }
 
     /**
-     * Called before the next batch of the session is executed. From now on, new transactions can lock the key for which
-     * the session has waited.
+     * Called before the next batch of the channel is executed. From now on, new transactions can lock the key for which
+     * the channel has waited.
      */
     void stopAwaiting(int node) {
         if (!awaited.isEmpty()) {
@@ -682,7 +682,7 @@ final class Transactions {
         }
     }
 
-    // ---- for the recovery of transactions
+    // ---- for the resolver of transactions
 
     boolean isEmpty() {
         return records.isEmpty();

@@ -118,7 +118,7 @@ class NodeLoaderTest {
         disk.resize(newest, disk.content(newest).length - 1);
 
         assertFails(this::restarted, DamagedFileException.class, "its end is lost");
-        NodeLoader.Seen seen = NodeLoader.look(disk);
+        NodeLoader.Seen seen = NodeLoader.inspect(disk);
         assertThat(seen.lostEnd()).isPresent();
         assertThat(seen.groups().get(1).entries()).hasSize(10);
     }
@@ -165,7 +165,7 @@ class NodeLoaderTest {
         disk.killProcess();
         long changes = disk.changes();
 
-        NodeLoader.Seen seen = NodeLoader.look(disk);
+        NodeLoader.Seen seen = NodeLoader.inspect(disk);
 
         assertThat(disk.changes()).isEqualTo(changes);
         assertThat(seen.cluster().partitions()).isEqualTo(16);
@@ -178,7 +178,9 @@ class NodeLoaderTest {
         joinCluster();
         withEntries(10);
         disk.killProcess();
-        assertThat(NodeLoader.look(disk).groups().get(1).entries()).hasSize(10).noneMatch(Entry::isInMemory);
+        assertThat(NodeLoader.inspect(disk).groups().get(1).entries())
+                .hasSize(10)
+                .noneMatch(Entry::isInMemory);
     }
 
     /** Linux mounts a file system read-only when its disk has errors. */
@@ -198,7 +200,7 @@ class NodeLoaderTest {
                 return disk.open(path);
             }
         };
-        assertThat(NodeLoader.look(mounted).groups()).containsOnlyKeys(1);
+        assertThat(NodeLoader.inspect(mounted).groups()).containsOnlyKeys(1);
     }
 
     @Test
@@ -212,7 +214,7 @@ class NodeLoaderTest {
         // the header and the footer are good
         disk.flipBit("snapshots/2/0000000000000006-0000000000000002.snap", 5_000, 5);
 
-        NodeLoader.Seen seen = NodeLoader.look(disk);
+        NodeLoader.Seen seen = NodeLoader.inspect(disk);
 
         assertThat(seen.groups()).containsOnlyKeys(1);
         assertThat(seen.damaged()).containsOnlyKeys(2);
@@ -226,7 +228,7 @@ class NodeLoaderTest {
         SnapshotFilesTest.write(node.snapshots(), new SnapshotId(1, new SnapshotPoint(6, 2)), new byte[100]);
         persist(node.log(), 1, new Deleted());
         disk.killProcess();
-        assertThat(NodeLoader.look(disk).groups()).isEmpty();
+        assertThat(NodeLoader.inspect(disk).groups()).isEmpty();
     }
 
     /** The oldest segments are deleted, and the mark of the snapshot is the last record. So most damage hides this mark. */
@@ -254,7 +256,7 @@ class NodeLoaderTest {
             String content = new String(disk.content("wal/" + name), ISO_8859_1);
             for (int at = 0; at < content.length(); at += 97) {
                 disk.flipBit("wal/" + name, at, 0);
-                PersistentState found = NodeLoader.look(disk, true).groups().get(1);
+                PersistentState found = NodeLoader.inspect(disk, true).groups().get(1);
                 assertThat(found.snapshot()).isEqualTo(snapshot);
                 assertThat(earlier + content.substring(0, Math.max(0, at - RecordFormat.ALIGNMENT)))
                         .as("the first entry that is lost by a bit in %s at %d", name, at)

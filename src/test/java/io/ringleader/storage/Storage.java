@@ -18,8 +18,7 @@ public final class Storage {
     }
 
     /** Opens the log in the directory {@code wal}, and loads all its payloads. */
-    public static WriteAheadLog.Recovery openLog(Disk disk, WriteAheadLog.Options options, long seed)
-            throws IOException {
+    public static WriteAheadLog.Opened openLog(Disk disk, WriteAheadLog.Options options, long seed) throws IOException {
         return WriteAheadLog.open(disk, "wal", options, new Random(seed), group -> 0);
     }
 

@@ -32,7 +32,7 @@ public record MachineSnapshot(
     public static MachineSnapshot of(SimCluster cluster, int node) {
         MemoryDisk disk = cluster.disk(node).copy(0);
         try {
-            NodeLoader.Seen seen = NodeLoader.look(disk);
+            NodeLoader.Seen seen = NodeLoader.inspect(disk);
             StoppedNode stopped = read(cluster, node);
             return new MachineSnapshot(
                     cluster.member(node),
@@ -65,7 +65,7 @@ public record MachineSnapshot(
         return new StoppedCluster(names, beforeFlush, name -> read(cluster, nodes.get(names.indexOf(name))));
     }
 
-    /** Returns whether the disk of another node has the mark of a later state of the log. */
+    /** Returns whether the disk of another node has the log end of a later state of the log. */
     public boolean isOlderThanMarkOn(MemoryDisk other) {
         boolean isSettled = other.exists(NodesFile.NAME) && !other.exists(NodesFile.NAME + Disk.TEMPORARY_SUFFIX);
         String logEnds = isSettled ? new String(other.content(NodesFile.NAME), StandardCharsets.UTF_8) : "";

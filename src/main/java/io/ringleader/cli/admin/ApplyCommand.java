@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class ApplyCommand extends Subcommand {
-    private static final long LOOK_MILLIS = 100;
-    private static final int LOOKS_MAX = 100;
+    private static final long POLL_MILLIS = 100;
+    private static final int POLLS_MAX = 100;
 
     @Parameters(
             paramLabel = "FILE",
@@ -76,7 +76,7 @@ public final class ApplyCommand extends Subcommand {
         if (wait) {
             await(client, change);
             while (new SettingsChange(client.reports(change.after())).isInTransition()) {
-                Thread.sleep(LOOK_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             }
         }
         return ExitCode.OK;
@@ -95,15 +95,15 @@ public final class ApplyCommand extends Subcommand {
         if (!settings.changesValues(config.settings())) {
             return;
         }
-        for (int looks = 1;
+        for (int polls = 1;
                 !new SettingsChange(client.reports(change.after())).hasArrived(config.settings());
-                looks++) {
-            if (looks == LOOKS_MAX) {
+                polls++) {
+            if (polls == POLLS_MAX) {
                 throw new CommandFailedException(
                         "the settings are committed, but have not reached all nodes that are up."
                                 + " Use \"ringleader status\" to find the nodes that are cut off.");
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
         out().println("The settings are in force. A node that is down gets them when it returns.");
         out().flush();

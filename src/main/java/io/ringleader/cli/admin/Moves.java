@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * @param silent the nodes of the ring that do not answer
  */
 public record Moves(int partitions, List<Integer> unsettled, int learners, long leftBytes, List<Integer> silent) {
-    private static final long LOOK_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
     private static final int BAR_CELLS = 30;
 
     static Moves of(Ring ring, List<NodeReport> reports) {
@@ -74,7 +74,7 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
             if (moves.isOver()) {
                 return;
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 

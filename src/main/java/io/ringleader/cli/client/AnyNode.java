@@ -42,7 +42,7 @@ public final class AnyNode implements Closeable {
         this.login = login;
     }
 
-    /** @throws IOException with the last problem, if the patience has ended */
+    /** @throws IOException with the last problem, if the policy allows no further attempt */
     public <T> T ask(Call<T> call, RetryPolicy retries) throws IOException, InterruptedException {
         for (int attempts = 1; true; attempts++) {
             try {

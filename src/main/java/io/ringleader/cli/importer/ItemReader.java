@@ -29,7 +29,7 @@ enum ItemReader {
             List<String> words = List.of(line.split(" +"));
             require(line, line.matches("VA \\d{1,9} f\\d+ t-?\\d{1,12}( +[WXZ])*"));
             byte[] value = server.bytes(Integer.parseInt(words.get(1)));
-            // A copy would lack these marks, so clients would take it for a value that is up to date.
+            // A copy would lack these attributes, so clients would take it for a value that is up to date.
             if (words.contains("X")) {
                 return new Found(null, "marked as stale");
             } else if (words.contains("Z") && value.length == 0) {

@@ -36,7 +36,7 @@ import picocli.CommandLine.ExitCode;
         mixinStandardHelpOptions = true)
 public final class PrepareCommand extends Subcommand {
     private static final long MAX_WAIT_SECONDS = 120;
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private final Path jar = Path.of(System.getProperty("java.class.path")).toAbsolutePath();
 
@@ -83,7 +83,7 @@ public final class PrepareCommand extends Subcommand {
         try {
             long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS);
             while (node.isAlive() && System.nanoTime() - deadlineNanos < 0 && !answers(address)) {
-                Thread.sleep(LOOK_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             }
         } finally {
             node.getOutputStream().close();

@@ -27,7 +27,7 @@ final class HeapNote {
     private final long leastBytes;
     /** 0 if there is no file. */
     private long writtenBytes;
-    /** The need at the last look. */
+    /** The need at the last check. */
     private long lastBytes;
 
     /**
@@ -57,8 +57,8 @@ final class HeapNote {
         Files.deleteIfExists(directory.resolve(FILE));
     }
 
-    /** Called every few seconds. A lower need counts only at the next look, when its snapshot is probably on disk. */
-    void look(long neededBytes) {
+    /** Called every few seconds. A lower need counts only at the next check, when its snapshot is probably on disk. */
+    void update(long neededBytes) {
         long bytes = Math.max(leastBytes, Math.max(neededBytes, lastBytes));
         lastBytes = neededBytes;
         if (Math.abs(bytes - writtenBytes) > writtenBytes / CHANGE_SHARE) {

@@ -69,7 +69,8 @@ final class ListenOptions {
     }
 
     private List<HostPort> addresses() {
-        if ((port < 1 || port > 65_535) && (port != 0 || socket == null)) {
+        boolean hasOnlySocket = port == 0 && socket != null;
+        if (!hasOnlySocket && (port < 1 || port > 65_535)) {
             throw new IllegalArgumentException("-p is " + port + " but must be 1 to 65535.");
         }
         List<String> names = hosts.isEmpty()

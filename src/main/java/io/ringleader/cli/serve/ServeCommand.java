@@ -206,7 +206,7 @@ public final class ServeCommand extends Subcommand {
                 self.data(), found, HeapLimits.of(config, self.id()).configuredHeapBytes());
         Executors.newSingleThreadScheduledExecutor(task -> NodeProcess.daemon("heap-note", task))
                 .scheduleWithFixedDelay(
-                        () -> opened.restartHeapBytes().ifPresent(note::look), 2, NOTE_SECONDS, TimeUnit.SECONDS);
+                        () -> opened.restartHeapBytes().ifPresent(note::update), 2, NOTE_SECONDS, TimeUnit.SECONDS);
     }
 
     /**

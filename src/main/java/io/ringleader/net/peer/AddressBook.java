@@ -23,7 +23,7 @@ public final class AddressBook {
     static final int NODES_MAX = 2_000;
 
     /**
-     * The book keeps the marks of this many logs of each node. One is not enough: a node that was reverted
+     * The book keeps the ends of this many logs of each node. One is not enough: a node that was reverted
      * takes a new id for its log, and an operator may then try another snapshot, which has the old id.
      */
     static final int LOGS_MAX = 16;
@@ -46,7 +46,7 @@ public final class AddressBook {
      */
     private final Map<Integer, List<InetSocketAddress>> ofRings = new HashMap<>();
 
-    /** By node: the last mark of each of its logs. The mark that came last is at the end. */
+    /** By node: the end of each of its logs, in the order in which these log ends have arrived. */
     private final SortedMap<Integer, List<LogEnd>> logEnds = new TreeMap<>();
 
     /**
@@ -71,7 +71,7 @@ public final class AddressBook {
         return Collections.unmodifiableSortedMap(entries);
     }
 
-    /** Returns the marks of all nodes. */
+    /** Returns the log ends of all nodes. */
     public List<LogEnd> logEnds() {
         return logEnds.values().stream().flatMap(List::stream).toList();
     }
@@ -81,9 +81,9 @@ public final class AddressBook {
     }
 
     /**
-     * Remembers how far a log of a node in the book has reached. Returns whether the book had no mark of this log.
+     * Remembers how far a log of a node in the book has reached. Returns whether the book had no end of this log.
      *
-     * @param replaces whether the mark replaces an earlier mark of the same log
+     * @param replaces whether the log end replaces an earlier end of the same log
      */
     public boolean remember(LogEnd logEnd, boolean replaces) {
         if (!entries.containsKey(logEnd.node())) {

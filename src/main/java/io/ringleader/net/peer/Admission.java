@@ -95,7 +95,8 @@ final class Admission {
         Newcomer newcomer = AdmissionPolicy.identify(
                 done,
                 hostOf(connection),
-                new Incumbent(incumbent.ids(), incumbent.incarnation(), hostOf(incumbent), !owner.isReached(done.peer())));
+                new Incumbent(
+                        incumbent.ids(), incumbent.incarnation(), hostOf(incumbent), !owner.isReached(done.peer())));
         if (newcomer == Newcomer.SUSPECTED_CLONE || newcomer == Newcomer.DUPLICATE) {
             if (newcomer == Newcomer.SUSPECTED_CLONE) {
                 owner.suspectedClone(done.peer(), done.process());
@@ -133,8 +134,11 @@ final class Admission {
         return switch (verdict) {
             case ADMIT -> Optional.empty();
             case GIVE_WAY -> giveWay();
-            case REFUSE_OUTDATED -> refusal(
-                    Problem.OUTDATED, "this node knows a newer process of node " + done.peer(), handshake.welcome());
+            case REFUSE_OUTDATED ->
+                refusal(
+                        Problem.OUTDATED,
+                        "this node knows a newer process of node " + done.peer(),
+                        handshake.welcome());
             case DIAL_AGAIN -> refusal(Problem.RENUMBERED, "it knows a newer process of this node", NOTHING);
         };
     }

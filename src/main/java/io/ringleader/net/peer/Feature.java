@@ -46,7 +46,7 @@ public enum Feature {
     VALUE_LIMITS(10),
     /** Leaders report the voters of moving partitions. */
     MOVING_VOTERS(10),
-    /** A plain value that looks like the name of a transaction gets a mark. */
+    /** A plain value that looks like the name of a transaction gets an attribute. */
     BATCH_RULES_2(10),
 
     // ---- release 0.6.0

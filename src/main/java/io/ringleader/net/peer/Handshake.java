@@ -130,7 +130,7 @@ final class Handshake {
      * @param incarnation the incarnation of that process; 0 if node A knows no process of node B
      * @param isConnected whether that process is connected to node A
      * @param place where that process is, for messages; empty if it is not connected, and without {@link Feature#INCUMBENTS}
-     * @param logEnds the marks of the logs of node B that node A remembers; none without {@link Feature#LOG_ENDS}
+     * @param logEnds the ends of the logs of node B that node A remembers; none without {@link Feature#LOG_ENDS}
      * @param ids the ids of that process, if it is connected
      * @param provenClone the id of the last process of node B that is a {@linkplain Admission proven clone}; 0 if none
      */

@@ -3,8 +3,8 @@ package io.ringleader.net.peer;
 import java.nio.ByteBuffer;
 
 /**
- * How far the write-ahead log of a node has durably reached. Nodes remember the marks of each other, and return them in
- * the handshake. So a node finds out if its data directory was reverted to an earlier state.
+ * How far the write-ahead log of a node has durably reached. Nodes remember the log ends of each other, and return them
+ * in the handshake. So a node finds out if its data directory was reverted to an earlier state.
  *
  * @param log the id of the log. Its lowest 16 bits are the id of the node
  * @param segment the number of the newest segment

@@ -169,10 +169,10 @@ public final class Peers {
          */
         void onNewestProcess(int node);
 
-        /** Called in each handshake, before any frame: the other node remembers this mark of this node's log. */
+        /** Called in each handshake, before any frame: the other node remembers this end of this node's log. */
         default void onRemembered(int node, LogEnd logEnd) {}
 
-        /** Returns whether the mark is of this node's log, and the log has never reached it. */
+        /** Returns whether the log end belongs to this node's log, and the log has never reached it. */
         default boolean lacks(LogEnd logEnd) {
             return false;
         }
@@ -482,7 +482,7 @@ public final class Peers {
     private void dialLater(Peer peer) {
         long delayNanos = peer.pauseNanos / 2 + random.nextLong(peer.pauseNanos / 2 + 1);
         peer.pauseNanos = Math.min(2 * peer.pauseNanos, RECONNECT_MAX_NANOS);
-        long plan = ++peer.plan;
+        long plan = ++peer.plan; // cancels the timers of earlier calls
         loop.schedule(delayNanos, () -> {
             if (peer.plan == plan) {
                 dial(peer);
@@ -616,7 +616,7 @@ public final class Peers {
             peer.incoming = null;
             log.info("The connection from node {} is closed: {}.", peer.node, reason);
             updateReached(peer);
-            lookForEnd(peer);
+            detectEndedProcess(peer);
             forgetGuest(peer);
         }
     }
@@ -661,7 +661,7 @@ public final class Peers {
             handler.onPeerDown(peer.node, reason);
             updateReached(peer);
         }
-        lookForEnd(peer);
+        detectEndedProcess(peer);
         forgetGuest(peer);
     }
 
@@ -669,7 +669,7 @@ public final class Peers {
      * Called when a connection to or from the peer was closed. As long as the peer is still connected to this node, its
      * process runs, and only something between the two nodes refuses connections.
      */
-    private void lookForEnd(Peer peer) {
+    private void detectEndedProcess(Peer peer) {
         if (peer.refuses && peer.incoming == null) {
             endProcess(peer, "its host refuses connections");
         }

@@ -36,7 +36,7 @@ public final class Proposal {
     /** Reads to serve once the entry is applied. */
     public final List<ReadWork> reads = new ArrayList<>(0);
 
-    /** The header of the batch, as its sender has written it. It has the session and the number of the batch. */
+    /** The header of the batch, as its sender has written it. It has the channel and the number of the batch. */
     private final byte[] header;
 
     public Proposal(long index, long term, long timeMillis, BatchRequest write, long proposedNanos) {

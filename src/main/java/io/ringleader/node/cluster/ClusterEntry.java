@@ -465,8 +465,8 @@ public final class ClusterEntry {
 
     /**
      * Records a step of a recovery. If a recovery comes into force, the log gets a new id. Suppose the cluster continues
-     * from a snapshot of this machine, and a lost node later returns a mark from after the snapshot: this node must not
-     * silence the recovered replicas.
+     * from a snapshot of this machine, and a lost node later returns a log end from after the snapshot: this node must
+     * not silence the recovered replicas.
      */
     public void setRecovery(ClusterFile.Recovery next) {
         require(!recovery.inForce().isAfter(next.inForce()), "a recovery never replaces a later recovery");

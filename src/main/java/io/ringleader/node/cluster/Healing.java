@@ -100,7 +100,7 @@ public final class Healing {
             return "All data was";
         }
         // The start has stopped at the first damaged snapshot. Look for more of them.
-        Map<Integer, CorruptSnapshotException> all = NodeLoader.look(disk).damaged();
+        Map<Integer, CorruptSnapshotException> all = NodeLoader.inspect(disk).damaged();
         String reason = Stream.concat(Stream.of(damage), all.values().stream())
                 .map(Throwable::getMessage)
                 .distinct()

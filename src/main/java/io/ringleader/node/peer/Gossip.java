@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Spreads what this node knows about itself and the other nodes: addresses, marks of logs, clocks, memory, versions and
+ * Spreads what this node knows about itself and the other nodes: addresses, ends of logs, clocks, memory, versions and
  * settings. This class decides when these facts are refreshed and sent: once a second, on each new connection, and when
  * there is news. Only the raft loop uses this class.
  */
@@ -116,8 +116,8 @@ public final class Gossip {
     }
 
     void refreshAgreements() {
-        versions.look(directory.needed());
-        settings.look();
+        versions.reconcile(directory.needed());
+        settings.reconcile();
     }
 
     /** Begins to write the file {@code nodes} now, without waiting for the next tick. */
@@ -158,9 +158,10 @@ public final class Gossip {
     }
 
     /**
-     * Remembers a mark of another node's log. A mark from a third node may be old, so this node keeps it only if it has
-     * none, for example with a new disk. But it passes the mark on to the owner of the log. Suppose this node is new, and
-     * the owner was reverted to a snapshot and reaches no other node: otherwise this node would use its old data.
+     * Remembers an end of another node's log. A log end from a third node may be old, so this node keeps it only if it
+     * has none, for example with a new disk. But it passes the log end on to the owner of the log. Suppose this node is
+     * new, and the owner was reverted to a snapshot and reaches no other node: otherwise this node would use its old
+     * data.
      */
     void onLogEnd(int from, LogEnd logEnd) {
         if (logEnd.node() == self) {

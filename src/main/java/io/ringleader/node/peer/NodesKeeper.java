@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class NodesKeeper {
     /** If the memory of a node changes by more than 1 / MEMORY_SHARE, this node writes it to the file again. */
     private static final int MEMORY_SHARE = 8;
-    /** The marks change with each write, so they alone cause a new file only this often. */
+    /** The log ends change with each write, so they alone cause a new file only this often. */
     private final int ticksPerSave = Marks.size("seconds between files with marks", 1, 10);
 
     private final Environment env;

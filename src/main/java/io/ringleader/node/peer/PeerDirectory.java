@@ -90,8 +90,8 @@ public final class PeerDirectory {
                     isCopy ? config.node(each.node()).map(NodeConfig::peer) : Optional.of(HostPort.of(each.hostPort()));
             address.ifPresent(at -> book.learn(each.node(), new AddressBook.Entry(each.incarnation(), at.toDial())));
         }
-        // The marks of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
-        // dead node: the real nodes would conclude from these marks that their logs were reverted.
+        // The log ends of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
+        // dead node: the real nodes would conclude from these log ends that their logs were reverted.
         if (isCopy || !kept.actsAsCopy()) {
             kept.logEnds().forEach(logEnd -> book.remember(logEnd, true));
         }

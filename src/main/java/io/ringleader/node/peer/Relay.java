@@ -24,7 +24,7 @@ import java.util.Map;
  *
  * <p>This class remembers which requests it has passed on, so that it can return the results. A router repeats a request
  * that gets no result, and accepts the result of any attempt. Suppose a write takes longer than an attempt: only late
- * results ever arrive. So this class remembers the last few requests of each session of each router, and of its reads.
+ * results ever arrive. So this class remembers the last few requests of each channel of each router, and of its reads.
  */
 public final class Relay implements Router.Sender {
     /**
@@ -104,7 +104,7 @@ public final class Relay implements Router.Sender {
                 | (nextId++ & ((1L << ORIGIN_SHIFT) - 1));
         require(id < 0 && !passed.containsKey(id), "each relayed request has a negative id of its own");
         expect(next == target || (next != origin && next != request.from()), "a relay never sends a request back");
-        audit(this::isEachAttemptPassed, "a relay remembers only the last attempts of each session");
+        audit(this::isEachAttemptPassed, "a relay remembers only the last attempts of each channel");
         ArrayDeque<Long> ids = attempts.computeIfAbsent(source, key -> new ArrayDeque<>(2));
         ids.add(id);
         if (ids.size() > ATTEMPTS_MAX) {

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * that a server never forgets its votes and entries (Figure 2). Suppose nodes 1 and 3 have stored a write, and node 3
  * is then reverted to a snapshot of its machine: nodes 2 and 3 could elect a leader that lacks the write.
  *
- * <p>So this node sends a {@link LogEnd} to the other nodes, which return it on each new connection. If the log lacks the
- * mark, the node believes nothing in its directory. It takes the ring of another node, and all its replicas are
+ * <p>So this node sends a {@link LogEnd} to the other nodes, which return it on each new connection. If the log has never
+ * reached this end, the node believes nothing in its directory. It takes the ring of another node, and all its replicas are
  * <em>reverted</em>: they neither vote nor answer clients. A reverted replica may still be the best copy that is left,
  * so it stays until one of these things happens:
  *
@@ -59,7 +59,7 @@ public final class RevertGuard {
     /** By partition: since when its reverted replica has seemed to be the only replica. */
     private final Map<Integer, Long> aloneSinceNanos = new HashMap<>();
 
-    private boolean isLooking;
+    private boolean isPolling;
 
     public RevertGuard(ClusterEntry entry, LogPositions history, IntPredicate reaches, Loop loop, Clock clock) {
         this.reaches = reaches;
@@ -83,7 +83,7 @@ public final class RevertGuard {
     }
 
     /**
-     * Called when another node has returned a mark of this node. Returns whether it proves that the log was reverted.
+     * Called when another node has returned a log end of this node. Returns whether it proves that the log was reverted.
      */
     boolean onRemembered(int node, LogEnd logEnd, RaftHost replicas) {
         if (!lacks(logEnd)) {
@@ -136,17 +136,17 @@ public final class RevertGuard {
                 replicas.setReverted(group, true);
             }
         }
-        if (!isLooking && !entry.reverted().isEmpty()) {
-            isLooking = true;
-            loop.execute(() -> look(replicas));
+        if (!isPolling && !entry.reverted().isEmpty()) {
+            isPolling = true;
+            loop.execute(() -> poll(replicas));
         }
     }
 
-    private void look(RaftHost replicas) {
-        isLooking = replicas.groups().stream().anyMatch(PartitionGroup::isReverted);
-        if (isLooking) {
+    private void poll(RaftHost replicas) {
+        isPolling = replicas.groups().stream().anyMatch(PartitionGroup::isReverted);
+        if (isPolling) {
             continueOnlyReplicas(replicas);
-            loop.schedule(QUIET_NANOS / 3, () -> look(replicas));
+            loop.schedule(QUIET_NANOS / 3, () -> poll(replicas));
         }
     }
 

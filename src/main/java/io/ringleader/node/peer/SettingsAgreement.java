@@ -77,7 +77,7 @@ public final class SettingsAgreement {
 
     /** Whether an apply has changed the settings since this process started. */
     private volatile boolean isFileOutdated;
-    /** The values at the last {@link #look}. */
+    /** The values at the last {@link #reconcile}. */
     private Settings lastValues;
 
     /** The files of the nodes that take part in a recovery, until their protection is committed; otherwise empty. */
@@ -103,7 +103,7 @@ public final class SettingsAgreement {
     void start(Links parts) {
         links = parts;
         entry.connectSettings(this::ofNewCluster, () -> {
-            look();
+            reconcile();
             sendReports();
         });
         links.listener.accept(inForce);
@@ -141,7 +141,7 @@ public final class SettingsAgreement {
      */
     void onRecovery() {
         survivors = hasSettings() && file().isPresent() ? runningFiles() : List.of();
-        look();
+        reconcile();
     }
 
     /** Returns the prefixes that the node keeps for its next process. */
@@ -200,7 +200,7 @@ public final class SettingsAgreement {
         }
         starts.put(node, new NodeStart(links.peers.process(node), report.file()));
         if (!report.equals(reports.put(node, report))) {
-            look();
+            reconcile();
         }
     }
 
@@ -208,7 +208,7 @@ public final class SettingsAgreement {
     boolean onPrefixes(int from, CacheMessage.Prefixes prefixes) {
         boolean isNews = !hasSettings() && caches.learn(prefixes, prefixes.node() == from);
         if (isNews) {
-            look();
+            reconcile();
             links.outbox.announce(prefixes);
         }
         return isNews;
@@ -240,7 +240,7 @@ public final class SettingsAgreement {
     }
 
     /** Called once a second, and when something has happened that may change the settings. */
-    void look() {
+    void reconcile() {
         if (!entry.isEntered()) {
             return;
         }
@@ -329,7 +329,7 @@ public final class SettingsAgreement {
                 "no protection ends while a member is silent or has the settings in force in its file");
     }
 
-    /** If the proposal fails, the next {@link #look} repeats it. */
+    /** If the proposal fails, the next {@link #reconcile} repeats it. */
     private void propose(ClusterRecord next) {
         checkStep(entry.settings(), next.settings());
         isProposing = true;

@@ -64,7 +64,7 @@ public final class VersionAgreement {
     }
 
     /** Called once a second, and when something has happened that may complete an upgrade. */
-    void look(Set<Integer> needed) {
+    void reconcile(Set<Integer> needed) {
         int ownReady = entry.version().get() == ClusterVersion.NEWEST ? ClusterVersion.NEWEST : ownReady(needed);
         raise(needed.stream().mapToInt(this::readyOf).reduce(ownReady, Math::min));
         if (entry.inForce().filter(ring -> ring.layout() != Layout.SPREAD).isPresent()) {

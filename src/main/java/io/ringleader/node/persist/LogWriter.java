@@ -154,7 +154,7 @@ public final class LogWriter implements Closeable {
     private long untidiedBytes;
     /**
      * By partition: the newest snapshot that was recorded in the log since {@link #tidy} last ran. Once the record is
-     * durable, recovery starts from this snapshot, and {@link #tidy} deletes older snapshots.
+     * durable, the loader starts from this snapshot, and {@link #tidy} deletes older snapshots.
      */
     private Map<Integer, SnapshotPoint> snapshotPoints = new TreeMap<>();
 
@@ -192,7 +192,7 @@ public final class LogWriter implements Closeable {
     }
 
     /** Checks the free space again. Called regularly, because other programs use the disk, too. */
-    public LogFacts look() {
+    public LogFacts checkSpace() {
         reportSpace();
         if (space.full() && !disk.isLost()) { // no entries come any more, so tidy() does not run
             askForSnapshots();
@@ -273,7 +273,7 @@ public final class LogWriter implements Closeable {
     public void forget(int partition) {
         require(
                 !snapshotPoints.containsKey(partition),
-                "no mark of a deleted replica can delete snapshots of the next replica");
+                "no snapshot point of a deleted replica can delete snapshots of the next replica");
         wal.forget(partition);
     }
 
@@ -386,8 +386,8 @@ public final class LogWriter implements Closeable {
         wal.prepareSpare(SPARE_BYTES_PER_BYTE * Math.max(1, untidiedBytes));
         untidiedBytes = 0;
         if (!snapshotPoints.isEmpty()) {
-            // Recovery starts from these snapshots now, so older files are not needed.
-            require(wal.bufferedBytes() == 0, "older snapshots stay until the mark of the new snapshot is durable");
+            // The loader starts from these snapshots now, so older files are not needed.
+            require(wal.bufferedBytes() == 0, "older snapshots stay until the new snapshot point is durable");
             Map<Integer, SnapshotPoint> durable = snapshotPoints;
             snapshotPoints = new TreeMap<>();
             snapshots.run(files -> durable.forEach(files::deleteOlder));

@@ -86,7 +86,7 @@ public record NodesFile(
                 find(DIRECTORY, text).map(line -> id(line, 1)).findFirst());
     }
 
-    /** Returns the marks in the text of a file, even if other lines are damaged. */
+    /** Returns the log ends in the text of a file, even if other lines are damaged. */
     public static List<LogEnd> logEndsIn(String text) {
         return find(LOG_END, text)
                 .map(line -> new LogEnd(id(line, 2), number(line, 3), id(line, 4), number(line, 5)))

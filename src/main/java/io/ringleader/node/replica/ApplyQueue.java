@@ -90,7 +90,7 @@ final class ApplyQueue {
     }
 
     /** Called regularly. The store hangs if it has finished no work for this long. */
-    void look(long timeoutNanos, long nowNanos) {
+    void checkProgress(long timeoutNanos, long nowNanos) {
         expect(latePieces >= 0 && latePieces <= PIECES_MAX, "few late pieces are in flight");
         expect(latePieces == 0 || budget.usedBytes() > 0, "each late piece has a claim");
         audit(() -> waiting.stream().allMatch(groups::has), "no deleted replica waits for the store");

@@ -80,7 +80,7 @@ public final class Evictions implements StoreCache.Listener {
 
     /** The partitions whose last report has arrived although this node is not connected to their quorum. */
     private final Set<Integer> relayed = new TreeSet<>();
-    /** The partitions whose evictions no write waits for, as of the last {@link #look}. */
+    /** The partitions whose evictions no write waits for, as of the last {@link #makeRoom}. */
     private final Set<Integer> silent = new TreeSet<>();
 
     /** For how long this node has been able to evict. So after an outage, the other leaders get time to report. */
@@ -119,7 +119,7 @@ public final class Evictions implements StoreCache.Listener {
         aging = new Ticker(loop, 1_000 * Clock.NANOS_PER_MILLI, this::age);
         reference = new LoopRef<>(loop);
         reference.set(this);
-        shares.whenShared(this::look);
+        shares.whenShared(this::makeRoom);
     }
 
     /** Sets the prefixes on which all nodes agree. */
@@ -133,7 +133,7 @@ public final class Evictions implements StoreCache.Listener {
             aging.start();
             store.run(stores -> stores.cache.use(agreed, reference));
             shares.onEvictable(Map.of());
-            look();
+            makeRoom();
         }
     }
 
@@ -141,7 +141,7 @@ public final class Evictions implements StoreCache.Listener {
 
     private boolean age() {
         seconds += canEvictAny() ? 1 : 0;
-        look();
+        makeRoom();
         return !prefixes.isEmpty();
     }
 
@@ -224,7 +224,7 @@ public final class Evictions implements StoreCache.Listener {
     }
 
     /** Decides which writes may wait for room, which writes have room now, and what this node evicts. */
-    private void look() {
+    private void makeRoom() {
         if (prefixes.isEmpty()) {
             return;
         }
@@ -369,7 +369,7 @@ public final class Evictions implements StoreCache.Listener {
         if (!any) {
             loop.schedule(PAUSE_NANOS, () -> {
                 isChoosing = false;
-                look();
+                makeRoom();
             });
         }
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /**
- * Starts the replicas that recovery found on the disk of a node, with their stores. Used before the loops of the node
+ * Starts the replicas that the loader found on the disk of a node, with their stores. Used before the loops of the node
  * run.
  */
 public final class GroupLoader {

@@ -51,7 +51,7 @@ final class HealthReports {
     }
 
     /** Sets the health of this node. Called at least once per heartbeat interval. */
-    void look(boolean diskFull, Health.Syncs syncs, long nowNanos) {
+    void update(boolean diskFull, Health.Syncs syncs, long nowNanos) {
         boolean behind = false;
         boolean reachesRing = groups.ring().nodes().stream().allMatch(this::isConnected);
         for (PartitionGroup group : groups.all()) {
@@ -74,7 +74,8 @@ final class HealthReports {
     private void set(Health now, long nowNanos) {
         Health before = own;
         own = now;
-        if (!now.equals(before) || (!now.equals(Health.SOUND) && nowNanos - sentNanos >= heartbeatNanos / 2)) {
+        boolean isReminderDue = !now.equals(Health.SOUND) && nowNanos - sentNanos >= heartbeatNanos / 2;
+        if (!now.equals(before) || isReminderDue) {
             sentNanos = nowNanos;
             others.announceHealth(now);
         }

@@ -57,8 +57,8 @@ final class PayloadReads {
         read(request, true);
     }
 
-    /** @param mayLookAgain whether to look for the entries once more if their file was deleted in the meantime */
-    private void read(Request request, boolean mayLookAgain) {
+    /** @param mayRetry whether to look for the entries once more if their file was deleted in the meantime */
+    private void read(Request request, boolean mayRetry) {
         long first = request.entries.get(0).index();
         Entry last = request.entries.get(request.entries.size() - 1);
         // the log can find an entry only after the entry was synced
@@ -66,18 +66,18 @@ final class PayloadReads {
                 groupCommit.token(),
                 () -> links.log().run(writer -> {
                     Optional<EntryReader> located = writer.locate(request.partition, first, last);
-                    raftLoop.accept(() -> handOver(request, located, mayLookAgain));
+                    raftLoop.accept(() -> handOver(request, located, mayRetry));
                 }));
     }
 
     /** The time of the read begins only now. With a slow disk, the syncs before it would make it seem to hang. */
-    private void handOver(Request request, Optional<EntryReader> located, boolean mayLookAgain) {
+    private void handOver(Request request, Optional<EntryReader> located, boolean mayRetry) {
         stall.onHandOver(clock.monotonicNanos());
         links.readLoop()
                 .execute(() -> DiskWork.onceThereIsSpace(
                         links.readLoop(),
                         "Old entries of the log cannot be read",
-                        () -> finish(read(request, located, mayLookAgain))));
+                        () -> finish(read(request, located, mayRetry))));
     }
 
     private void finish(Runnable then) {
@@ -88,8 +88,7 @@ final class PayloadReads {
     }
 
     /** Reads the entries, on the read loop. Returns what the raft loop does then. */
-    private Runnable read(Request request, Optional<EntryReader> located, boolean mayLookAgain)
-            throws DiskFullException {
+    private Runnable read(Request request, Optional<EntryReader> located, boolean mayRetry) throws DiskFullException {
         if (located.isEmpty()) {
             return () -> request.then.accept(Optional.empty());
         }
@@ -97,8 +96,8 @@ final class PayloadReads {
             Optional<List<Entry>> read = located.get().read(request.entries, buffer());
             // The log may have copied the entries to a newer file, and deleted the old file before it was read. So look
             // once more.
-            boolean looksAgain = read.isEmpty() && mayLookAgain;
-            return looksAgain ? () -> read(request, false) : () -> request.then.accept(read);
+            boolean retries = read.isEmpty() && mayRetry;
+            return retries ? () -> read(request, false) : () -> request.then.accept(read);
         } catch (DiskFullException e) {
             throw e; // there is no file descriptor, so the caller tries again later
         } catch (IOException e) {

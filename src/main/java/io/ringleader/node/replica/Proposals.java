@@ -47,7 +47,7 @@ final class Proposals {
 
     /**
      * The requests that have arrived before this new leader {@linkplain #knowsTime knows the time}. There is at most
-     * one batch of writes for each session, and one batch of reads for each node.
+     * one batch of writes for each channel, and one batch of reads for each node.
      */
     private final TreeMap<Integer, BatchRequest> early = new TreeMap<>();
     /** The last term in which this leader knew the time of the partition; 0 if there was none. */
@@ -144,7 +144,7 @@ final class Proposals {
         if (!claimFor(request.bytes())) {
             return Optional.of(request);
         }
-        // Reads belong to no session, so their key is the negative id of the node, which is not the id of any session.
+        // Reads belong to no channel, so their key is the negative id of the node, which is not the id of any channel.
         BatchRequest older = early.put(request.write() ? request.channelId() : -request.from(), request);
         countUncommitted();
         return Optional.ofNullable(older);

@@ -203,7 +203,11 @@ public final class Replicas {
      */
     private static ReplicaStatus removalRequest(Raft learner) {
         return new ReplicaStatus(
-                learner.id(), learner.term(), /* voter= */ true, /* configurationTerm= */ 0, /* configurationIndex= */ 0);
+                learner.id(),
+                learner.term(),
+                /* voter= */ true,
+                /* configurationTerm= */ 0,
+                /* configurationIndex= */ 0);
     }
 
     private Seen seenIn(PartitionGroup group) {

@@ -14,17 +14,17 @@ import org.slf4j.LoggerFactory;
  * Notices when the disk hangs, and regularly asks the log loop how much space the disk has. A thread that waits for
  * the disk cannot report this, so this class logs the warning.
  *
- * <p>The disk hangs if the same call of the file system is open at several looks in a row. How long the log loop takes
+ * <p>The disk hangs if the same call of the file system is open at several checks in a row. How long the log loop takes
  * to answer does not matter, because a busy processor delays it, too.
  */
 public final class DiskWatch {
     private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);
-    private static final long LOOK_NANOS = 1_000_000_000L;
+    private static final long CHECK_NANOS = 1_000_000_000L;
     /**
-     * While a call is open, this class looks more often. A late look counts only for this time. Suppose the whole
+     * While a call is open, this class checks more often. A late check counts only for this time. Suppose the whole
      * process stands still for ten seconds during a sync: that is not the fault of the disk.
      */
-    private static final long CLOSE_LOOK_MILLIS = 250;
+    private static final long FAST_CHECK_MILLIS = 250;
     /** If its disk hangs for this long, a node warns the operator. {@code RaftTimes} says when the node acts. */
     private static final long HANGS_MILLIS = 1_000;
 
@@ -34,7 +34,7 @@ public final class DiskWatch {
 
     private LogWriter.LogFacts found = LogWriter.LogFacts.UNKNOWN;
     private boolean asked;
-    /** The call that was open at the last look; 0 if none was. */
+    /** The call that was open at the last check; 0 if none was. */
     private long call;
     /** For how long {@link #call} was seen to be open. */
     private long openMillis;
@@ -46,14 +46,14 @@ public final class DiskWatch {
     }
 
     public void start() {
-        look();
+        check();
     }
 
     private void ask() {
         if (!asked) {
             asked = true;
             writer.run(owned -> {
-                LogWriter.LogFacts facts = owned.look();
+                LogWriter.LogFacts facts = owned.checkSpace();
                 loop.execute(() -> {
                     asked = false;
                     found = facts;
@@ -62,10 +62,10 @@ public final class DiskWatch {
         }
     }
 
-    private void look() {
+    private void check() {
         long open = disk.oldestOpenCall();
         if (open != 0 && open == call) {
-            openMillis += CLOSE_LOOK_MILLIS;
+            openMillis += FAST_CHECK_MILLIS;
         } else {
             if (openMillis >= HANGS_MILLIS) {
                 log.warn("The disk answers again, after {} ms.", openMillis);
@@ -80,7 +80,7 @@ public final class DiskWatch {
                     openMillis);
         }
         ask();
-        loop.schedule(open == 0 ? LOOK_NANOS : CLOSE_LOOK_MILLIS * Clock.NANOS_PER_MILLI, this::look);
+        loop.schedule(open == 0 ? CHECK_NANOS : FAST_CHECK_MILLIS * Clock.NANOS_PER_MILLI, this::check);
     }
 
     /** Returns the last facts that the log loop has sent. */

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
  * questions fail at once. Suppose the store loop hangs: otherwise each {@code stats} would add a task to its queue.
  */
 final class TimedQuestions {
-    /** How often this class looks at a question before the question fails. */
-    private static final int LOOKS = 10;
+    /** A question fails after this many ticks. */
+    private static final int TICKS = 10;
 
     private static final class Question {
         final Runnable fail;
-        int looked;
+        int ticks;
 
         Question(Runnable fail) {
             this.fail = fail;
@@ -27,12 +27,12 @@ final class TimedQuestions {
     }
 
     private final Set<Question> waiting = new LinkedHashSet<>();
-    private final Ticker looks;
+    private final Ticker ticker;
     /** How many questions have failed, and are not answered yet. */
     private int overdue;
 
     TimedQuestions(Loop loop, long timeoutNanos) {
-        looks = new Ticker(loop, timeoutNanos / LOOKS, this::look);
+        ticker = new Ticker(loop, timeoutNanos / TICKS, this::tick);
     }
 
     /**
@@ -47,20 +47,20 @@ final class TimedQuestions {
         }
         Question question = new Question(fail);
         waiting.add(question);
-        looks.start();
+        ticker.start();
         asking.accept(answer -> {
             if (waiting.remove(question)) {
                 onAnswer.accept(answer);
             } else {
-                expect(question.looked >= LOOKS && overdue > 0, "a loop answers each question only once");
+                expect(question.ticks >= TICKS && overdue > 0, "a loop answers each question only once");
                 overdue--;
             }
         });
     }
 
-    private boolean look() {
+    private boolean tick() {
         for (Question question : List.copyOf(waiting)) {
-            if (++question.looked >= LOOKS) {
+            if (++question.ticks >= TICKS) {
                 waiting.remove(question);
                 overdue++;
                 question.fail.run();

@@ -53,7 +53,7 @@ final class GradualDeletion {
             return;
         }
         // Rename the file first: otherwise a backup could still create a hard link to it after the check for other
-        // names. If the process crashes here, recovery deletes the renamed file.
+        // names. If the process crashes here, the loader deletes the renamed file.
         Path hidden = path.resolveSibling(path.getFileName() + Disk.TEMPORARY_SUFFIX);
         Files.move(path, hidden, StandardCopyOption.ATOMIC_MOVE);
         FileChannel file = hasOtherNames(hidden) ? null : open(hidden);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the files of a disk, but never changes them. Recovery deletes temporary files and writes the last batch of the
- * log again. This disk ignores both, and recovery still finds the same data.
+ * Reads the files of a disk, but never changes them. The loader deletes temporary files and writes the last batch of the
+ * log again. This disk ignores both, and the loader still finds the same data.
  */
 public class ReadOnlyDisk implements Disk {
     private final Disk disk;

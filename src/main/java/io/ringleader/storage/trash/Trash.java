@@ -372,12 +372,12 @@ public final class Trash {
     }
 
     private boolean hasRoom(long newBytes) {
-        lookAtDisk();
+        readFreeSpace();
         return (summary.bytes() + newBytes) / BYTES_PER_FREE_BYTE + options.reserveBytes() - expectedBytes
                 <= shownBytes;
     }
 
-    private void lookAtDisk() {
+    private void readFreeSpace() {
         long beforeBytes = shownBytes;
         shownBytes = disk.usableBytes();
         boolean isOverdue = clock.monotonicNanos() - expectedUntilNanos >= 0;
@@ -412,14 +412,14 @@ public final class Trash {
 
     private void remove(Kept kept, boolean gradually) {
         audit(() -> replicas.contains(kept), "the trash removes a replica once");
-        lookAtDisk();
+        readFreeSpace();
         // More deletions do not prolong the time, because the room of a file with a second name never appears.
         expectedUntilNanos = expectedBytes > 0 ? expectedUntilNanos : clock.monotonicNanos() + FREEING_NANOS;
         expectedBytes += kept.bytes();
         replicas.remove(kept);
         summary = summary.plus(kept, -1);
         delete(kept.file(), gradually);
-        lookAtDisk();
+        readFreeSpace();
     }
 
     /** @param gradually see {@link Disk#discard} */

@@ -60,7 +60,7 @@ final class GroupLog {
         this.created = created;
     }
 
-    /** Creates the state of a replica that recovery has found. All its records are durable. */
+    /** Creates the state of a replica that the loader has found. All its records are durable. */
     static GroupLog restored(int group, PersistentState found, HeldEntries entries) {
         GroupLog log = new GroupLog(group, new Created(found.server(), found.configuration()));
         log.hardState = found.hardState();
@@ -74,7 +74,7 @@ final class GroupLog {
         return log;
     }
 
-    /** Creates the state of a deleted replica that recovery has found. */
+    /** Creates the state of a deleted replica that the loader has found. */
     static GroupLog deleted(int group) {
         GroupLog log = new GroupLog(group, null);
         log.madeDurable(0, 0);

@@ -23,12 +23,12 @@ public final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
     /**
-     * What recovery has found.
+     * What the loader has found.
      *
      * @param earlier the ends of the segments before the oldest segment
      * @param recordedSequence the number of the newest segment, from the file that {@link NewestSegment} reads; 0 if
      *     this file does not exist
-     * @param lostEnd see {@link WriteAheadLog.Recovery}
+     * @param lostEnd see {@link WriteAheadLog.Opened}
      */
     record Result(
             List<Segment> segments,

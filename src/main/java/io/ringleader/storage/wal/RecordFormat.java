@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * 40  payload, then zeros up to a multiple of 8
  * </pre>
  *
- * The header has its own checksum for two reasons. First, a damaged length is never used. Second, recovery has to
+ * The header has its own checksum for two reasons. First, a damaged length is never used. Second, the loader has to
  * search for valid records behind damaged bytes. At each possible place, it computes at most the short checksum of a
  * header. With one checksum for the whole record, it would have to read a long payload wherever clients have stored
  * bytes that look like a header.
@@ -39,7 +39,7 @@ public final class RecordFormat {
      */
     static final byte SNAPSHOT_POINT = 3;
     /**
-     * Written when the log is closed, after all earlier records have become durable. So if recovery finds damage before
+     * Written when the log is closed, after all earlier records have become durable. So if the loader finds damage before
      * a seal, the damage is not a half written batch. A seal has no content.
      */
     static final byte SEAL = 4;
@@ -109,7 +109,7 @@ public final class RecordFormat {
     static boolean hasValidHeader(ByteBuffer bytes, int at, int offset, int limit, SegmentHeader segment) {
         int length = length(bytes, at);
         int distance = batchDistance(bytes, at);
-        // The cheap checks come first, because recovery calls this method for every eighth byte after damaged bytes.
+        // The cheap checks come first, because the loader calls this method for every eighth byte after damaged bytes.
         return length >= 0
                 && offset + recordBytes(length) <= limit
                 && distance >= 0

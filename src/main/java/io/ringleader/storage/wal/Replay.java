@@ -70,7 +70,7 @@ final class Replay {
             lastIndex = snapshot.index() + held.size();
         }
 
-        /** Whether the replay has read neither an entry nor a snapshot mark of the group yet. */
+        /** Whether the replay has read neither an entry nor a snapshot point of the group yet. */
         boolean isNew() {
             return snapshot.index() == 0 && lastIndex == 0;
         }
@@ -159,9 +159,9 @@ final class Replay {
         long lastIndex =
                 RecordFormat.length(file, at) == Long.BYTES ? file.getLong(at + RecordFormat.HEADER_BYTES) : -1;
         boolean plausible = lastIndex >= index && index >= group.snapshot.index();
-        // A mark contains the last index of the group's log. This must be the last index that the replay has read, or
-        // the index of the mark itself. There is nothing to compare if the replay has read neither an entry nor a mark
-        // of the group yet, for example because the log has deleted the older segments.
+        // A snapshot point contains the last index of the group's log. This must be the last index that the replay has
+        // read, or the index of the snapshot point itself. There is nothing to compare if the replay has read neither
+        // an entry nor a snapshot point of the group yet, for example because the log has deleted the older segments.
         boolean fits = group.isNew() || lastIndex == index || lastIndex == group.lastIndex;
         if (!plausible || !fits) {
             throw DamagedFileException.ofLog(
@@ -182,8 +182,8 @@ final class Replay {
     }
 
     /**
-     * Called before {@link #finish} if damage hides the remaining records. The marks of the newest snapshots may be among
-     * these records, so the snapshot files take their place.
+     * Called before {@link #finish} if damage hides the remaining records. The points of the newest snapshots may be
+     * among these records, so the snapshot files take their place.
      */
     void endEarly(Collection<SnapshotId> files) {
         for (SnapshotId file : files) {

@@ -51,7 +51,7 @@ final class SegmentFactory {
     private final String directory;
     private final long segmentBytes;
 
-    /** The paths of obsolete segments that wait to become the spare file. Recovery deletes these files. */
+    /** The paths of obsolete segments that wait to become the spare file. The loader deletes these files. */
     private final ArrayDeque<String> retired = new ArrayDeque<>();
 
     private DiskFile spare;
@@ -130,7 +130,7 @@ final class SegmentFactory {
      * Removes an obsolete segment from the log, durably, and keeps its file for a later segment if that is worthwhile.
      *
      * <p>The directory is synced after each segment. Suppose segments 1 and 2 were removed with a single sync: a crash
-     * before this sync could undo only the removal of segment 1. Then recovery would find segments 1 and 3, and report
+     * before this sync could undo only the removal of segment 1. Then the loader would find segments 1 and 3, and report
      * that segment 2 is missing. The sync also comes before the file is changed, which its old name must never show.
      */
     void retire(Segment segment) throws IOException {

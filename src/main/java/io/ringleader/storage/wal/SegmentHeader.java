@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  *
  * @param sequence number of the segment, from 1; the file name says the same
  * @param salt a random number that is a part of the checksum of each record. Suppose the file lies on blocks of the
- *     disk that still contain records of a deleted segment: these records have another salt, so recovery ignores them
+ *     disk that still contain records of a deleted segment: these records have another salt, so the loader ignores them
  * @param segmentBytes size of the file when it was created
  * @param checkpointEnd offset after the checkpoint. The checkpoint consists of the first records of the segment. These
  *     records describe all groups without their entries, and were durable before the file got its name

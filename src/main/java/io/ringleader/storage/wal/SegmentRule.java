@@ -1,7 +1,7 @@
 package io.ringleader.storage.wal;
 
 /**
- * What recovery does with a segment of the write-ahead log. If the header of a segment is damaged, the node
+ * What the loader does with a segment of the write-ahead log. If the header of a segment is damaged, the node
  * refuses to start. Otherwise {@link #decide} follows this table from left to right. {@link Conditions} explains the
  * columns:
  *
@@ -21,16 +21,16 @@ package io.ringleader.storage.wal;
  * <ul>
  *   <li>A segment gets its name after its header, its checkpoint and the bytes behind them are synced. So a crash never
  *       leaves a named file with a damaged header or checkpoint. An interrupted creation leaves a file whose name ends
- *       in {@code .tmp}, which recovery deletes.
- *   <li>Each header has the salt and the end of the previous segment. So recovery notices if a segment in the middle is
+ *       in {@code .tmp}, which the loader deletes.
+ *   <li>Each header has the salt and the end of the previous segment. So the loader notices if a segment in the middle is
  *       missing, was swapped or was cut short. The oldest segments may be missing, because the log deletes obsolete
- *       segments. After the replay, recovery checks that no other segments are missing: the entries of each group must
+ *       segments. After the replay, the loader checks that no other segments are missing: the entries of each group must
  *       begin directly after its snapshot.
  *   <li>If another segment follows, its header says where the records of this segment end. All bytes up to this end
  *       were durable before the next segment was created, so damage there is corruption. Bytes behind this end were
  *       never part of the log.
  *   <li>After a power loss, the last batch of the last segment may be half written: any of its sectors may be missing.
- *       The node has not acknowledged this batch yet, so recovery cuts it off. But suppose a later batch begins behind
+ *       The node has not acknowledged this batch yet, so the loader cuts it off. But suppose a later batch begins behind
  *       the damage. The log begins a batch only when the previous batch is durable, so the damaged bytes were durable,
  *       and this is corruption.
  *   <li>A reused file has records of an older segment behind its end. They are not valid, so they count as a torn tail.

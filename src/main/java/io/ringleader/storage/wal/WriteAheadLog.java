@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The write-ahead log of a node. All replicas of the node share it. It records the creation and deletion of replicas,
- * their terms, votes and entries, and a <em>snapshot mark</em> ({@link SnapshotPoint}) for each snapshot.
+ * their terms, votes and entries, and a <em>snapshot point</em> ({@link SnapshotPoint}) for each snapshot.
  * {@link #append} only buffers a record. {@link #sync} makes all buffered records durable with one write and one fsync,
  * so the replicas share this cost. {@code docs/formats.md} describes the format of the files. {@link SegmentRule}
  * explains what happens after a crash.
@@ -49,7 +49,7 @@ import java.util.random.RandomGenerator;
  *       ends. The node must not repeat a failed fsync: the kernel may have dropped the pages and report success the
  *       next time ("fsyncgate").
  *   <li>While the disk is full ({@link DiskFullException}), append as few records as possible, because the buffer grows
- *       until there is space. Snapshot marks are useful, because they allow the log to delete old segments.
+ *       until there is space. Snapshot points are useful, because they allow the log to delete old segments.
  *   <li>To compact the log, first make a snapshot file durable. Then append its {@link SnapshotPoint} and call
  *       {@code sync}. Only then call {@link #deleteObsoleteSegments} and delete older snapshot files.
  *   <li>Sync the term of a group before you commit a snapshot of this term. Otherwise the snapshot may have a higher
@@ -103,7 +103,7 @@ public final class WriteAheadLog implements Closeable {
      *     are lost, no replica may vote or write with this log, but the remaining records can be read
      * @param summary one line for the node's log: how much was read, and whether a half-written batch was cut off
      */
-    public record Recovery(
+    public record Opened(
             WriteAheadLog log,
             Map<Integer, PersistentState> groups,
             Set<Integer> deleted,
@@ -132,7 +132,7 @@ public final class WriteAheadLog implements Closeable {
 
     /**
      * The file of the newest segment. Null until the first sync after opening, because new records never go to a
-     * segment that recovery has read.
+     * segment that the loader has read.
      */
     private DiskFile activeFile;
 
@@ -166,7 +166,7 @@ public final class WriteAheadLog implements Closeable {
     }
 
     /**
-     * Opens the log in a directory and recovers its content. Creates the directory if there is none.
+     * Opens the log in a directory and loads its content. Creates the directory if there is none.
      *
      * @param saltSource chooses the salt of each segment. It need not be secret, but must differ after each start
      * @param notLoaded returns an index for each group. Up to this index, payloads stay on disk and are not loaded into
@@ -176,7 +176,7 @@ public final class WriteAheadLog implements Closeable {
      * @throws OtherReleaseException if the log has another format
      * @throws IOException if the disk fails. This does not prove that the log is damaged
      */
-    public static Recovery open(
+    public static Opened open(
             Disk disk, String directory, Options options, RandomGenerator saltSource, IntToLongFunction notLoaded)
             throws IOException {
         Directories.createDurably(disk, directory);
@@ -186,7 +186,7 @@ public final class WriteAheadLog implements Closeable {
     }
 
     /** Opens a log only for reading, see {@link LogLoader#runUpToDamage}. */
-    public static Recovery openUpToDamage(
+    public static Opened openUpToDamage(
             ReadOnlyDisk disk,
             String directory,
             Options options,
@@ -199,8 +199,8 @@ public final class WriteAheadLog implements Closeable {
         return new WriteAheadLog(disk, directory, options, new SplittableRandom(0), newest, found).with(found);
     }
 
-    private Recovery with(LogLoader.Result found) {
-        return new Recovery(this, found.groups(), found.deleted(), found.lostEnd(), found.summary());
+    private Opened with(LogLoader.Result found) {
+        return new Opened(this, found.groups(), found.deleted(), found.lostEnd(), found.summary());
     }
 
     /**
@@ -420,8 +420,8 @@ public final class WriteAheadLog implements Closeable {
     /**
      * Deletes the oldest segments, up to the first segment with an entry that a group still needs. Other records, such
      * as votes, never prevent the deletion, because each new segment begins with a copy of them. The newest segment
-     * always stays. If you have appended a snapshot mark, call {@link #sync} first: until then, the entries before the
-     * mark count as needed.
+     * always stays. If you have appended a snapshot point, call {@link #sync} first: until then, the entries before the
+     * snapshot point count as needed.
      *
      * @return the number of deleted segments
      */
@@ -469,7 +469,7 @@ public final class WriteAheadLog implements Closeable {
 
     /**
      * Whether the log has enough space for now: half of the newest segment is unused, or there is space for the next
-     * segment. If not, keep the remaining space for terms, votes and snapshot marks. Snapshot marks allow the log to
+     * segment. If not, keep the remaining space for terms, votes and snapshot points. Snapshot points allow the log to
      * delete old segments. A segment that is smaller than usual does not count, even if it is empty: the log has
      * created it on a full disk, only for these records.
      */
@@ -555,7 +555,7 @@ public final class WriteAheadLog implements Closeable {
 
     /**
      * Starts a new segment. When this returns, the new file and its name are durable. The records in the previous
-     * segment are durable already, because {@link #sync} or recovery has synced them.
+     * segment are durable already, because {@link #sync} or the loader has synced them.
      */
     private void roll() throws IOException {
         Segment previous = segments.isEmpty() ? null : active();
@@ -599,7 +599,7 @@ public final class WriteAheadLog implements Closeable {
      * the buffered records.
      *
      * <p>If the disk has no space for a segment of the usual size, the first segment after a start is smaller: besides
-     * the needed bytes, it takes half of the free space. New records never go to a segment that recovery has read. So
+     * the needed bytes, it takes half of the free space. New records never go to a segment that the loader has read. So
      * without this rule, a node that restarts on a full disk could not store a vote. If this happened to a majority of
      * the nodes, no leader could be elected, and even reads would fail.
      *

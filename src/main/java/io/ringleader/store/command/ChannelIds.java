@@ -1,12 +1,12 @@
 package io.ringleader.store.command;
 
 /**
- * Each batch names its session by a number. These are its bits:
+ * Each batch names its channel by an id. These are its bits:
  *
  * <pre>
  *  0 to 15  the id of the node
  * 16        set for transactions
- * 17 to 19  the channel. Releases before 0.5.0 know only channel 0
+ * 17 to 19  which channel of this sender. Releases before 0.5.0 know only channel 0
  * </pre>
  */
 public final class ChannelIds {

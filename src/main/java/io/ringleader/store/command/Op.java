@@ -65,7 +65,7 @@ public final class Op {
     public static final byte RUN = 29;
     /**
      * Removes an item if it still has a certain cas id and no transaction holds its key. Only a leader writes this
-     * command, in a batch without a session, see {@code Victims}. It has no result.
+     * command, in a batch without a channel, see {@code Victims}. It has no result.
      */
     public static final byte EVICT = 30;
 
@@ -102,7 +102,7 @@ public final class Op {
     }
 
     /**
-     * Returns whether a node sends the operation in its session for transactions, see
+     * Returns whether a node sends the operation in its channel for transactions, see
      * {@link CommandBatch#TRANSACTION_CHANNELS}. Such an operation is never in the same batch as plain commands.
      */
     public static boolean isOfTransaction(byte op) {

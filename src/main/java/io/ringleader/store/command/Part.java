@@ -11,7 +11,7 @@ import java.util.Arrays;
  * CAS     u64 cas id that the item must have
  * SAME    u64 {@link #digest} that the item must have
  * STORE   u32 clientFlags, i64 exptime, i32 valueLength, value
- * EXACT   (only with STORE) u8 marks, u64 cas id (0 = the next one)
+ * EXACT   (only with STORE) u8 attributes, u64 cas id (0 = the next one)
  *         the exptime is then a time of the partition in ms, 0 = never
  * </pre>
  *

@@ -13,7 +13,7 @@ package io.ringleader.store.command;
  * others    nothing
  * </pre>
  *
- * <p>A batch with these entries contains no plain commands. It comes from a session above
+ * <p>A batch with these entries contains no plain commands. It comes from a channel with an id above
  * {@link CommandBatch#MAX_NODE}.
  */
 public final class TransactionCommands {

@@ -104,7 +104,7 @@ class LaunchTest {
         new HeapNote(data, OptionalLong.of(0), 1_000 * MIB);
         assertThat(heapMiB(LARGE_MIB, "-m 64")).isGreaterThan(1_000);
 
-        new HeapNote(data, HeapNote.read(data), 64 * MIB).look(70 * MIB);
+        new HeapNote(data, HeapNote.read(data), 64 * MIB).update(70 * MIB);
 
         assertThat(heapMiB(LARGE_MIB, "-m 64")).isLessThan(250);
     }

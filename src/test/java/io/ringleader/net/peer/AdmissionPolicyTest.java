@@ -40,7 +40,8 @@ class AdmissionPolicyTest {
         return rows("the peer is", values, facts -> {
             ProcessIds ids = new ProcessIds(ID.get(facts.get(0)), ID.get(facts.get(2)));
             Done peer = done(ClusterVersion.NEWEST, ids, INCARNATIONS.get(facts.get(3)), new Newest(0, false));
-            Incumbent incumbent = new Incumbent(ids.areKnown() ? IDS : ids, INCARNATION, "same", facts.contains("silent"));
+            Incumbent incumbent =
+                    new Incumbent(ids.areKnown() ? IDS : ids, INCARNATION, "same", facts.contains("silent"));
             return AdmissionPolicy.identify(peer, facts.get(1), incumbent);
         });
     }
@@ -52,8 +53,10 @@ class AdmissionPolicyTest {
             ProcessIds ids = facts.contains("PROCESS_IDS")
                     ? new ProcessIds(facts.contains("this process") ? SAME : OTHER, SAME)
                     : ProcessIds.UNKNOWN;
-            Newest newest = new Newest(INCARNATIONS.get(facts.get(2)), !facts.contains("nobody"), "", List.of(), ids, 0);
-            return AdmissionPolicy.objects(done(VERSIONS.get(facts.get(0)), ProcessIds.UNKNOWN, 1, newest), self(true, false));
+            Newest newest =
+                    new Newest(INCARNATIONS.get(facts.get(2)), !facts.contains("nobody"), "", List.of(), ids, 0);
+            return AdmissionPolicy.objects(
+                    done(VERSIONS.get(facts.get(0)), ProcessIds.UNKNOWN, 1, newest), self(true, false));
         });
     }
 
@@ -62,8 +65,9 @@ class AdmissionPolicyTest {
         return rows("may return", "yes/no | same/other | ids/log/nothing", facts -> {
             long directory = ID.get(facts.get(1));
             ProcessIds ids = facts.contains("ids") ? new ProcessIds(OTHER, directory) : ProcessIds.UNKNOWN;
-            List<LogEnd> logEnds =
-                    facts.contains("log") ? List.of(new LogEnd(SAME, 1, 1, 1), new LogEnd(directory, 1, 1, 1)) : List.of();
+            List<LogEnd> logEnds = facts.contains("log")
+                    ? List.of(new LogEnd(SAME, 1, 1, 1), new LogEnd(directory, 1, 1, 1))
+                    : List.of();
             Newest rival = new Newest(INCARNATION, true, "", logEnds, ids, 0);
             return AdmissionPolicy.mayReturnAfter(rival, self(facts.contains("yes"), false));
         });
@@ -113,22 +117,25 @@ class AdmissionPolicyTest {
                 .map(line -> cells(line.replace("*", "")))
                 .toList();
         assertThat(rows).isNotEmpty();
-        return rows.stream().map(row -> DynamicTest.dynamicTest(row.toString(), () -> {
-            for (List<String> facts : combinations(row, cells(values))) {
-                assertThat(policy.apply(facts)).as("%s", facts).hasToString(row.get(facts.size()));
-            }
-        }));
+        return rows.stream()
+                .map(row -> DynamicTest.dynamicTest(row.toString(), () -> {
+                    for (List<String> facts : combinations(row, cells(values))) {
+                        assertThat(policy.apply(facts)).as("%s", facts).hasToString(row.get(facts.size()));
+                    }
+                }));
     }
 
     private static List<List<String>> combinations(List<String> row, List<String> columns) {
         List<List<String>> combinations = List.of(List.of());
         for (int i = 0; i < columns.size(); i++) {
             List<String> all = List.of(columns.get(i).split("/"));
-            List<String> allowed = row.get(i).equals("any") ? all : List.of(row.get(i).split("/"));
+            List<String> allowed =
+                    row.get(i).equals("any") ? all : List.of(row.get(i).split("/"));
             assertThat(all).containsAll(allowed);
             List<List<String>> longer = new ArrayList<>();
             for (List<String> facts : combinations) {
-                allowed.forEach(value -> longer.add(Stream.concat(facts.stream(), Stream.of(value)).toList()));
+                allowed.forEach(value -> longer.add(
+                        Stream.concat(facts.stream(), Stream.of(value)).toList()));
             }
             combinations = longer;
         }

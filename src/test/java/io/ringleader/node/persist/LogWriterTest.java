@@ -142,9 +142,9 @@ class LogWriterTest {
         disk.faults().setCapacityBytes(200 << 10);
         write(entry(3_000));
         assertThat(segments()).isEqualTo(1);
-        loop.execute(writer::look);
+        loop.execute(writer::checkSpace);
         world.runMillis(1_000);
-        loop.execute(writer::look);
+        loop.execute(writer::checkSpace);
         world.runMillis(1);
         assertThat(events).contains("room").doesNotContain("full");
     }

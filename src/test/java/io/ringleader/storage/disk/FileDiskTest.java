@@ -166,7 +166,7 @@ class FileDiskTest {
             }
             history.sync(log);
             log.close();
-            WriteAheadLog.Recovery found = WriteAheadLog.open(disk, "wal", options, new Random(start), group -> 0);
+            WriteAheadLog.Opened found = WriteAheadLog.open(disk, "wal", options, new Random(start), group -> 0);
             assertThat(history.possible()).containsExactly(found.groups());
             for (int group = 0; group < LogHistory.GROUPS; group++) {
                 node.snapshots().deleteAll(group);

@@ -48,7 +48,7 @@ class EntryReaderTest {
         }
     }
 
-    private WriteAheadLog.Recovery open() throws IOException {
+    private WriteAheadLog.Opened open() throws IOException {
         return WriteAheadLog.open(disk, "wal", OPTIONS, new Random(disk.changes()), group -> Long.MAX_VALUE);
     }
 
@@ -101,7 +101,7 @@ class EntryReaderTest {
     @Test
     void payloadsAreReadBackAfterARestart() throws IOException {
         disk.powerLoss();
-        WriteAheadLog.Recovery restarted = open();
+        WriteAheadLog.Opened restarted = open();
         PersistentState group = restarted.groups().get(1);
         assertThat(group.entries()).noneMatch(Entry::isInMemory);
         requireSame(read(restarted.log(), 1, group.entries()), entries(1, 1, ENTRIES));

@@ -87,7 +87,7 @@ class FullDiskLogTest {
             crashing.losePowerAfter(change);
             stored = !losesPower(() -> persist(log, 1, VOTE));
             crashing.powerLoss();
-            WriteAheadLog.Recovery found = open(crashing);
+            WriteAheadLog.Opened found = open(crashing);
             assertThat(found.lostEnd()).as("change %d", change).isEmpty();
             PersistentState group = found.groups().get(1);
             assertThat(group.entries()).as("change %d", change).hasSize(1);
@@ -157,7 +157,7 @@ class FullDiskLogTest {
         return open(disk).log();
     }
 
-    private static WriteAheadLog.Recovery open(MemoryDisk disk) throws IOException {
+    private static WriteAheadLog.Opened open(MemoryDisk disk) throws IOException {
         return openLog(disk, OPTIONS, disk.changes());
     }
 }

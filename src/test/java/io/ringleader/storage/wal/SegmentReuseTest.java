@@ -33,7 +33,7 @@ class SegmentReuseTest {
     private WriteAheadLog log;
     private long index;
 
-    private WriteAheadLog.Recovery open() throws IOException {
+    private WriteAheadLog.Opened open() throws IOException {
         return WriteAheadLog.open(disk, "wal", OPTIONS, random, group -> 0);
     }
 
@@ -77,7 +77,7 @@ class SegmentReuseTest {
         reachReusedSegment();
         byte[] content = memory.content(newest());
         assertThat(ByteBuffer.wrap(content).getLong(SEGMENT_BYTES / 2)).isNotZero();
-        WriteAheadLog.Recovery recovery = open();
+        WriteAheadLog.Opened recovery = open();
         assertThat(recovery.summary()).endsWith("the log ends cleanly");
         assertThat(recovery.log().lastIndex(1)).isEqualTo(index);
     }

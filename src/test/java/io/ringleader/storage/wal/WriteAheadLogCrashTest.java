@@ -48,7 +48,7 @@ class WriteAheadLogCrashTest {
         Random random = new Random(seed + 1);
         LogHistory history = new LogHistory(seed + 2);
         for (int life = 0; life < lives; life++) {
-            WriteAheadLog.Recovery recovery = openInSpiteOfCrashes(disk, random);
+            WriteAheadLog.Opened recovery = openInSpiteOfCrashes(disk, random);
             requirePossible(history, recovery);
             history.restartFrom(recovery.groups(), recovery.deleted());
             disk.losePowerAfter(1 + random.nextInt(callsMax));
@@ -67,7 +67,7 @@ class WriteAheadLogCrashTest {
         requirePossible(history, openInSpiteOfCrashes(disk, random));
     }
 
-    private static void requirePossible(LogHistory history, WriteAheadLog.Recovery recovery) {
+    private static void requirePossible(LogHistory history, WriteAheadLog.Opened recovery) {
         assertThat(recovery.lostEnd()).as("no crash shortens a log").isEmpty();
         assertThat(history.possible()).contains(recovery.groups());
         assertThat(history.deleted())
@@ -77,7 +77,7 @@ class WriteAheadLogCrashTest {
                 .isTrue();
     }
 
-    private static WriteAheadLog.Recovery openInSpiteOfCrashes(MemoryDisk disk, Random random) throws IOException {
+    private static WriteAheadLog.Opened openInSpiteOfCrashes(MemoryDisk disk, Random random) throws IOException {
         for (int attempt = 0; attempt < 4; attempt++) {
             disk.losePowerAfter(1 + random.nextInt(10));
             try {
@@ -168,7 +168,7 @@ class WriteAheadLogCrashTest {
                 for (int i = 0; i < acknowledgedEnds.size(); i++) {
                     acknowledged = acknowledgedEnds.get(i) <= cut ? acknowledgedStates.get(i) : acknowledged;
                 }
-                WriteAheadLog.Recovery found = open(damaged, seed);
+                WriteAheadLog.Opened found = open(damaged, seed);
                 assertThat(history.possibleFrom(acknowledged))
                         .as("cut at %d", cut)
                         .contains(found.groups());
@@ -198,7 +198,7 @@ class WriteAheadLogCrashTest {
         }
     }
 
-    static WriteAheadLog.Recovery open(MemoryDisk disk, long seed) throws IOException {
+    static WriteAheadLog.Opened open(MemoryDisk disk, long seed) throws IOException {
         return openLog(disk, OPTIONS, seed);
     }
 }

@@ -107,7 +107,7 @@ class WriteAheadLogDamageTest {
     @Test
     void aLastBatchWithoutItsFirstSectorIsCutAsTorn() throws IOException {
         disk.overwrite(THIRD, beforeLastBatch, new byte[MemoryDisk.SECTOR_BYTES]);
-        WriteAheadLog.Recovery recovery = open();
+        WriteAheadLog.Opened recovery = open();
         assertThat(recovery.groups().get(1).entries()).hasSize(BATCHES - 1);
         assertThat(recovery.summary())
                 .contains("a torn tail was cut")
@@ -269,7 +269,7 @@ class WriteAheadLogDamageTest {
         new Random(5).nextBytes(garbage);
         disk.overwrite(THIRD, end + 100, garbage);
         disk.overwrite(THIRD, disk.content(THIRD).length, garbage);
-        WriteAheadLog.Recovery recovery = open();
+        WriteAheadLog.Opened recovery = open();
         assertThat(recovery.groups()).isEqualTo(written);
         persist(recovery.log(), 1, new Entry(BATCHES + 1, 100, EntryType.COMMANDS, filled(10)));
         disk.killProcess();
@@ -306,7 +306,7 @@ class WriteAheadLogDamageTest {
         }
     }
 
-    private WriteAheadLog.Recovery open() throws IOException {
+    private WriteAheadLog.Opened open() throws IOException {
         return openLog(disk, OPTIONS, disk.changes());
     }
 

@@ -65,7 +65,7 @@ class WriteAheadLogTest {
         persist(log, 1, new Deleted());
         for (int start = 0; start < 3; start++) {
             inANewSegment(log);
-            WriteAheadLog.Recovery recovery = restarted();
+            WriteAheadLog.Opened recovery = restarted();
             assertThat(recovery.deleted()).containsExactly(1);
             log = recovery.log();
         }
@@ -372,12 +372,12 @@ class WriteAheadLogTest {
         return log;
     }
 
-    private WriteAheadLog.Recovery restarted() throws IOException {
+    private WriteAheadLog.Opened restarted() throws IOException {
         disk.powerLoss();
         return open();
     }
 
-    private WriteAheadLog.Recovery open() throws IOException {
+    private WriteAheadLog.Opened open() throws IOException {
         return openLog(disk, OPTIONS, disk.changes());
     }
 }
