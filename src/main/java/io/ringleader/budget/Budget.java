@@ -7,11 +7,12 @@ import static io.ringleader.invariant.Invariant.isAudited;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +37,8 @@ public final class Budget {
     /** The lane of a request that waits for no particular partition. In this lane, each holder counts by itself. */
     public static final int ANY = -1;
 
-    /** While somebody waits, the budget looks at its waiters this many times within their patience. */
-    private static final int LOOKS = 20;
+    /** While somebody waits, the budget checks its waiters this many times within their patience. */
+    private static final int CHECKS = 20;
     /** A request of at most 1 / SMALL_SHARE of the common part is small. Large requests leave that much free. */
     private static final int SMALL_SHARE = 16;
 
@@ -47,7 +48,7 @@ public final class Budget {
             return commonBytes + reserveBytes;
         }
 
-        /** Returns how much of the common part the budget can {@linkplain Budget#lend lend}. */
+        /** Returns how much of the common part the budget can lend to the items, see {@link SpareHeap}. */
         public long loanBytes() {
             return commonBytes / 4 * 3;
         }
@@ -62,18 +63,30 @@ public final class Budget {
         default void onOverdue() {}
     }
 
+    private static final class Lane {
+        final int number;
+        /** How much of the common part the claims of this lane hold. */
+        long bytes;
+
+        int waiters;
+
+        Lane(int number) {
+            this.number = number;
+        }
+    }
+
     private final Size size;
     private final long smallBytes;
     private final Loop loop;
     private final long maxWaitNanos;
-    private final Ticker looks;
+    private final Ticker checks;
     private final Set<Claim> waiters = new LinkedHashSet<>();
     private final List<Runnable> whileShort = new ArrayList<>();
     private IntPredicate isStuck = lane -> false;
 
-    // By lane + 1
-    private long[] laneBytes = new long[1];
-    private int[] laneWaiters = new int[1];
+    private final Lane anyLane = new Lane(ANY);
+    /** The other lanes, by number. */
+    private final List<Lane> lanes = new ArrayList<>();
 
     private long commonBytes;
     /** The part of {@link #commonBytes} that belongs to no lane, because its holders could do without it. */
@@ -85,11 +98,10 @@ public final class Budget {
     private long peakBytes;
     private long shortages;
     private boolean isServeDue;
-    private volatile long lentBytes;
-    /** See {@link #borrow}. */
-    private volatile long creditBytes;
+    /** See {@link #allow}. */
+    private volatile long allowanceBytes;
 
-    private long mostCreditBytes;
+    private long peakAllowanceBytes;
 
     /** @param maxWaitNanos how long a holder waits until it is {@linkplain Waiter#onOverdue overdue} */
     public Budget(Size size, Loop loop, long maxWaitNanos) {
@@ -97,7 +109,7 @@ public final class Budget {
         this.loop = loop;
         this.maxWaitNanos = maxWaitNanos;
         smallBytes = size.commonBytes() / SMALL_SHARE;
-        looks = new Ticker(loop, maxWaitNanos / LOOKS, this::look);
+        checks = new Ticker(loop, maxWaitNanos / CHECKS, this::checkWaiters);
     }
 
     /** Sets the function that says whether a lane is stuck: its holders will not release their bytes soon. */
@@ -139,46 +151,42 @@ public final class Budget {
 
     /** Returns how much of the common part is free. */
     public long freeBytes() {
-        return Math.max(0, size.commonBytes() + creditBytes - lentBytes - commonBytes);
+        return Math.max(0, size.commonBytes() + allowanceBytes - commonBytes);
     }
 
     /**
-     * Gives most of the common part to the items of a nearly full node, or takes it back. Holders keep what they have, and
-     * the reserve still serves each waiter. Any thread may call this.
+     * Lets the common part exceed its size by this much, or shrinks it if the number is negative. Holders keep what they
+     * have. Any thread may call this for a budget whose allowance is never positive.
      */
-    public void lend(boolean isLent) {
-        lentBytes = isLent ? size.loanBytes() : 0;
-    }
-
-    /**
-     * Lets the common part exceed its size by this much, because the items leave heap unused. If the credit falls below what
-     * the holders have taken, the budget is {@linkplain #whileShort short} until they have returned the difference.
-     */
-    public void borrow(long bytes) {
-        creditBytes = bytes;
-        mostCreditBytes = Math.max(mostCreditBytes, bytes);
-        if (isShort()) {
-            looks.start();
+    void allow(long bytes) {
+        allowanceBytes = bytes;
+        peakAllowanceBytes = Math.max(peakAllowanceBytes, bytes);
+        if (exceedsAllowance()) {
+            checks.start();
         }
     }
 
-    /** Returns how much heap of the items the holders take now. */
-    public long borrowedBytes() {
+    /** Returns by how much the common part exceeds its size. The items cannot use this heap now. */
+    public long excessBytes() {
         return Math.max(0, commonBytes - size.commonBytes());
     }
 
-    /** Returns the present limit, including the credit. */
+    private boolean exceedsAllowance() {
+        return excessBytes() > Math.max(0, allowanceBytes);
+    }
+
+    /** Returns the present limit, including the allowance. */
     public long limitBytes() {
-        return size.limitBytes() + Math.max(creditBytes, borrowedBytes());
+        return size.limitBytes() + Math.max(allowanceBytes, excessBytes());
     }
 
     /** Returns the highest value that {@link #limitBytes} has had. */
     long peakLimitBytes() {
-        return size.limitBytes() + mostCreditBytes;
+        return size.limitBytes() + peakAllowanceBytes;
     }
 
     private boolean isShort() {
-        return !waiters.isEmpty() || borrowedBytes() > creditBytes;
+        return !waiters.isEmpty() || exceedsAllowance();
     }
 
     public int waiters() {
@@ -198,15 +206,19 @@ public final class Budget {
         return heldBytes + bytes + Math.min(bytes, smallBytes) <= freeBytes();
     }
 
-    private boolean isStuck(int lane) {
-        return lane != ANY && isStuck.test(lane);
+    private boolean isStuck(Lane lane) {
+        return lane != anyLane && isStuck.test(lane.number);
     }
 
-    private void addLane(int lane) {
-        if (lane + 1 >= laneBytes.length) {
-            laneBytes = Arrays.copyOf(laneBytes, lane + 2);
-            laneWaiters = Arrays.copyOf(laneWaiters, lane + 2);
+    private Lane lane(int number) {
+        while (lanes.size() <= number) {
+            lanes.add(new Lane(lanes.size()));
         }
+        return number == ANY ? anyLane : lanes.get(number);
+    }
+
+    private long sumOfLanes(ToLongFunction<Lane> part) {
+        return part.applyAsLong(anyLane) + lanes.stream().mapToLong(part).sum();
     }
 
     private void serveSoon() {
@@ -218,14 +230,17 @@ public final class Budget {
 
     private void serve() {
         isServeDue = false;
-        boolean[] isBlocked = new boolean[laneBytes.length];
+        Set<Lane> blocked = new HashSet<>();
         List<Claim> granted = new ArrayList<>();
         for (Claim claim : waiters) {
-            int lane = claim.wantedLane;
-            if (!isBlocked[lane + 1] && claim.grant(Math.max(0, claim.wantedBytes - claim.bytes()), lane, true)) {
+            Lane lane = claim.wantedLane;
+            if (blocked.contains(lane)) {
+                continue;
+            }
+            if (claim.grant(Math.max(0, claim.wantedBytes - claim.bytes()), lane, true)) {
                 granted.add(claim);
             } else {
-                isBlocked[lane + 1] = true;
+                blocked.add(lane);
             }
         }
         granted.forEach(Claim::leaveQueue);
@@ -242,13 +257,15 @@ public final class Budget {
                 || isStuck(waiters.iterator().next().wantedLane);
     }
 
-    private boolean look() {
-        audit(() -> Arrays.stream(laneWaiters).sum() == waiters.size(), "each waiter counts in one lane");
+    /** Tells the waiters that are overdue. Returns whether the checks must go on. */
+    private boolean checkWaiters() {
+        audit(() -> sumOfLanes(lane -> lane.waiters) == waiters.size(), "each waiter counts in one lane");
         audit(
-                () -> Arrays.stream(laneBytes).sum() + optionalBytes == commonBytes,
+                () -> sumOfLanes(lane -> lane.bytes) + optionalBytes == commonBytes,
                 "the lanes add up to the common part");
         for (Claim claim : List.copyOf(waiters)) {
-            if (claim.isWaiting && (++claim.looked >= LOOKS || isStuck(claim.wantedLane))) {
+            claim.checksUntilOverdue--;
+            if (claim.isWaiting && (claim.checksUntilOverdue <= 0 || isStuck(claim.wantedLane))) {
                 claim.waiter.onOverdue();
             }
         }
@@ -262,7 +279,9 @@ public final class Budget {
     /** The bytes that one holder has of the budget. */
     public final class Claim {
         private final Waiter waiter;
-        private int lane = ANY;
+        /** The lane of the last request. All bytes of the claim count in this lane. */
+        private Lane lane = anyLane;
+
         private long inLaneBytes;
         private long inReserveBytes;
         private long ownOptionalBytes;
@@ -271,8 +290,8 @@ public final class Budget {
         /** The total for which the claim waits. */
         private long wantedBytes;
 
-        private int wantedLane;
-        private int looked;
+        private Lane wantedLane;
+        private int checksUntilOverdue;
 
         private Claim(Waiter waiter) {
             this.waiter = waiter;
@@ -306,14 +325,14 @@ public final class Budget {
         }
 
         /** Grows to this total if that needs no waiting, and returns whether the claim has the total. */
-        public boolean growNow(long totalBytes, int toLane) {
+        public boolean growNow(long totalBytes, int laneNumber) {
             long bytes = totalBytes - bytes();
             if (bytes <= 0) {
                 return true;
             }
-            addLane(toLane);
-            boolean isNext = laneWaiters[toLane + 1] == 0 || reserveHolder == this;
-            if ((isNext && grant(bytes, toLane, waiters.isEmpty())) || (toLane == ANY && growIfSpare(totalBytes))) {
+            Lane toLane = lane(laneNumber);
+            boolean isNext = toLane.waiters == 0 || reserveHolder == this;
+            if ((isNext && grant(bytes, toLane, waiters.isEmpty())) || (toLane == anyLane && growIfSpare(totalBytes))) {
                 return true;
             }
             shortages++;
@@ -324,64 +343,78 @@ public final class Budget {
          * Grows to this total and returns true, or begins to wait and returns false. A claim that already waits keeps
          * its place, and returns false.
          */
-        public boolean grow(long totalBytes, int toLane) {
+        public boolean grow(long totalBytes, int laneNumber) {
             if (isWaiting) {
                 return false;
             }
-            if (growNow(totalBytes, toLane)) {
+            if (growNow(totalBytes, laneNumber)) {
                 return true;
             }
+            joinQueue(totalBytes, lane(laneNumber));
+            return false;
+        }
+
+        private void joinQueue(long totalBytes, Lane toLane) {
             expect(waiter != null, "only a claim with a waiter waits");
             isWaiting = true;
             wantedBytes = totalBytes;
             wantedLane = toLane;
-            looked = 0;
+            checksUntilOverdue = CHECKS;
             waiters.add(this);
-            laneWaiters[toLane + 1]++;
-            looks.start();
+            toLane.waiters++;
+            checks.start();
             if (reserveHolder == null) {
                 serveSoon();
             }
-            return false;
         }
 
-        /**
-         * A request that is larger than the whole reserve gets the reserve, too, and exceeds the limit. Suppose an
-         * operator has lowered the largest size of a value: clients must still be able to read the old values.
-         */
-        private boolean grant(long bytes, int toLane, boolean mayGetReserve) {
-            boolean fitsReserve = reserveHolder == this && inReserveBytes + bytes <= size.reserveBytes();
+        /** Takes the bytes from the common part, or else from the reserve. Returns false if neither has room. */
+        private boolean grant(long bytes, Lane toLane, boolean isItsTurn) {
             if (bytes == 0 || fits(heldIn(toLane), bytes)) {
-                addToLane(bytes, toLane);
-            } else if (fitsReserve || (reserveHolder == null && mayGetReserve && !isStuck(toLane))) {
-                addToLane(0, toLane);
+                addToLane(bytes);
+            } else if (mayUseReserve(bytes, toLane, isItsTurn)) {
                 reserveHolder = this;
                 inReserveBytes += bytes;
             } else {
                 return false;
             }
+            moveTo(toLane);
             used(bytes);
             return true;
         }
 
-        private long heldIn(int ofLane) {
-            return ofLane == ANY ? inLaneBytes + ownOptionalBytes : laneBytes[ofLane + 1];
+        /**
+         * A request that is larger than the whole reserve gets a free reserve, too, and exceeds the limit. Suppose an
+         * operator has lowered the largest size of a value: clients must still be able to read the old values.
+         */
+        private boolean mayUseReserve(long bytes, Lane toLane, boolean isItsTurn) {
+            if (reserveHolder == this) {
+                return inReserveBytes + bytes <= size.reserveBytes();
+            }
+            return reserveHolder == null && isItsTurn && !isStuck(toLane);
         }
 
-        /** All bytes of a claim count in the lane of its last request. */
-        private void addToLane(long bytes, int toLane) {
-            laneBytes[lane + 1] -= inLaneBytes;
+        private long heldIn(Lane ofLane) {
+            return ofLane == anyLane ? inLaneBytes + ownOptionalBytes : ofLane.bytes;
+        }
+
+        private void moveTo(Lane toLane) {
+            lane.bytes -= inLaneBytes;
+            toLane.bytes += inLaneBytes;
             lane = toLane;
+        }
+
+        private void addToLane(long bytes) {
             inLaneBytes += bytes;
-            laneBytes[lane + 1] += inLaneBytes;
+            lane.bytes += bytes;
             commonBytes += bytes;
         }
 
         private void used(long bytes) {
             usedBytes += bytes;
             expect(
-                    commonBytes <= size.commonBytes() + mostCreditBytes,
-                    "the common part stays within its size and credit");
+                    commonBytes <= size.commonBytes() + peakAllowanceBytes,
+                    "the common part stays within its size and allowance");
             if (usedBytes > peakLimitBytes() && peakBytes <= peakLimitBytes()) {
                 log.warn(
                         "The budget \"{}\" is above its limit of {} bytes, because one holder needs {}. Do all nodes have the"
@@ -407,17 +440,17 @@ public final class Budget {
             long ofLane = Math.min(bytes - ofReserve, inLaneBytes);
             long ofOptional = bytes - ofReserve - ofLane;
             inReserveBytes -= ofReserve;
-            addToLane(-ofLane, lane);
+            addToLane(-ofLane);
             ownOptionalBytes -= ofOptional;
             optionalBytes -= ofOptional;
             commonBytes -= ofOptional;
             if (reserveHolder == this && (inReserveBytes == 0 || fits(heldIn(lane), inReserveBytes))) {
-                addToLane(inReserveBytes, lane);
+                addToLane(inReserveBytes);
                 inReserveBytes = 0;
                 reserveHolder = null;
             }
             expect(
-                    !isAudited() || (laneBytes[lane + 1] >= inLaneBytes && ownOptionalBytes >= 0),
+                    !isAudited() || (lane.bytes >= inLaneBytes && ownOptionalBytes >= 0),
                     "a claim releases only its own bytes");
             expect((reserveHolder == this) == (inReserveBytes > 0), "only the holder of the reserve has bytes in it");
             expect(
@@ -434,10 +467,10 @@ public final class Budget {
         }
 
         private void leaveQueue() {
-            expect(isWaiting && laneWaiters[wantedLane + 1] > 0, "a claim leaves the queue once");
+            expect(isWaiting && wantedLane.waiters > 0, "a claim leaves the queue once");
             isWaiting = false;
             waiters.remove(this);
-            laneWaiters[wantedLane + 1]--;
+            wantedLane.waiters--;
         }
 
         /** Stops waiting, and releases all bytes. The claim may be used again. */

@@ -1,8 +1,8 @@
 package io.ringleader.config;
 
-import io.ringleader.budget.Budget;
 import io.ringleader.budget.Budget.Size;
 import io.ringleader.budget.Regions;
+import io.ringleader.budget.SpareHeap;
 import java.util.stream.Stream;
 
 /**
@@ -12,9 +12,6 @@ import java.util.stream.Stream;
 public record Budgets(Limits limits) {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
-
-    /** How much heap a connection takes without its commands and results. This includes short input and output. */
-    static final long CONNECTION_BYTES = 4 * KIB;
 
     /** How much heap an empty partition takes, with its queues in the router. */
     private static final long PARTITION_BYTES = 64 * KIB;
@@ -146,7 +143,7 @@ public record Budgets(Limits limits) {
                 + heapOf(commands())
                 + 2 * openTransactions().limitBytes()
                 + heapOf(commits())
-                + limits.maxConnections() * CONNECTION_BYTES;
+                + limits.maxConnections() * SpareHeap.CONNECTION_BYTES;
         long forReplicas = heapOf(uncommitted()) + heapOf(unapplied()) + heapOf(reads());
         long forPeers = peers == 0
                 ? 0
@@ -165,7 +162,7 @@ public record Budgets(Limits limits) {
         return forClients + forReplicas + forPeers + buffers;
     }
 
-    /** Returns how much less than {@link #heapBytes} the budgets take while they {@linkplain Budget#lend lend}. */
+    /** Returns how much less than {@link #heapBytes} the budgets take while they lend. */
     long loanBytes(int peers) {
         Stream<Size> once = Stream.of(requests(), answers());
         Stream<Size> twice = Stream.of(commands(), openTransactions(), commits(), uncommitted(), unapplied(), reads());
@@ -173,6 +170,13 @@ public record Budgets(Limits limits) {
         return once.mapToLong(Size::loanBytes).sum()
                 + 2 * twice.mapToLong(Size::loanBytes).sum()
                 + (peers == 0 ? 0 : forPeers);
+    }
+
+    /** @param written the limits before {@link HeapLimits} has lowered them */
+    public SpareHeap.Sizes spareHeap(Limits written) {
+        long loweredBytes =
+                written.budgets().requests().commonBytes() - requests().commonBytes();
+        return new SpareHeap.Sizes(limits.itemHeapBytes(), limits.maxConnections(), limits.loanBytes(), loweredBytes);
     }
 
     /** For a budget that counts the lengths of arrays. An array takes up to twice its length, see {@link Regions}. */

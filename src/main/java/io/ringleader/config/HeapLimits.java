@@ -1,5 +1,6 @@
 package io.ringleader.config;
 
+import io.ringleader.budget.SpareHeap;
 import io.ringleader.config.Limits.Size;
 import java.util.function.Predicate;
 
@@ -79,12 +80,12 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
         long loanBytes = ownBytes == 0 ? 0 : budgets(itemMax, heapBytes).loanBytes(peers);
         // If memory_bytes leaves heap unused, more clients may connect.
         long spareBytes = written.memoryBytes() == 0 ? 0 : Math.max(0, ownBytes + loanBytes - configuredHeapBytes());
-        long more =
-                Math.min(written.maxConnections() - usualConnections(heapBytes), spareBytes / Budgets.CONNECTION_BYTES);
+        long more = Math.min(
+                written.maxConnections() - usualConnections(heapBytes), spareBytes / SpareHeap.CONNECTION_BYTES);
         if (evicts) { // a cache is always full, so its items would never return the loan
-            loanBytes = Math.min(loanBytes, more * Budgets.CONNECTION_BYTES);
+            loanBytes = Math.min(loanBytes, more * SpareHeap.CONNECTION_BYTES);
         }
-        long itemHeap = ownBytes + loanBytes - more * Budgets.CONNECTION_BYTES;
+        long itemHeap = ownBytes + loanBytes - more * SpareHeap.CONNECTION_BYTES;
         return lowered(itemMax, heapBytes, usualConnections(heapBytes) + more, itemHeap, loanBytes);
     }
 

@@ -112,12 +112,6 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         return size(Size.LOAN, 0);
     }
 
-    /** Returns whether items and connections take more heap than they have without the loan of the budgets. */
-    public boolean needsLoan(long usedHeapBytes, long connections) {
-        long unusedBytes = (maxConnections() - connections) * Budgets.CONNECTION_BYTES;
-        return loanBytes() > 0 && usedHeapBytes > itemHeapBytes() - loanBytes() + unusedBytes;
-    }
-
     // ---- clients
 
     public long maxConnections() {

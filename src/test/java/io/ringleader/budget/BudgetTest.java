@@ -65,7 +65,7 @@ class BudgetTest {
 
     @Test
     void aBudgetThatLendsKeepsAQuarterAndItsReserve() {
-        budget.lend(true);
+        budget.allow(-budget.size().loanBytes());
 
         IntStream.range(0, 200).forEach(i -> ask(50, Budget.ANY));
 
@@ -162,23 +162,23 @@ class BudgetTest {
     }
 
     @Test
-    void holdersDoNotWaitWhileTheCreditLasts() {
-        budget.borrow(10_000);
+    void holdersDoNotWaitWhileTheAllowanceLasts() {
+        budget.allow(10_000);
         IntStream.range(0, 20).forEach(i -> ask(500, Budget.ANY));
 
         assertThat(budget.waiters()).isZero();
-        assertThat(budget.borrowedBytes()).isEqualTo(10_000 - COMMON_BYTES);
+        assertThat(budget.excessBytes()).isEqualTo(10_000 - COMMON_BYTES);
         assertThat(ledger.exceeded()).isEmpty();
     }
 
     @Test
-    void aBudgetThatLosesItsCreditIsShortEvenIfNobodyWaits() {
-        budget.borrow(10_000);
+    void aBudgetThatLosesItsAllowanceIsShortEvenIfNobodyWaits() {
+        budget.allow(10_000);
         budget.whileShort(ask(5_000, Budget.ANY).claim::release);
         world.runMillis(PATIENCE_MILLIS);
         assertThat(budget.usedBytes()).isEqualTo(5_000);
 
-        budget.borrow(0);
+        budget.allow(0);
         world.runMillis(PATIENCE_MILLIS);
         assertThat(budget.usedBytes()).isZero();
     }

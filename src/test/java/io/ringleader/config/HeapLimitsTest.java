@@ -34,9 +34,12 @@ class HeapLimitsTest {
         Limits limits = fit(written(""), PARTITIONS, PEERS, 256 * MIB);
         long ownBytes = limits.itemHeapBytes() - limits.loanBytes();
 
-        assertThat(limits.needsLoan(ownBytes, limits.maxConnections())).isFalse();
-        assertThat(limits.needsLoan(ownBytes + 1, limits.maxConnections())).isTrue();
-        assertThat(limits.needsLoan(ownBytes + 1, 0)).isFalse();
+        assertThat(limits.budgets().spareHeap(limits).needsLoan(ownBytes, limits.maxConnections()))
+                .isFalse();
+        assertThat(limits.budgets().spareHeap(limits).needsLoan(ownBytes + 1, limits.maxConnections()))
+                .isTrue();
+        assertThat(limits.budgets().spareHeap(limits).needsLoan(ownBytes + 1, 0))
+                .isFalse();
     }
 
     @Test

@@ -66,7 +66,8 @@ class LaunchTest {
                 .isEqualTo(huge.budgets().openTransactions());
         assertThat(inForce.budgets().answers().reserveBytes())
                 .isEqualTo(huge.budgets().answers().reserveBytes());
-        assertThat(inForce.needsLoan(limits.configuredHeapBytes(), 100)).isFalse();
+        assertThat(inForce.budgets().spareHeap(huge).needsLoan(limits.configuredHeapBytes(), 100))
+                .isFalse();
     }
 
     @Test
