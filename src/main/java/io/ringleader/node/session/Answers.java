@@ -5,7 +5,6 @@ import static io.ringleader.invariant.Invariant.expect;
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
 import io.ringleader.store.RunExecutor;
-import java.util.function.LongSupplier;
 
 /**
  * Claims memory for the results and the unread replies of one session. A result counts from the moment at which its
@@ -18,41 +17,57 @@ import java.util.function.LongSupplier;
  *       much, and reads again. It does so for all keys of a get together, so that they are read at one moment.
  * </ul>
  */
-final class Answers {
+final class Answers implements Budget.Waiter {
     /**
      * A connection sends its output from buffers of this size, which are outside the heap. The first buffer is a part
      * of the connection, so short replies need no claim.
      */
     static final int FIRST_BUFFER_BYTES = 16 << 10;
 
-    /** Returns how many bytes of replies the client has not read. */
-    private final LongSupplier unreadBytes;
-
+    private final ClientConnection client;
     private final ClientServices services;
     private final CommandQueue queue;
     private final Budget.Claim claim;
+    private final Runnable wakeSession;
+    private Runnable overdueAction;
     /** The number of the command for which the claim waits, if it waits. */
     private long waitingFor;
 
-    Answers(LongSupplier unreadBytes, ClientServices services, CommandQueue queue, Budget.Waiter waiter) {
-        this.unreadBytes = unreadBytes;
+    Answers(ClientConnection client, ClientServices services, CommandQueue queue, Runnable wakeSession) {
+        this.client = client;
         this.services = services;
         this.queue = queue;
-        claim = services.memory().answers.claim(waiter);
+        this.wakeSession = wakeSession;
+        claim = services.memory().answers.claim(this);
+    }
+
+    /** Sets what happens if the first command has waited too long for room. */
+    void whenOverdue(Runnable action) {
+        overdueAction = action;
+    }
+
+    @Override
+    public void onGranted() {
+        wakeSession.run();
+    }
+
+    @Override
+    public void onOverdue() {
+        overdueAction.run();
     }
 
     private long neededBytes() {
-        return queue.answerBytes() + Math.max(0, unreadBytes.getAsLong() - FIRST_BUFFER_BYTES);
+        return queue.answerBytes() + Math.max(0, client.unreadBytes() - FIRST_BUFFER_BYTES);
     }
 
-    /** Whether the session may write more replies. If not, the client has to read earlier replies first. */
-    boolean takeReplies() {
-        long bytes = unreadBytes.getAsLong();
+    /** Claims room for the unread replies. Returns false if the client must read them before it gets more replies. */
+    boolean claimForReplies() {
+        long bytes = client.unreadBytes();
         return bytes < services.outputMaxBytes() && (bytes <= FIRST_BUFFER_BYTES || claim.growIfSpare(neededBytes()));
     }
 
     /** Releases the bytes that the session no longer needs. */
-    void settle() {
+    void releaseUnused() {
         if (queue.isEmpty() || waitingFor != queue.head() || queue.get(waitingFor).result != null) {
             claim.stopWaiting();
         }
@@ -74,17 +89,17 @@ final class Answers {
     }
 
     /** Whether the reply to this command is written as soon as its result arrives. */
-    boolean passes(Command command) {
-        return command == queue.get(queue.head()) && (command.get == null || !command.get.isSentWhole());
+    private boolean isWrittenAtOnce(Command command) {
+        return command == queue.first() && (command.get == null || !command.get.isSentWhole());
     }
 
-    /** A reply in the output takes its length, but a result that waits takes regions of the heap. */
+    /** Returns what a result counts in the budget. A result that waits in the heap is rounded up by {@link Regions}. */
     private long bytesOf(Command command, int length) {
-        return length <= CommandQueue.SHORT_RESULT_BYTES ? 0 : passes(command) ? length : Regions.of(length);
+        return length <= CommandQueue.SHORT_RESULT_BYTES ? 0 : isWrittenAtOnce(command) ? length : Regions.of(length);
     }
 
     private boolean fitsFirstBuffer(Command command, int length) {
-        return passes(command) && unreadBytes.getAsLong() + length <= FIRST_BUFFER_BYTES;
+        return isWrittenAtOnce(command) && client.unreadBytes() + length <= FIRST_BUFFER_BYTES;
     }
 
     // ---- before a command is sent
@@ -168,7 +183,7 @@ final class Answers {
 
     private boolean grow(long bytes, Command command, int lane) {
         long totalBytes = neededBytes() + bytes;
-        if (command != queue.get(queue.head()) || unreadBytes.getAsLong() > FIRST_BUFFER_BYTES) {
+        if (command != queue.first() || client.unreadBytes() > FIRST_BUFFER_BYTES) {
             return claim.growIfSpare(totalBytes); // otherwise the session tries again after its next reply was read
         }
         waitingFor = queue.head();
@@ -182,13 +197,13 @@ final class Answers {
         if (fitsFirstBuffer(read, length)) {
             return true;
         }
-        if (length > ownRoomBytes() && read != queue.get(queue.head())) {
+        if (length > ownRoomBytes() && read != queue.first()) {
             return false;
         }
-        long bytes = passes(read) && !takeReplies() ? Regions.of(length) : bytesOf(read, length);
+        long bytes = isWrittenAtOnce(read) && !claimForReplies() ? Regions.of(length) : bytesOf(read, length);
         // If the result is a large part of its array, claim the whole array, so that the queue need not copy the
         // result.
-        boolean sharesArray = read.answerBytes == 0 && !passes(read) && length >= arrayLength / 4;
+        boolean sharesArray = read.answerBytes == 0 && !isWrittenAtOnce(read) && length >= arrayLength / 4;
         return (sharesArray && setBytes(read, Regions.of(arrayLength))) || setBytes(read, bytes);
     }
 
@@ -200,8 +215,20 @@ final class Answers {
         return true;
     }
 
-    /** Called with the result of a command whose room was claimed before. The result is usually much smaller. */
-    void arrived(Command command, int length) {
+    /** Reduces the room that a command has claimed in advance to the size of its result. */
+    void shrinkClaim(Command command, int length) {
         queue.setAnswerBytes(command, Math.min(command.answerBytes, bytesOf(command, length)));
+    }
+
+    /** Keeps a result that has room in the queue, until its reply is written. */
+    void keep(Command command, byte[] results, int from, int to) {
+        expect(command.result == null, "a result replaces no other result");
+        if (command.hints != null) {
+            queue.setResult(command, command.hints.putInto(results, from, to), 0, to - from);
+        } else if (isWrittenAtOnce(command) && claimForReplies()) {
+            queue.keepResult(command, results, from, to);
+        } else {
+            queue.setResult(command, results, from, to);
+        }
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 final class CatchUp implements ResultHandler {
     private static final long MAX_WAIT_NANOS = 1_000_000_000L;
-    /** Any key will do. A look does not count as an access. */
+    /** Any key will do. This read does not count as an access. */
     private static final byte[] KEY = {'?'};
 
     private final Router router;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientDrain {
     private static final Logger log = LoggerFactory.getLogger(ClientDrain.class);
-    private static final long LOOK_NANOS = 5_000_000L;
+    private static final long CHECK_INTERVAL_NANOS = 5_000_000L;
     /**
      * Before the node stops, it waits until the clients have closed their ends of the connections, too. But it does not
      * wait for a client that has received all its replies and has sent nothing for this long. Such a client notices
@@ -67,10 +67,10 @@ public final class ClientDrain {
         stopReadingNanos = nowNanos + Math.max(0, deadlineNanos - nowNanos) / 2;
         network.stopListening();
         List.copyOf(sessions).forEach(session -> session.end(false));
-        loop.schedule(LOOK_NANOS, this::look);
+        loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
-    private void look() {
+    private void check() {
         long nowNanos = clock.monotonicNanos();
         long waitedFor = sessions.stream()
                 .map(OpenSession::state)
@@ -87,6 +87,6 @@ public final class ClientDrain {
             stoppedReading = true;
             List.copyOf(sessions).forEach(session -> session.end(true));
         }
-        loop.schedule(LOOK_NANOS, this::look);
+        loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 }

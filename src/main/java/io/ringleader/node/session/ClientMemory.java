@@ -5,7 +5,6 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.budget.Budget;
 import io.ringleader.loop.Loop;
 import io.ringleader.memcached.ProtocolLimits;
-import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TextProtocol;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.command.ResultReader;
@@ -33,11 +32,6 @@ public final class ClientMemory {
         this.commands = new Budget(commands, loop, maxWaitNanos)
                 .withStuckLanes(lane -> lane != severalPartitions && router.isStuck(lane));
         this.answers = new Budget(answers, loop, maxWaitNanos).withStuckLanes(router::isStuck);
-    }
-
-    /** Returns the error for a command that has waited too long for memory. */
-    static String noRoom(boolean write) {
-        return (write ? "not applied: " : "not read: ") + Replies.NO_ROOM;
     }
 
     void giveParser(TextProtocol parser) {

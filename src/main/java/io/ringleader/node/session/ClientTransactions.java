@@ -49,9 +49,8 @@ public final class ClientTransactions {
 
     private final TransactionText text;
     private final Router router;
-    private final Coordinator coordinator;
-    private final Clock clock;
-    private final int itemMaxBytes;
+    final Coordinator coordinator;
+    final int itemMaxBytes;
     /**
      * For all open {@linkplain InteractiveTransaction interactive transactions}: what they have read and written, and their waiting
      * commands.
@@ -90,7 +89,6 @@ public final class ClientTransactions {
         this.mayRun = mayRun;
         this.open = open;
         itemMaxBytes = limits.itemMaxBytes();
-        this.clock = clock;
         text = new TransactionText(limits);
         this.router = router;
         this.coordinator = coordinator;
@@ -155,14 +153,18 @@ public final class ClientTransactions {
         });
     }
 
-    /** Begins a transaction of several commands. Returns null if too many such transactions are open. */
-    InteractiveTransaction beginInteractive(CurrentStep steps) {
+    /** Counts a new transaction of several commands. Returns false if too many such transactions are open. */
+    boolean admitInteractive() {
         if (openCount == Marks.size("transactions that are open", 8, OPEN_MAX)) {
-            return null;
+            return false;
         }
         openCount++;
         expect(openCount > 0 && openCount <= OPEN_MAX, "the number of open transactions is limited");
-        return new InteractiveTransaction(router, coordinator, clock, itemMaxBytes, open, steps, () -> openCount--);
+        return true;
+    }
+
+    void onInteractiveEnded() {
+        openCount--;
     }
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */

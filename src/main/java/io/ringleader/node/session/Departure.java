@@ -20,7 +20,7 @@ final class Departure {
 
     private final ClientServices services;
     private final CommandQueue queue;
-    private final Steps steps;
+    private final Cancellation cancellation;
 
     /** When input last arrived after a reply or after backpressure, by the {@link AwakeClock}. */
     private long progressNanos;
@@ -31,13 +31,13 @@ final class Departure {
     private int stalledBytes = NOT_STALLED;
 
     private boolean hasEnded;
-    /** {@link #WAIT_NANOS} before the end of the connection. */
-    private long longAgoNanos;
+    /** {@link #WAIT_NANOS} before the end of the connection. The client has waited for each command that is older. */
+    private long cutoffNanos;
 
-    Departure(ClientServices services, CommandQueue queue, Steps steps) {
+    Departure(ClientServices services, CommandQueue queue, Cancellation cancellation) {
         this.services = services;
         this.queue = queue;
-        this.steps = steps;
+        this.cancellation = cancellation;
     }
 
     /** Called before the session reads commands from an input of this size. */
@@ -69,18 +69,18 @@ final class Departure {
         return stalledBytes != NOT_STALLED && stalledBytes <= WATCHED_MAX_BYTES;
     }
 
-    /** Called when the input ends or the connection is closed. If the client has given up, tells the steps. */
+    /** Called when the input ends or the connection is closed. If the client has given up, cancels its commands. */
     void onEnd() {
         if (hasEnded || (queue.isEmpty() && stalledBytes == NOT_STALLED)) {
             return;
         }
         hasEnded = true;
-        longAgoNanos = services.stops().awake.read(services.clock().monotonicNanos()) - WAIT_NANOS;
+        cutoffNanos = services.stops().awake.read(services.clock().monotonicNanos()) - WAIT_NANOS;
         giveUpAwaitedWrite();
     }
 
     private void giveUpAwaitedWrite() {
-        if (progressNanos > longAgoNanos) {
+        if (progressNanos > cutoffNanos) {
             return; // Suppose a long script has filled the queue during an election: its end could not arrive earlier.
         }
         long write = queue.head();
@@ -92,9 +92,9 @@ final class Departure {
         while (queue.has(awaited) && queue.get(awaited).isQuiet()) {
             awaited++;
         }
-        if (queue.has(awaited) && queue.get(awaited).readNanos <= longAgoNanos) {
+        if (queue.has(awaited) && queue.get(awaited).readNanos <= cutoffNanos) {
             Marks.reached("a client gives up a write");
-            steps.giveUpFrom(write);
+            cancellation.giveUpFrom(write);
         }
     }
 }

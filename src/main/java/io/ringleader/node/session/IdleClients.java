@@ -38,10 +38,10 @@ final class IdleClients {
     }
 
     void start() {
-        services.loop().schedule(Math.max(Clock.NANOS_PER_MILLI, idleNanos / CHECKS), this::look);
+        services.loop().schedule(Math.max(Clock.NANOS_PER_MILLI, idleNanos / CHECKS), this::check);
     }
 
-    private void look() {
+    private void check() {
         long nowNanos = services.clock().monotonicNanos();
         Map<OpenSession, Long> busy = new HashMap<>();
         ending.retainAll(services.sessions());

@@ -52,9 +52,9 @@ final class InteractiveTransaction implements Budget.Waiter {
     private static final long EMPTY_BYTES = 2 << 10;
 
     private static final int KEYS_MAX = 1_024;
-    private static final long LOOK_BYTES = 300;
+    private static final long ITEM_OVERHEAD_BYTES = 300;
     /** How many keys are read at the same time. This limits the memory for a client that requests many large values. */
-    private static final int LOOKS_MAX = 16;
+    private static final int READS_MAX = 16;
 
     /**
      * After about this much work, the transaction pauses for a moment, so that the node can serve other clients. A
@@ -76,7 +76,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     private record Waiting(long number, byte[] command, byte[] key) {
         /** The items of the transaction grow by at most this much when the command is executed. */
         long bytes() {
-            return command.length + LOOK_BYTES;
+            return command.length + ITEM_OVERHEAD_BYTES;
         }
     }
 
@@ -89,8 +89,12 @@ final class InteractiveTransaction implements Budget.Waiter {
     private final int itemMaxBytes;
     private final Budget.Claim claim;
     private final long maxBytes;
-    private final Runnable onEnd;
-    private final CurrentStep steps;
+    private final Budget commandBudget;
+    private final ClientTransactions transactions;
+    private final StepRoom room;
+    private final Cancellation cancellation;
+    private final Outcomes outcomes;
+    private final Runnable wakeSession;
 
     /** Null once there is a {@link #refusal}. */
     private TransactionView view;
@@ -99,7 +103,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     /** The size of the commands in {@link #waiting}. */
     private long waitingBytes;
     /** Keys that are being read. */
-    private final Set<String> looking = new HashSet<>();
+    private final Set<String> keysInFlight = new HashSet<>();
     /**
      * The first error that forbids the commit; empty if there was none. A command that cannot be in a transaction, such
      * as {@code flush_all}, does not forbid the commit.
@@ -115,24 +119,26 @@ final class InteractiveTransaction implements Budget.Waiter {
     /** The work since the last pause, see {@link #WORK_MAX_BYTES}. */
     private long workBytes;
 
-    InteractiveTransaction(
-            Router router,
-            Coordinator coordinator,
-            Clock clock,
-            int itemMaxBytes,
-            Budget budget,
-            CurrentStep steps,
-            Runnable onEnd) {
-        this.router = router;
-        this.coordinator = coordinator;
-        this.clock = clock;
+    private InteractiveTransaction(SessionParts parts) {
+        transactions = parts.services.transactions();
+        router = parts.services.router();
+        coordinator = transactions.coordinator;
+        clock = parts.services.clock();
         wallAheadMillis = clock.wallMillis() - clock.monotonicNanos() / Clock.NANOS_PER_MILLI;
-        this.itemMaxBytes = itemMaxBytes;
-        claim = budget.claim(this);
-        maxBytes = budget.size().reserveBytes();
-        this.onEnd = onEnd;
-        this.steps = steps;
+        itemMaxBytes = transactions.itemMaxBytes;
+        claim = transactions.open.claim(this);
+        maxBytes = transactions.open.size().reserveBytes();
+        commandBudget = parts.services.memory().commands;
+        room = parts.room;
+        cancellation = parts.cancellation;
+        outcomes = parts.outcomes;
+        wakeSession = parts.wakeSession;
         view = new TransactionView(nowMillis(), itemMaxBytes);
+    }
+
+    /** Returns null if the node has too many open transactions. */
+    static InteractiveTransaction begin(SessionParts parts) {
+        return parts.services.transactions().admitInteractive() ? new InteractiveTransaction(parts) : null;
     }
 
     /**
@@ -171,7 +177,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         if (isRefusing()) {
             return true;
         }
-        long bytes = commandBytes + LOOK_BYTES;
+        long bytes = commandBytes + ITEM_OVERHEAD_BYTES;
         if (isFirst) {
             return claim(bytes) || isRefusing();
         }
@@ -196,8 +202,8 @@ final class InteractiveTransaction implements Budget.Waiter {
             return true;
         }
         wantedBytes = Math.max(wantedBytes, moreBytes);
-        if (steps.doOthersWaitForCommands()) {
-            giveUp(ClientMemory.noRoom(true));
+        if (commandBudget.waiters() > 0) {
+            giveUp(Outcomes.noRoom(true));
         }
         return false;
     }
@@ -215,28 +221,28 @@ final class InteractiveTransaction implements Budget.Waiter {
 
     @Override
     public void onGranted() {
-        steps.proceed();
+        wakeSession.run();
     }
 
     @Override
     public void onOverdue() {
-        giveUp(ClientMemory.noRoom(true));
-        steps.proceed();
+        giveUp(Outcomes.noRoom(true));
+        wakeSession.run();
     }
 
     /** Refuses the commands that wait for a key. */
     private void refuseUnready(String reason) {
-        // Remove the commands before they are answered, because each reply lets the session call proceed().
+        // Remove the commands before they are answered, because each reply lets the session call executeWaiting().
         List<Waiting> refused = waiting.stream().filter(next -> !isReady(next)).toList();
         waiting.removeAll(Set.copyOf(refused));
         waitingBytes -= refused.stream().mapToLong(Waiting::bytes).sum();
         wantedBytes = 0;
         claim.stopWaiting();
-        measure();
+        updateClaim();
         refused.forEach(next -> refuse(next, reason));
     }
 
-    /** Adds a copy of an encoded command to the transaction. {@link #proceed} executes it. */
+    /** Adds a copy of an encoded command to the transaction. {@link #executeWaiting} executes it. */
     void command(byte[] encoded, int length, long number) {
         require(!over, "an ended transaction gets no commands");
         CommandReader reader = new CommandReader().reset(encoded, 0, length);
@@ -244,7 +250,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         byte[] key = Arrays.copyOfRange(encoded, reader.keyOffset(), reader.keyOffset() + reader.keyLength());
         waiting.add(new Waiting(number, Arrays.copyOf(encoded, length), key));
         waitingBytes += waiting.getLast().bytes();
-        measure();
+        updateClaim();
     }
 
     /** Called when a command has an error, even if the client has sent {@code noreply} and gets no reply. */
@@ -279,7 +285,7 @@ final class InteractiveTransaction implements Budget.Waiter {
             expect(view.keys() <= KEYS_MAX, "a transaction has a limited number of keys");
             TransactionPlan plan = new TransactionPlan();
             view.writeTo(nowMillis(), (key, part) -> plan.add(router.partitionOf(key, 0, key.length), part, false));
-            coordinator.begin(plan, new Outcome(end, steps, number));
+            coordinator.begin(plan, new Outcome(end, cancellation, number));
         }
     }
 
@@ -294,24 +300,24 @@ final class InteractiveTransaction implements Budget.Waiter {
         waiting.clear();
         over = true;
         claim.stopWaiting();
-        onEnd.run();
+        transactions.onInteractiveEnded();
     }
 
     /**
      * Reads the keys that the waiting commands need, and executes the commands whose keys were read. Returns whether a
      * command was answered.
      */
-    boolean proceed() {
+    boolean executeWaiting() {
         // After an item has had no room, read only one item, for which there is room by then.
-        int looksMax = claim.isWaiting()
+        int readsMax = claim.isWaiting()
                 ? 0
-                : wantedBytes > 0 ? 1 : Marks.size("keys that a transaction reads ahead", 1, LOOKS_MAX);
+                : wantedBytes > 0 ? 1 : Marks.size("keys that a transaction reads ahead", 1, READS_MAX);
         for (Waiting next : waiting) {
-            if (!isReady(next) && looking.size() < looksMax && looking.add(text(next.key))) {
-                look(next.key);
+            if (!isReady(next) && keysInFlight.size() < readsMax && keysInFlight.add(text(next.key))) {
+                readKey(next.key);
             }
         }
-        expect(looking.size() <= LOOKS_MAX, "a transaction reads a limited number of keys at once");
+        expect(keysInFlight.size() <= READS_MAX, "a transaction reads a limited number of keys at once");
         expect(waiting.isEmpty() == (waitingBytes == 0), "only waiting commands count as waiting");
         int before = waiting.size();
         while (!waiting.isEmpty() && isReady(waiting.peek()) && mayExecute(waiting.peek())) {
@@ -324,7 +330,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     private boolean mayExecute(Waiting next) {
         return isRefusing()
                 || (workBytes < WORK_MAX_BYTES
-                        && steps.hasRoomInTransaction(
+                        && room.claimInTransaction(
                                 next.number, next.key.length + Math.min(view.bytes(), itemMaxBytes)));
     }
 
@@ -332,16 +338,17 @@ final class InteractiveTransaction implements Budget.Waiter {
         return isRefusing() || view.isReadyFor(next.command, next.key);
     }
 
-    private void look(byte[] key) {
+    private void readKey(byte[] key) {
         int partition = router.partitionOf(key, 0, key.length);
-        Look look = new Look(key);
+        KeyRead read = new KeyRead(key);
         if (router.isBehind(partition, false, clock.monotonicNanos())) {
             // Do not wait for a partition in which other commands have already waited too long. Otherwise the waiting
             // transactions could take all the memory that open transactions may use.
-            coordinator.soon(() -> look.onFailure(false, 0, "not read: " + Router.behind(partition), false));
+            coordinator.soon(() -> read.onFailure(false, 0, "not read: " + Router.behind(partition), false));
             return;
         }
-        router.ask(partition, false, out -> CommandWriter.look(out, key, 0, key.length), LOOK_BYTES, 0, look, 0);
+        router.ask(
+                partition, false, out -> CommandWriter.look(out, key, 0, key.length), ITEM_OVERHEAD_BYTES, 0, read, 0);
     }
 
     private void execute(Waiting next) {
@@ -351,7 +358,7 @@ final class InteractiveTransaction implements Budget.Waiter {
             work(view.bytes());
         }
         waitingBytes -= next.bytes();
-        measure();
+        updateClaim();
         if (isRefusing()) {
             refuse(next, refusal);
             return;
@@ -361,7 +368,7 @@ final class InteractiveTransaction implements Budget.Waiter {
             case Result.NON_NUMERIC -> forbidCommit("CLIENT_ERROR cannot increment or decrement non-numeric value");
             default -> {}
         }
-        steps.setResult(next.number, result.toByteArray());
+        outcomes.setResult(next.number, result.toByteArray());
     }
 
     private void work(long bytes) {
@@ -369,21 +376,21 @@ final class InteractiveTransaction implements Budget.Waiter {
         if (workBytes >= WORK_MAX_BYTES) {
             coordinator.soon(() -> {
                 workBytes = 0;
-                steps.proceed();
+                wakeSession.run();
             });
         }
     }
 
     private void refuse(Waiting next, String reason) {
         forbidCommit("SERVER_ERROR " + reason);
-        steps.fail(next.number, false, reason, false);
+        outcomes.fail(next.number, false, reason, false);
     }
 
     /** Releases the memory that the transaction no longer needs, and checks its size. */
-    private void measure() {
+    private void updateClaim() {
         if (!isRefusing()
                 && (view.keys() > KEYS_MAX
-                        || view.bytes() > Budgets.TRANSACTION_VALUES * (itemMaxBytes + LOOK_BYTES))) {
+                        || view.bytes() > Budgets.TRANSACTION_VALUES * (itemMaxBytes + ITEM_OVERHEAD_BYTES))) {
             giveUp(TOO_LARGE);
         }
         claim.shrink(bytes() + wantedBytes);
@@ -406,10 +413,10 @@ final class InteractiveTransaction implements Budget.Waiter {
     }
 
     /** Receives the item that was read for one key. */
-    private final class Look implements ResultHandler {
+    private final class KeyRead implements ResultHandler {
         private final byte[] key;
 
-        Look(byte[] key) {
+        KeyRead(byte[] key) {
             this.key = key;
         }
 
@@ -418,15 +425,15 @@ final class InteractiveTransaction implements Budget.Waiter {
         public void onRead(
                 long slot, long changedAt, long changedBy, long timeMillis, byte[] results, int offset, int end) {
             ResultReader result = ResultReader.first(results, offset, end);
-            looking.remove(text(key));
+            keysInFlight.remove(text(key));
             if (over) {
                 return;
             }
-            if (!isRefusing() && claim(end - offset + LOOK_BYTES)) {
+            if (!isRefusing() && claim(end - offset + ITEM_OVERHEAD_BYTES)) {
                 view.found(key, result, timeMillis == 0 ? 0 : timeMillis - nowMillis());
-                measure();
+                updateClaim();
             }
-            steps.proceed();
+            wakeSession.run();
         }
 
         /**
@@ -435,21 +442,21 @@ final class InteractiveTransaction implements Budget.Waiter {
          */
         @Override
         public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
-            looking.remove(text(key));
+            keysInFlight.remove(text(key));
             if (!over) {
                 if (waiting.stream().anyMatch(next -> Arrays.equals(next.key, key))) {
                     refuseUnready(reason);
                 }
 
-                steps.proceed();
+                wakeSession.run();
             }
         }
     }
 
-    private record Outcome(End end, CurrentStep steps, long number) implements Coordinator.Client {
+    private record Outcome(End end, Cancellation cancellation, long number) implements Coordinator.Client {
         @Override
         public boolean hasGivenUp() {
-            return steps.hasGivenUp(number);
+            return cancellation.hasGivenUp(number);
         }
 
         @Override

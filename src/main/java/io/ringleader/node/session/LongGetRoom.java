@@ -15,15 +15,15 @@ final class LongGetRoom implements Budget.Waiter {
     private final ClientServices services;
     private final Budget.Claim claim;
     private final long claimBytes;
-    private final Runnable proceed;
+    private final Runnable wakeSession;
     private final Pace pace = new Pace();
     private long sinceNanos;
     private boolean isBusy;
 
-    /** @param proceed runs when the waiting is over */
-    LongGetRoom(ClientServices services, Runnable proceed) {
+    /** @param wakeSession runs when the waiting is over */
+    LongGetRoom(ClientServices services, Runnable wakeSession) {
         this.services = services;
-        this.proceed = proceed;
+        this.wakeSession = wakeSession;
         claim = services.transactions().open.claim(this);
         claimBytes = services.transactions().open.size().reserveBytes();
     }
@@ -45,8 +45,8 @@ final class LongGetRoom implements Budget.Waiter {
     }
 
     /** Returns whether the client holds the memory, but neither sends its line nor reads its replies. */
-    boolean hasStalled(boolean isClientsTurn, long movedBytes, long nowNanos) {
-        if (claim.bytes() == 0 || !isClientsTurn) {
+    boolean hasStalled(boolean waitsForClient, long movedBytes, long nowNanos) {
+        if (claim.bytes() == 0 || !waitsForClient) {
             pace.reset();
             return false;
         }
@@ -55,7 +55,7 @@ final class LongGetRoom implements Budget.Waiter {
 
     @Override
     public void onGranted() {
-        proceed.run();
+        wakeSession.run();
     }
 
     /** A get waits as long as any other command, which is longer than a transaction waits. */
@@ -65,7 +65,7 @@ final class LongGetRoom implements Budget.Waiter {
                 >= services.memory().commands.maxWaitNanos()) {
             claim.stopWaiting();
             isBusy = true;
-            proceed.run();
+            wakeSession.run();
         }
     }
 

@@ -2,7 +2,7 @@ package io.ringleader.node.session;
 
 import io.ringleader.budget.Budget;
 
-/** A {@link ClientSession}, as the parts see it that look after all connections of a node. */
+/** What the classes that manage all connections of a node can do with a {@link ClientSession}. */
 public interface OpenSession {
     SessionState state();
 

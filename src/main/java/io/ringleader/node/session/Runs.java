@@ -29,10 +29,13 @@ final class Runs implements Coordinator.RunClient {
     /** A run of at most this many commands is tried twice before it is cut. */
     private static final int SHORT_RUN = 64;
 
-    private final CurrentStep steps;
-    private final Answers answers;
-    private final CommandQueue queue;
     private final ClientServices services;
+    private final CommandQueue queue;
+    private final CurrentStep step;
+    private final Answers answers;
+    private final Cancellation cancellation;
+    private final Outcomes outcomes;
+    private final Runnable wakeSession;
 
     /** The number of the first command behind the run that is in flight. The run begins at the head of the queue. */
     private long end;
@@ -54,11 +57,14 @@ final class Runs implements Coordinator.RunClient {
     /** When the first command of the queue was first tried in a run; 0 if it was not. Its time limit begins then. */
     private long triedSinceNanos;
 
-    Runs(CurrentStep steps, Answers answers, CommandQueue queue, ClientServices services) {
-        this.steps = steps;
-        this.answers = answers;
-        this.queue = queue;
-        this.services = services;
+    Runs(SessionParts parts) {
+        services = parts.services;
+        queue = parts.queue;
+        step = parts.step;
+        answers = parts.answers;
+        cancellation = parts.cancellation;
+        outcomes = parts.outcomes;
+        wakeSession = parts.wakeSession;
     }
 
     /** Begins a run as the next step. Returns false if a run is impossible now or not worth its cost. */
@@ -92,7 +98,7 @@ final class Runs implements Coordinator.RunClient {
         isInFlight = true;
         partitions = plan.partitions();
         triedSinceNanos = sinceNanos(nowNanos);
-        steps.endAt(end);
+        step.endAt(end);
         services.transactions().run(plan, this, triedSinceNanos);
         return true;
     }
@@ -105,11 +111,11 @@ final class Runs implements Coordinator.RunClient {
      *     pipelines increment one counter: each run would lock it for a round trip, but plain commands share their entries
      */
     private long endOfRun(boolean avoidsContention) {
-        Command first = queue.get(queue.head());
+        Command first = queue.first();
         if (first.type != Command.Type.PLAIN || !first.isWrite()) {
             return queue.head();
         }
-        Together step = new Together();
+        Together together = new Together();
         long expectedBytes = 0;
         int writeSteps = 1;
         int commands = 0;
@@ -123,12 +129,12 @@ final class Runs implements Coordinator.RunClient {
                 break;
             }
             // A step also ends when the results of its gats could fill the output buffer and the room for results.
-            if (!step.admits(next) || (next.expectedBytes > 0 && expectedBytes >= 2 * services.outputMaxBytes())) {
-                step.clear();
+            if (!together.admits(next) || (next.expectedBytes > 0 && expectedBytes >= 2 * services.outputMaxBytes())) {
+                together.clear();
                 expectedBytes = 0;
                 writeSteps += next.isWrite() ? 1 : 0;
             }
-            step.add(next);
+            together.add(next);
             expectedBytes += next.expectedBytes;
             commands++;
             endOfWrites = next.isWrite() ? number + 1 : endOfWrites;
@@ -155,7 +161,7 @@ final class Runs implements Coordinator.RunClient {
 
     @Override
     public boolean hasGivenUp() {
-        return steps.hasGivenUp(end - 1);
+        return cancellation.hasGivenUp(end - 1);
     }
 
     // ---- the outcome. If the connection was closed meanwhile, the queue is empty
@@ -168,7 +174,7 @@ final class Runs implements Coordinator.RunClient {
         shrinkClaim(results);
         int answered = distribute(results);
         commandsMax += answered;
-        steps.proceed();
+        wakeSession.run();
     }
 
     private void onOutcome() {
@@ -224,8 +230,8 @@ final class Runs implements Coordinator.RunClient {
         // cutting it. A long run costs more, and is more likely to meet the next lock.
         isSecondTry = !isSecondTry && commands <= Marks.size("commands of a short run", 1, SHORT_RUN);
         commandsMax = isSecondTry ? commandsMax : Math.max(0, beforeObstacle);
-        steps.endAt(queue.head());
-        steps.proceed();
+        step.endAt(queue.head());
+        wakeSession.run();
     }
 
     /**
@@ -237,11 +243,11 @@ final class Runs implements Coordinator.RunClient {
         onOutcome();
         triedSinceNanos = 0;
         if (hasGivenUp() && !uncertain) {
-            steps.endAt(queue.head()); // the run may begin with writes that have noreply, and are still wanted
-            steps.proceed();
+            step.endAt(queue.head()); // the run may begin with writes that have noreply, and are still wanted
+            wakeSession.run();
         } else if (!queue.isEmpty()) {
-            steps.endAt(queue.head() + 1);
-            steps.fail(queue.head(), true, reason, uncertain);
+            step.endAt(queue.head() + 1);
+            outcomes.fail(queue.head(), true, reason, uncertain);
         }
     }
 }

@@ -4,11 +4,10 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
-import java.util.function.LongSupplier;
 
 /** Claims memory for the results of a step before its commands are sent, and chooses the step's {@link ValueLimit}. */
 final class StepRoom {
-    private final LongSupplier unreadBytes;
+    private final ClientConnection client;
     private final ClientServices services;
     private final CommandQueue queue;
     private final Answers answers;
@@ -20,9 +19,8 @@ final class StepRoom {
     /** The {@link Command#expectedBytes} of the commands in flight. */
     private long expectedBytes;
 
-    StepRoom(
-            LongSupplier unreadBytes, ClientServices services, CommandQueue queue, Answers answers, Together together) {
-        this.unreadBytes = unreadBytes;
+    StepRoom(ClientConnection client, ClientServices services, CommandQueue queue, Answers answers, Together together) {
+        this.client = client;
         this.services = services;
         this.queue = queue;
         this.answers = answers;
@@ -73,7 +71,7 @@ final class StepRoom {
         // Most values are much smaller than a gat expects, so the room in the output buffer counts, too. If items may
         // have 1 MiB, 8 gats of a session can be in flight together.
         boolean isWithinOwnLimit = next.isWrite()
-                ? expectedBytes < answers.ownRoomBytes() + services.outputMaxBytes() - unreadBytes.getAsLong()
+                ? expectedBytes < answers.ownRoomBytes() + services.outputMaxBytes() - client.unreadBytes()
                 : expectedBytes + next.expectedBytes <= answers.ownRoomBytes();
         return (isFirst || isWithinOwnLimit) && answers.claimFor(next, next.isWrite() ? next.partition : laneOf(next));
     }
@@ -142,7 +140,11 @@ final class StepRoom {
         return true;
     }
 
-    /** See {@link CurrentStep#hasRoomInTransaction}. */
+    /**
+     * Claims room for the result of a command between {@code begin} and {@code commit}.
+     *
+     * @param valueBytes the largest size that a value in this result can have
+     */
     boolean claimInTransaction(long number, long valueBytes) {
         if (!queue.has(number)) {
             return true;
@@ -152,7 +154,7 @@ final class StepRoom {
             return true; // it returns no value
         }
         command.expect((int) valueBytes + Command.OVERHEAD_BYTES);
-        boolean isWithinOwnLimit = number == queue.head() ? answers.takeReplies() : answers.ownRoomBytes() > 0;
+        boolean isWithinOwnLimit = number == queue.head() ? answers.claimForReplies() : answers.ownRoomBytes() > 0;
         return isWithinOwnLimit && answers.claimFor(command, Budget.ANY);
     }
 

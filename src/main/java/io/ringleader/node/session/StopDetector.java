@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StopDetector {
     private static final Logger log = LoggerFactory.getLogger(StopDetector.class);
-    private static final long LOOK_NANOS = 1_000_000_000L;
+    private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
     /**
      * How long connections are closed after a stop. This is enough time to accept all connections that the kernel has
      * kept. There are at most about a thousand, and the loop accepts 64 of them in each turn.
@@ -40,7 +40,7 @@ public final class StopDetector {
     /** All open sessions; null before {@link #start}. */
     private Set<OpenSession> sessions;
 
-    private long lookedNanos;
+    private long lastCheckNanos;
     /** Until this time, connections are closed because of the last stop. */
     private long closingUntilNanos;
 
@@ -53,16 +53,16 @@ public final class StopDetector {
 
     void start(Set<OpenSession> ofNode) {
         sessions = ofNode;
-        lookedNanos = clock.monotonicNanos();
-        closingUntilNanos = lookedNanos;
-        loop.schedule(LOOK_NANOS, this::look);
+        lastCheckNanos = clock.monotonicNanos();
+        closingUntilNanos = lastCheckNanos;
+        loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
-    private void look() {
+    private void check() {
         long nowNanos = clock.monotonicNanos();
         wasStopped(nowNanos);
-        lookedNanos = nowNanos;
-        loop.schedule(LOOK_NANOS, this::look);
+        lastCheckNanos = nowNanos;
+        loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
     /**
@@ -74,9 +74,9 @@ public final class StopDetector {
         if (sessions == null) {
             return false;
         }
-        long stoppedNanos = nowNanos - lookedNanos - LOOK_NANOS;
+        long stoppedNanos = nowNanos - lastCheckNanos - CHECK_INTERVAL_NANOS;
         if (stoppedNanos >= commandTimeoutNanos) {
-            lookedNanos = nowNanos;
+            lastCheckNanos = nowNanos;
             closingUntilNanos = nowNanos + CLOSING_NANOS;
             Marks.reached("a node notices that it was stopped");
             log.warn(

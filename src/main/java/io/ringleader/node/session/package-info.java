@@ -1,17 +1,26 @@
 /**
- * Serves the clients of a node: turns the bytes of each connection into commands, and their results back into bytes. No
- * class uses a class above it. From the top, a connection consists of:
+ * Serves the clients of a node: turns the bytes of each connection into commands, and their results back into bytes. To
+ * follow a {@code set} or a {@code get}, read these classes:
  *
  * <pre>
- *   ClientSession                  reads commands into the queue, with backpressure
- *   SoloCommands                   executes flush_all, begin, commit, lists and the like
- *   Steps                          executes the queue in order, and writes the replies
- *   Runs, InteractiveTransaction   execute several commands at one moment
- *   Answers, Together              decide which commands may be in flight
- *   CommandQueue, Command          hold the commands and their results
+ *   ClientSession   receives the events of a connection
+ *   Intake          adds each parsed request to the queue
+ *   CommandQueue    holds the commands and their results
+ *   Steps           sends the commands in order, and writes the replies
  * </pre>
  *
- * <p>Read the classes of this table from the bottom up: begin with {@code Command}, and end with {@code ClientSession}.
+ * <p>Each special case has its own classes:
+ *
+ * <pre>
+ *   a request has no memory          Backpressure, LongGetRoom
+ *   a result has no memory           Answers, StepRoom
+ *   a command is sent again          RepeatedReads, MultiKeyGet, RepeatedGats
+ *   a command fails                  CommandDeadline, Refusals, Outcomes
+ *   a client gives up, or is slow    Departure, Cancellation, SlowClient
+ *   pipelines                        CurrentStep, Together, Runs
+ *   transactions                     OneShotTransactions, OpenTransaction, InteractiveTransaction
+ *   logins, flush_all, stats, lists  Login, SoloCommands
+ * </pre>
  *
  * <p>Only the client loop uses the classes of this package, unless a comment names another loop.
  */

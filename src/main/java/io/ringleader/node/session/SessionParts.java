@@ -1,0 +1,30 @@
+package io.ringleader.node.session;
+
+/** Creates the basic parts of one session, on which all other classes of the session work. */
+final class SessionParts {
+    final ClientServices services;
+    /** Lets the session continue. A class runs it after each event that may have made a reply or a command ready. */
+    final Runnable wakeSession;
+
+    final CommandQueue queue;
+    final ClientConnection client;
+    final CurrentStep step;
+    final Answers answers;
+    final StepRoom room;
+    final CommandDeadline deadline;
+    final Cancellation cancellation;
+    final Outcomes outcomes;
+
+    SessionParts(ClientServices services, Runnable wakeSession) {
+        this.services = services;
+        this.wakeSession = wakeSession;
+        queue = new CommandQueue(services.memory().reader, services.stats());
+        client = new ClientConnection(services, queue);
+        step = new CurrentStep(queue);
+        answers = new Answers(client, services, queue, wakeSession);
+        room = new StepRoom(client, services, queue, answers, step.together);
+        deadline = new CommandDeadline(services, client, queue);
+        cancellation = new Cancellation(client, queue, step);
+        outcomes = new Outcomes(services.stats(), queue, answers, cancellation, wakeSession);
+    }
+}
