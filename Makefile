@@ -73,12 +73,14 @@ sim: build ## Run one simulated cluster, with everything that goes wrong in it (
 	@bin/ringleader simulate --seed $(SEED) $(ARGS)
 
 RULE ?=
-exercise: ## Write a rule of Raft yourself, without it in a copy of the code (RULE=name; without a name, lists the exercises)
+# Only the exercises of the database have drafts, and need the jar.
+HAS_DRAFT = $(if $(RULE),$(shell grep -ls '^draft: ' src/lab/course/exercises/??-$(call typed,RULE).txt))
+exercise: $(if $(HAS_DRAFT),build) ## Write a rule of Raft or of the database yourself, without it in a copy of the code (RULE=name; without a name, lists the exercises)
 	@mkdir -p target/exercise
 	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/MakeExercise.java
 	@java -cp target/exercise io.ringleader.lab.learn.MakeExercise '$(RULE)'
 
-handout: ## Make the folder "handout" for students: all exercises, and no solutions
+handout: build ## Make the folder "handout" for students: all exercises, and no solutions
 	@mkdir -p target/exercise
 	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/Handout.java
 	@java -cp target/exercise io.ringleader.lab.learn.Handout

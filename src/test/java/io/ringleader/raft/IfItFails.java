@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /** Says what went wrong in the cluster if a test fails. The tests in the copy of an exercise get this annotation. */
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(IfItFails.Explainer.class)
-@interface IfItFails {
+public @interface IfItFails {
     String value();
 
     /** Puts the explanation before the message of the failure. */
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
         @Override
         public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
             String text;
-            if (failure instanceof UnsupportedOperationException) {
+            if (failure instanceof UnsupportedOperationException && failure.getMessage() != null) {
                 text = "The test needs a rule that is still missing. " + failure.getMessage();
             } else {
                 text = context.getRequiredTestMethod()

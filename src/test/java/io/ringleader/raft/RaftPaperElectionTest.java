@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.script.Settings;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -327,5 +328,22 @@ class RaftPaperElectionTest {
 
         node.receive("3>1 RequestVote t2 log 1@1");
         assertThat(node.state().electionDeadlineNanos()).isNotEqualTo(deadline);
+    }
+
+    /** Accepts any reply, so that the exercise "vote" does not blame the timer for a wrong vote. */
+    @Test
+    void theElectionTimerIsResetExactlyIfTheReplyGrantsTheVote() {
+        OneNode node = OneNode.of(3).log("[1@1]").inTerm(1);
+        for (String request : List.of("2>1 RequestVote t2 log 0@0", "3>1 RequestVote t2 log 1@1")) {
+            node.pass(Settings.TIMEOUT_MIN / 4);
+            long deadline = node.state().electionDeadlineNanos();
+
+            node.receive(request);
+
+            boolean isGranted = node.sent().stream().anyMatch(reply -> reply.endsWith("yes"));
+            assertThat(node.state().electionDeadlineNanos() != deadline)
+                    .as("the timer is reset by %s", request)
+                    .isEqualTo(isGranted);
+        }
     }
 }

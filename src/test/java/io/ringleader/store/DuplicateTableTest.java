@@ -32,6 +32,8 @@ class DuplicateTableTest {
     void aBatchMayOvertakeABatchOfAnotherChannel() {
         apply(1, 5, 2);
         assertThat(apply(0, 5, 1)).isEqualTo(Outcome.APPLIED);
+        apply(1, 5, 2 + DuplicateTable.FENCE);
+        assertThat(apply(0, 5, 3)).as("less than FENCE behind").isEqualTo(Outcome.APPLIED);
     }
 
     @Test
@@ -58,6 +60,35 @@ class DuplicateTableTest {
     void skippedNumbersFenceOffAllChannels() {
         apply(0, 5, 3 + DuplicateTable.FENCE);
         assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
+    }
+
+    @Test
+    void aBatchExactlyAtTheFenceIsStale() {
+        apply(0, 5, 2 + DuplicateTable.FENCE);
+        assertThat(apply(1, 5, 2)).isEqualTo(Outcome.STALE);
+    }
+
+    @Test
+    void aLaterBatchOfAChannelIsAppliedEvenAfterAGap() {
+        assertThat(apply(0, 5, 1)).isEqualTo(Outcome.APPLIED);
+        assertThat(apply(0, 5, 2)).isEqualTo(Outcome.APPLIED);
+        assertThat(apply(0, 5, 9)).isEqualTo(Outcome.APPLIED);
+    }
+
+    @Test
+    void aNewProcessMayUseTheNumbersOfTheOldProcess() {
+        apply(0, 5, 1);
+        apply(1, 5, 9 + DuplicateTable.FENCE);
+        assertThat(apply(0, 6, 1)).isEqualTo(Outcome.APPLIED);
+        assertThat(apply(1, 6, 2)).isEqualTo(Outcome.APPLIED);
+    }
+
+    @Test
+    void aSenderFencesOffNoOtherSender() {
+        DuplicateTable table = new DuplicateTable();
+        table.put(new LastBatch(ChannelIds.number(4, false, 0), 6, 1, new byte[0]));
+        table.put(new LastBatch(ChannelIds.number(3, true, 0), 5, 9 + DuplicateTable.FENCE, new byte[0]));
+        assertThat(table.isStale(ChannelIds.number(3, false, 0), 5, 1)).isFalse();
     }
 
     @Test

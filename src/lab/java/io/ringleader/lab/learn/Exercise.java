@@ -1,6 +1,5 @@
 package io.ringleader.lab.learn;
 
-import io.ringleader.lab.mutants.SourceMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,29 +8,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An exercise, in which the reader writes one rule of Raft. Each file in {@code src/lab/course/exercises} describes
- * an exercise, and the files are in the order in which the exercises build up Raft:
+ * An exercise, in which the reader writes one rule of Raft or of the database. Each file in
+ * {@code src/lab/course/exercises} describes an exercise, and the files are in the order of the course:
  *
  * <pre>
  * The title
  *
- * section: where the rule is in the paper
+ * section: where the rule is in the paper, or in other literature
  * minutes: how long it takes
- * method: Class.method, in the package raft
+ * method: a {@link MethodName}. An exercise may have several methods of one class, in the order of the source
  * from: the text in the method where the missing part begins, if only a part is missing
  * until: the text in the method where the code continues, if it does
+ * draft: a line of the naive code that stands in the hole, in an exercise of the database
+ * with: another source that the reader of such an exercise needs, such as store/LastBatch.java
  * teaches: what the reader learns
  * mutant: a mutant that breaks the rule, if there is one. The tests of the exercise must notice it. It may also be a
  *     level of "Break it yourself" in the page of {@code make play}
- * test: Class.method, in the package raft. These three lines are there for each test that knows the rule
+ * test: a {@link MethodName}. These three lines are there for each test that knows the rule
  * fails: what went wrong in the cluster if this test fails
- * see: "level" and the title of a level that shows it, or "lesson" and the name of a script
+ * see: for Raft, "level" and the title of a level that shows it, or "lesson" and the name of a script
  *
  * The task
  * </pre>
@@ -43,23 +42,13 @@ record Exercise(
         String title,
         String section,
         int minutes,
-        String method,
-        String from,
-        String until,
+        List<Hole> holes,
+        List<String> otherSources,
         String teaches,
         List<String> mutants,
         List<Check> checks,
         String task) {
-    /** @param test the class in the package raft and the method, such as {@code RaftTest.aLeader...} */
-    record Check(String test, String fails, String see) {
-        String type() {
-            return test.substring(0, test.indexOf('.'));
-        }
-
-        String method() {
-            return test.substring(test.indexOf('.') + 1);
-        }
-
+    record Check(MethodName test, String fails, String see) {
         /** The fragment that opens the level or the lesson in the page. */
         String fragment() {
             String[] words = see.split(" ", 2);
@@ -68,6 +57,9 @@ record Exercise(
 
         /** What the reader sees if the test fails. */
         String explanation() {
+            if (see.isEmpty()) {
+                return fails;
+            }
             String where =
                     see.startsWith("level ") ? "The level \"" + see.substring("level ".length()) + "\"" : "A lesson";
             return fails + " " + where + " shows it: play.html" + fragment();
@@ -75,9 +67,8 @@ record Exercise(
     }
 
     static final Path LIST = Path.of("src/lab/course/exercises");
-    private static final Set<String> REQUIRED =
-            Set.of("section", "minutes", "method", "teaches", "test", "fails", "see");
-    private static final Set<String> OPTIONAL = Set.of("from", "until", "mutant");
+    private static final Set<String> REQUIRED = Set.of("section", "minutes", "method", "teaches", "test", "fails");
+    private static final Set<String> OPTIONAL = Set.of("from", "until", "draft", "with", "mutant", "see");
 
     /** All exercises in their order. */
     static List<Exercise> all() throws IOException {
@@ -96,15 +87,7 @@ record Exercise(
             throw new IllegalArgumentException(
                     file + " needs a title, an empty line, the facts, an empty line and the task.");
         }
-        Map<String, List<String>> facts = new HashMap<>();
-        for (String line : parts[1].split("\n")) {
-            String[] fact = line.split(": ", 2);
-            if (fact.length < 2 || !(REQUIRED.contains(fact[0]) || OPTIONAL.contains(fact[0]))) {
-                throw new IllegalArgumentException(file + ": \"" + line + "\" does not begin with one of " + REQUIRED
-                        + " or " + OPTIONAL + ", and a colon.");
-            }
-            facts.computeIfAbsent(fact[0], key -> new ArrayList<>()).add(fact[1].strip());
-        }
+        Map<String, List<String>> facts = facts(file, parts[1]);
         if (!facts.keySet().containsAll(REQUIRED)) {
             throw new IllegalArgumentException(
                     file + " needs all of " + REQUIRED + ", and has " + facts.keySet() + ".");
@@ -114,26 +97,49 @@ record Exercise(
                 parts[0],
                 only(facts, "section"),
                 Integer.parseInt(only(facts, "minutes")),
-                only(facts, "method"),
-                only(facts, "from"),
-                only(facts, "until"),
+                groups(file, parts[1], "method").map(Exercise::hole).toList(),
+                facts.getOrDefault("with", List.of()),
                 only(facts, "teaches"),
                 facts.getOrDefault("mutant", List.of()),
-                checks(file, facts),
+                groups(file, parts[1], "test").map(group -> check(file, group)).toList(),
                 parts[2]);
     }
 
-    private static List<Check> checks(Path file, Map<String, List<String>> facts) {
-        List<String> tests = facts.get("test");
-        if (facts.get("fails").size() != tests.size() || facts.get("see").size() != tests.size()) {
-            throw new IllegalArgumentException(file + " needs a line \"fails\" and a line \"see\" for each test.");
+    private static Map<String, List<String>> facts(Path file, String lines) {
+        Map<String, List<String>> facts = new HashMap<>();
+        for (String line : lines.split("\n")) {
+            String[] fact = line.split(": ", 2);
+            if (fact.length < 2 || !(REQUIRED.contains(fact[0]) || OPTIONAL.contains(fact[0]))) {
+                throw new IllegalArgumentException(file + ": \"" + line + "\" does not begin with one of " + REQUIRED
+                        + " or " + OPTIONAL + ", and a colon.");
+            }
+            facts.computeIfAbsent(fact[0], key -> new ArrayList<>())
+                    .add(fact[0].equals("draft") ? fact[1] : fact[1].strip());
         }
-        return IntStream.range(0, tests.size())
-                .mapToObj(i -> new Check(
-                        tests.get(i),
-                        facts.get("fails").get(i),
-                        facts.get("see").get(i)))
-                .toList();
+        return facts;
+    }
+
+    /** Returns the facts from each line with this key up to the next such line. */
+    private static Stream<Map<String, List<String>>> groups(Path file, String lines, String key) {
+        return Stream.of(lines.split("\n(?=" + key + ": )"))
+                .map(group -> facts(file, group))
+                .filter(group -> group.containsKey(key));
+    }
+
+    private static Hole hole(Map<String, List<String>> facts) {
+        return new Hole(
+                MethodName.of(only(facts, "method")),
+                only(facts, "from"),
+                only(facts, "until"),
+                facts.getOrDefault("draft", List.of()));
+    }
+
+    private static Check check(Path file, Map<String, List<String>> facts) {
+        if (!facts.containsKey("fails")) {
+            throw new IllegalArgumentException(
+                    file + " needs a line \"fails\" after the test " + only(facts, "test") + ".");
+        }
+        return new Check(MethodName.of(only(facts, "test")), only(facts, "fails"), only(facts, "see"));
     }
 
     /** Returns the name that a level or an incident with this title has in the address of the page. */
@@ -146,13 +152,18 @@ record Exercise(
         return minutes / 5;
     }
 
-    List<String> tests() {
+    /** Whether the rule is in the package raft. The other exercises need the jar, and begin with a draft. */
+    boolean isOfRaft() {
+        return holes.get(0).method().inPackage().equals(MethodName.RAFT);
+    }
+
+    List<MethodName> tests() {
         return checks.stream().map(Check::test).toList();
     }
 
     /** The folder of the {@link Handout} that has this exercise. It is named after the class with the rule. */
     String folder() {
-        return method.substring(0, method.indexOf('.'));
+        return holes.get(0).method().type();
     }
 
     private static String only(Map<String, List<String>> facts, String key) {
@@ -166,55 +177,22 @@ record Exercise(
 
     /** The source with the rule, below {@code src/main/java}. */
     String source() {
-        return "io/ringleader/raft/" + folder() + ".java";
+        return holes.get(0).method().source();
     }
 
-    /**
-     * Returns the source with a comment in place of the rule. The comment contains the task.
-     *
-     * @throws IllegalStateException if the source was changed, so that it does not contain the rule exactly once
-     */
+    /** Returns the source without the rule. A comment in the first hole contains the task. */
     String without(String source) {
-        List<String> found = SourceMethod.all(source).stream()
-                .filter(each -> method.equals(each.type() + "." + each.name()))
-                .flatMap(each -> without(source, each).stream())
-                .toList();
-        if (found.size() != 1) {
-            throw new IllegalStateException("The exercise " + name() + " removes " + method + " from \"" + from
-                    + "\" until \"" + until + "\". " + source() + " has " + found.size() + " such places, not one.");
+        Hole first = holes.get(0);
+        String result = first.cut(source, "TODO " + title + " (" + section + ")\n\n" + task);
+        for (Hole hole : holes.subList(1, holes.size())) {
+            result = hole.cut(
+                    result, "TODO The task is in the method " + first.method().name() + ".");
         }
-        return found.get(0);
-    }
-
-    private Optional<String> without(String source, SourceMethod around) {
-        int start = from.isEmpty() ? around.bodyStart() + 1 : source.indexOf(from, around.bodyStart());
-        int end = until.isEmpty() ? around.bodyEnd() - 1 : source.indexOf(until, start);
-        if (start < 0 || end < start || end >= around.bodyEnd()) {
-            return Optional.empty();
-        }
-        String before = source.substring(0, start).stripTrailing();
-        String after = source.substring(end).stripLeading();
-        String newLine =
-                "\n" + " ".repeat(indent(source, from.isEmpty() ? around.start() : start) + (from.isEmpty() ? 4 : 0));
-        StringBuilder text = new StringBuilder(before);
-        text.append(newLine + "// TODO " + title + " (" + section + ")").append(newLine + "//");
-        task.lines().forEach(line -> text.append(newLine + ("// " + line).stripTrailing()));
-        if (until.isEmpty()) {
-            text.append(newLine + "throw new UnsupportedOperationException(\"Write " + method + ".\");");
-        }
-        return Optional.of(text.append(until.isEmpty() ? newLine.substring(0, newLine.length() - 4) : "\n" + newLine)
-                .append(after)
-                .toString());
+        return result;
     }
 
     @Override
     public String toString() {
         return name();
-    }
-
-    private static int indent(String source, int offset) {
-        int line = source.lastIndexOf('\n', offset) + 1;
-        return source.substring(line).length()
-                - source.substring(line).stripLeading().length();
     }
 }

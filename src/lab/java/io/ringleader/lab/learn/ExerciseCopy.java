@@ -3,6 +3,7 @@ package io.ringleader.lab.learn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -16,13 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A small Maven project with the package raft, in which the rule of an exercise is missing. It has only the tests that
- * know the rule, and what these tests need. So it compiles within seconds.
+ * A small Maven project in which the rule of an exercise is missing. It has only the tests that know the rule, and what
+ * these tests need. So it compiles within seconds. An exercise of Raft has the sources of the package raft. An exercise
+ * of the database has a few sources, and takes all other classes from a jar in the folder above the project.
  */
 final class ExerciseCopy {
     static final Path MAIN = Path.of("src/main/java");
     static final Path TEST = Path.of("src/test/java");
     static final Path LAB = Path.of("src/lab/java");
+    static final Path JAR = Path.of("target/ringleader.jar");
     private static final String RAFT = "io/ringleader/raft";
     private static final String ANNOTATION = RAFT + "/IfItFails.java";
     private static final String SCRIPT = "io/ringleader/lab/script";
@@ -30,9 +33,35 @@ final class ExerciseCopy {
     private static final Path PROJECT = Path.of("pom.xml");
     private static final Path TEMPLATE = Path.of("src/lab/course/exercises.pom.xml");
     private static final Pattern NAME = Pattern.compile("\\b[A-Z]\\w+");
+    private static final Pattern COMMENT = Pattern.compile("(?m)^ *(//|/?\\*).*");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{version of ([\\w-]+)}");
 
+    private static final String DATABASE_PROPERTIES = """
+                <ringleader.jar>${project.basedir}/../ringleader.jar</ringleader.jar>
+                <!-- An endless loop fails its test. -->
+                <argLine>
+                  -Djunit.jupiter.execution.timeout.default=60s
+                  -Djunit.jupiter.execution.timeout.mode=disabled_on_debug
+                  -Djunit.jupiter.execution.timeout.thread.mode.default=separate_thread
+                </argLine>
+            """;
+    private static final String DATABASE_DEPENDENCY = """
+                <dependency>
+                  <groupId>io.ringleader</groupId>
+                  <artifactId>ringleader</artifactId>
+                  <version>1</version>
+                  <scope>system</scope>
+                  <systemPath>${ringleader.jar}</systemPath>
+                </dependency>
+            """;
+
     private ExerciseCopy() {}
+
+    /** Copies the jar into a folder with projects, and returns the copy. */
+    static Path copyJar(Path jar, Path folder) throws IOException {
+        return Files.copy(
+                jar, Files.createDirectories(folder).resolve(JAR.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+    }
 
     /**
      * Writes the project into the directory, which is created.
@@ -40,8 +69,11 @@ final class ExerciseCopy {
      * @param exercises one or more, whose rules are in the same class
      */
     static void write(String name, List<Exercise> exercises, Path directory) throws IOException {
-        copy(MAIN, RAFT, directory.resolve(MAIN));
-        copy(LAB, SPECIFICATION, directory.resolve(TEST));
+        boolean isOfRaft = exercises.get(0).isOfRaft();
+        if (isOfRaft) {
+            copy(MAIN, RAFT, directory.resolve(MAIN));
+            copy(LAB, SPECIFICATION, directory.resolve(TEST));
+        }
         write(directory.resolve(TEST).resolve(ANNOTATION), Files.readString(TEST.resolve(ANNOTATION)));
         List<Exercise.Check> checks =
                 exercises.stream().flatMap(each -> each.checks().stream()).toList();
@@ -54,19 +86,31 @@ final class ExerciseCopy {
         String source = Files.readString(changed);
         for (Exercise exercise : exercises) {
             source = exercise.without(source);
+            for (String other : exercise.otherSources()) {
+                Path file = MAIN.resolve("io/ringleader").resolve(other);
+                write(directory.resolve(file), Files.readString(file));
+            }
         }
         write(directory.resolve(changed), source);
-        write(directory.resolve("pom.xml"), pom(name, checks));
+        String pom = pom(name, checks);
+        write(directory.resolve("pom.xml"), isOfRaft ? pom : withJar(pom));
+    }
+
+    private static String withJar(String pom) {
+        return pom.replace("  </properties>", DATABASE_PROPERTIES + "  </properties>")
+                .replace("  </dependencies>", DATABASE_DEPENDENCY + "  </dependencies>");
     }
 
     /** Returns the source of a test class, with the annotation {@code IfItFails} at each test of the exercises. */
     private static String explained(Path test, List<Exercise.Check> checks) throws IOException {
         String source = Files.readString(test);
         for (Exercise.Check check : checks) {
-            if (test.endsWith(check.type() + ".java")) {
-                String head = "    void " + check.method() + "(";
+            if (test.endsWith(check.test().source())) {
+                String head = "    void " + check.test().name() + "(";
                 source = source.replace(
-                        head, "    @IfItFails(\"" + check.explanation().replace("\"", "\\\"") + "\")\n" + head);
+                        head,
+                        "    @io.ringleader.raft.IfItFails(\""
+                                + check.explanation().replace("\"", "\\\"") + "\")\n" + head);
             }
         }
         return source;
@@ -89,17 +133,18 @@ final class ExerciseCopy {
     /** Returns the files of the tests, and of all classes in their package and in {@code lab.script} that they need. */
     private static Iterable<Path> tests(List<Exercise.Check> checks) throws IOException {
         TreeSet<Path> found = new TreeSet<>();
-        Deque<String> names = new ArrayDeque<>();
-        checks.forEach(check -> names.add(check.type()));
-        while (!names.isEmpty()) {
-            String name = names.pop() + ".java";
-            Path inRaft = TEST.resolve(RAFT).resolve(name);
-            Path file = Files.exists(inRaft) ? inRaft : LAB.resolve(SCRIPT).resolve(name);
+        Deque<Path> candidates = new ArrayDeque<>();
+        checks.forEach(check -> candidates.add(TEST.resolve(check.test().source())));
+        while (!candidates.isEmpty()) {
+            Path candidate = candidates.pop();
+            boolean mayBeOfScripts = candidate.startsWith(TEST.resolve(RAFT)) && !Files.exists(candidate);
+            Path file = mayBeOfScripts ? LAB.resolve(SCRIPT).resolve(candidate.getFileName()) : candidate;
             if (Files.exists(file) && found.add(file)) {
-                NAME.matcher(Files.readString(file))
+                NAME.matcher(COMMENT.matcher(Files.readString(file)).replaceAll(""))
                         .results()
                         .map(MatchResult::group)
-                        .forEach(names::push);
+                        .distinct()
+                        .forEach(name -> candidates.push(file.resolveSibling(name + ".java")));
             }
         }
         return found;
@@ -118,7 +163,8 @@ final class ExerciseCopy {
     /** Returns the tests in the format of Surefire, for example {@code FirstTest#one+two,SecondTest#three}. */
     private static String selection(List<Exercise.Check> checks) {
         Map<String, String> methods = new LinkedHashMap<>();
-        checks.forEach(check -> methods.merge(check.type(), check.method(), (one, other) -> one + "+" + other));
+        checks.forEach(
+                check -> methods.merge(check.test().type(), check.test().name(), (one, other) -> one + "+" + other));
         return methods.entrySet().stream()
                 .map(each -> each.getKey() + "#" + each.getValue())
                 .collect(Collectors.joining(","));

@@ -104,8 +104,8 @@ final class Grade {
                             + " s, or ended its process.");
         }
         List<Failure> failures = exercise.checks().stream()
-                .filter(check -> !verdicts.contains("passed " + check.test()))
-                .map(check -> new Failure(check.test(), check.explanation()))
+                .filter(check -> !verdicts.contains("passed " + check.test().asTest()))
+                .map(check -> new Failure(check.test().toString(), check.explanation()))
                 .toList();
         return new Result(
                 exercise.name(),
@@ -131,7 +131,7 @@ final class Grade {
                 classes + File.pathSeparator + ChangedClasses.CLASS_PATH,
                 Tests.class.getName(),
                 verdicts.toString()));
-        command.addAll(exercise.tests());
+        exercise.tests().forEach(test -> command.add(test.asTest()));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -153,7 +153,7 @@ final class Grade {
             for (String test : List.of(arguments).subList(1, arguments.length)) {
                 String verdict = "passed ";
                 try {
-                    NamedTests.run(Tests.class.getClassLoader(), "raft." + test.replace('.', '#'));
+                    NamedTests.run(Tests.class.getClassLoader(), test);
                 } catch (AssertionError e) {
                     verdict = "failed ";
                 }

@@ -15,7 +15,7 @@ import javax.tools.ToolProvider;
  * {@code make handout} makes the folder that students get. The copy of a single exercise is not suitable for them,
  * because it contains the solutions of all other exercises. So the handout has one project for each class with
  * exercises, in which all rules of this class are missing. The other classes with exercises and the specification are
- * there only as class files. This class needs only the JDK.
+ * there only as class files. The exercises of the database share one copy of the jar. This class needs only the JDK.
  */
 final class Handout {
     private static final Path DIRECTORY = Path.of("handout");
@@ -27,25 +27,28 @@ final class Handout {
             System.err.println("The folder " + DIRECTORY + " exists, and may contain work. Move or delete it first.");
             System.exit(2);
         }
-        write(DIRECTORY, Files.createTempDirectory(Path.of("target"), "handout"));
+        write(DIRECTORY, ExerciseCopy.JAR, Files.createTempDirectory(Path.of("target"), "handout"));
         System.out.println("Give students the folder " + DIRECTORY + ". Its README.md tells them what to do.");
         System.out.println("Grade a folder that comes back with: make grade FROM=folder");
     }
 
     /** @param classes an empty directory for the compiled solutions */
-    static void write(Path directory, Path classes) throws IOException {
+    static void write(Path directory, Path jar, Path classes) throws IOException {
         Map<String, List<Exercise>> folders = Exercise.all().stream()
                 .collect(Collectors.groupingBy(Exercise::folder, LinkedHashMap::new, Collectors.toList()));
         compileSolutions(classes);
+        ExerciseCopy.copyJar(jar, directory);
 
         for (String folder : folders.keySet()) {
             Path project = directory.resolve(folder);
             ExerciseCopy.write(folder, folders.get(folder), project);
-            String others = folders.keySet().stream()
-                    .filter(other -> !other.equals(folder))
-                    .collect(Collectors.joining("|"));
-            replaceByClasses(project.resolve("src/main"), "io/ringleader/raft", others, classes);
-            replaceByClasses(project.resolve("src/test"), ExerciseCopy.SPECIFICATION, ".*", classes);
+            if (folders.get(folder).get(0).isOfRaft()) {
+                String others = folders.keySet().stream()
+                        .filter(other -> !other.equals(folder))
+                        .collect(Collectors.joining("|"));
+                replaceByClasses(project.resolve("src/main"), "io/ringleader/raft", others, classes);
+                replaceByClasses(project.resolve("src/test"), ExerciseCopy.SPECIFICATION, ".*", classes);
+            }
         }
         Files.writeString(directory.resolve("README.md"), readme(folders));
     }
@@ -88,15 +91,19 @@ final class Handout {
 
     private static String readme(Map<String, List<Exercise>> folders) {
         StringBuilder text = new StringBuilder("""
-                # Write Raft
+                # Write Raft and a database
 
-                Each folder is a Maven project in which one class lacks some rules of Raft. You need a JDK (17 or newer),
+                Each folder is a Maven project in which one class lacks some rules. You need a JDK (17 or newer),
                 Maven, and the paper: https://raft.github.io/raft.pdf. For example, begin like this:
 
                 1. Open `Election/src/main/java/io/ringleader/raft/Election.java`. Each `TODO` describes a rule.
                 2. Write the rules. The rules of one class need each other, so some tests pass only when you have written several.
                 3. Run `mvn -f Election test`. A test that fails says what went wrong in the cluster. It also names a level
                    or a lesson in `play.html`, which is the page "Play with Raft" of Ringleader.
+
+                The folders from `DuplicateTable` on lead from Raft to a database, and need `ringleader.jar` beside them. Their
+                class has a naive draft. First see its damage, for example with `mvn -f DuplicateTable test`: the failure of
+                `DamageRunsTest` tells what happened. Then replace the draft.
 
                 In each folder, change only the class that has the name of the folder. An exercise gives its points if all
                 its tests pass.

@@ -23,9 +23,13 @@ public final class ChangedClasses extends URLClassLoader {
         super(directories.toArray(URL[]::new), ChangedClasses.class.getClassLoader());
     }
 
-    /** Uses only the classes in this directory. */
-    public static ChangedClasses only(Path directory) throws MalformedURLException {
-        return new ChangedClasses(List.of(url(directory)));
+    /** Uses only the classes in these directories. The first directory that has a class supplies it. */
+    public static ChangedClasses only(Path... directories) throws MalformedURLException {
+        List<URL> urls = new ArrayList<>();
+        for (Path directory : directories) {
+            urls.add(url(directory));
+        }
+        return new ChangedClasses(urls);
     }
 
     /** Uses the classes in this directory instead of the original ones. */

@@ -30,7 +30,7 @@ public record Mutant(String name, String breaks, List<Edit> edits, List<String> 
     private static final Path FAULTS = Path.of("src/lab/mutants/faults.toml");
 
     /** Returns the possible faults in the order of their list. */
-    static List<Mutant> all() throws IOException {
+    public static List<Mutant> all() throws IOException {
         return read(MUTANTS);
     }
 
@@ -117,7 +117,7 @@ public record Mutant(String name, String breaks, List<Edit> edits, List<String> 
     }
 
     /** Returns the changed sources. */
-    List<SourceText> mutated() throws IOException {
+    public List<SourceText> mutated() throws IOException {
         Map<String, String> sources = new TreeMap<>();
         for (Edit edit : edits) {
             String source =

@@ -3,11 +3,10 @@ package io.ringleader.lab.learn;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ringleader.lab.mutants.ChangedClasses;
 import io.ringleader.lab.mutants.Mutant;
-import io.ringleader.lab.mutants.MutantClasses;
-import io.ringleader.lab.mutants.MutantCompiler;
 import io.ringleader.lab.mutants.SourceText;
 import java.io.File;
 import java.io.IOException;
@@ -17,22 +16,44 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that each exercise fits the source, and that its tests fail as long as the rule is missing. */
 @Tag("long")
 class ExercisesTest {
-    private static final String LIBRARIES = Arrays.stream(ChangedClasses.CLASS_PATH.split(File.pathSeparator))
-            .filter(each -> each.endsWith(".jar"))
-            .collect(Collectors.joining(File.pathSeparator));
+    private static final List<Path> CLASS_PATH = Arrays.stream(ChangedClasses.CLASS_PATH.split(File.pathSeparator))
+            .map(Path::of)
+            .toList();
+    /** The libraries in the pom.xml of a copy. */
+    private static final List<Path> LIBRARIES =
+            onClassPath("(junit-jupiter|junit-platform-commons|assertj|opentest4j|apiguardian).*");
+    /** The parts of the jar that the exercises of the database need. Unit tests run before the jar is built. */
+    private static final List<Path> PRODUCT = onClassPath("classes|(slf4j|logback|tomlj|antlr|jctools|HdrHistogram).*");
+
+    private static final WarmCompiler COMPILER = new WarmCompiler();
+    /** The sources that all exercises of Raft have in common, by their path in a copy. */
+    private static final Map<Path, String> COMMON = new HashMap<>();
+
+    private static final Map<String, Mutant> MUTANTS = new HashMap<>();
+
+    @TempDir
+    static Path commonClasses;
+
+    @TempDir
+    static Path copies;
 
     @TempDir
     Path directory;
@@ -41,46 +62,120 @@ class ExercisesTest {
         return Exercise.all();
     }
 
+    static Stream<Exercise> ofRaft() throws IOException {
+        return Exercise.all().stream().filter(Exercise::isOfRaft);
+    }
+
+    static Stream<Exercise> withSolutions() throws IOException {
+        return Exercise.all().stream().filter(each -> !each.isOfRaft() || Files.exists(Solution.file(each)));
+    }
+
+    @BeforeAll
+    static void compileTheCommonSources() throws IOException {
+        List<Map<Path, String>> all = new ArrayList<>();
+        for (Exercise exercise : ofRaft().toList()) {
+            Path copy = copies.resolve(exercise.name());
+            ExerciseCopy.write(exercise.name(), List.of(exercise), copy);
+            Map<Path, String> sources = sources(copy);
+            Path rule = ExerciseCopy.MAIN.resolve(exercise.source());
+            sources.put(rule, Files.readString(rule));
+            all.add(sources);
+        }
+        COMMON.putAll(all.get(0));
+        all.forEach(sources -> COMMON.entrySet().retainAll(sources.entrySet()));
+        COMPILER.compile(texts(COMMON), LIBRARIES, commonClasses);
+    }
+
+    @BeforeAll
+    static void readTheMutants() throws IOException {
+        Mutant.all().forEach(mutant -> MUTANTS.put(mutant.name(), mutant));
+    }
+
+    @AfterAll
+    static void closeTheCompiler() throws IOException {
+        COMPILER.close();
+    }
+
     /**
      * The original source is the solution. The test compiles the copy without the classes of this project, to check
      * that the copy is complete.
      */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("exercises")
+    @MethodSource("ofRaft")
     void aCopyFailsItsTestsUntilTheRuleIsWritten(Exercise exercise) throws IOException {
-        ExerciseCopy.write(exercise.name(), List.of(exercise), directory);
-        Path classes = directory.resolve("classes");
-        new MutantCompiler(LIBRARIES).compile("The exercise " + exercise, sources(directory), classes);
+        Map<Path, String> own = sources(copies.resolve(exercise.name()));
+        own.entrySet().removeAll(COMMON.entrySet());
+        Path classes = COMPILER.compile(texts(own), withLibraries(List.of(commonClasses)), directory);
 
-        assertThatThrownBy(() -> runTests(exercise, ChangedClasses.only(classes)))
+        assertThatThrownBy(() -> runTests(exercise, ChangedClasses.only(classes, commonClasses)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageFindingMatch("still missing. Write |shows it: play.html#");
 
-        SourceText original =
-                new SourceText(exercise.source(), Files.readString(Path.of("src/main/java", exercise.source())));
-        new MutantCompiler(LIBRARIES + File.pathSeparator + classes)
-                .compile("The solution of " + exercise, List.of(original), classes);
-        runTests(exercise, ChangedClasses.only(classes));
+        runTests(exercise, ChangedClasses.only(commonClasses, classes));
     }
 
-    private static List<SourceText> sources(Path copy) throws IOException {
-        List<SourceText> sources = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(copy.resolve("src"))) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
-                sources.add(new SourceText(file.toString(), Files.readString(file)));
+    /** The solution is not the original, which passes the same tests in their own classes. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            once         | after one incr, the counter is 2
+            group-commit | an acknowledged write is lost
+            ring         | the nodes must copy 192 of 300 replicas, and 30 would do
+            two-phase    | 30 coins have vanished
+            expiry       | Ann and Bob both hold the lock
+            """)
+    void aDraftDoesDamageAndAnotherSolutionPasses(String name, String damage) throws IOException, InterruptedException {
+        Exercise exercise = Exercise.all().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        ExerciseCopy.write(name, List.of(exercise), directory);
+        Path classes =
+                COMPILER.compile(texts(sources(directory)), withLibraries(PRODUCT), directory.resolve("classes"));
+        Path product = onClassPath("classes").get(0);
+        String classPath = PRODUCT.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+
+        assertThat(MakeExercise.damage(exercise, directory, classPath, directory.resolve("draft")))
+                .endsWith("DAMAGE: " + damage + ".\n");
+        assertThatThrownBy(() -> runTests(exercise, ChangedClasses.only(classes, product)))
+                .message()
+                .containsAnyOf(
+                        exercise.checks().stream().map(Exercise.Check::fails).toArray(String[]::new));
+
+        runTests(
+                exercise,
+                ChangedClasses.only(
+                        compile(exercise.source(), Solution.of(exercise).source()), classes, product));
+    }
+
+    /** Leaves out the run of the whole product, whose sentence names the damage and no mistake. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("withSolutions")
+    void aWrongSolutionIsToldItsMistakeAndNoOtherMistake(Exercise exercise) throws IOException {
+        assertThat(Solution.of(exercise).wrongs()).isNotEmpty().allSatisfy(wrong -> {
+            try (ChangedClasses classes = ChangedClasses.of(compile(exercise.source(), wrong.source()))) {
+                List<String> told = exercise.checks().stream()
+                        .filter(check -> !check.test().type().equals(DamageRunsTest.class.getSimpleName()))
+                        .filter(check -> catchThrowableOfType(
+                                        AssertionError.class,
+                                        () -> classes.run(check.test().asTest()))
+                                != null)
+                        .map(Exercise.Check::fails)
+                        .toList();
+
+                assertThat(told)
+                        .zipSatisfy(
+                                wrong.told(),
+                                (sentence, part) -> assertThat(sentence).contains(part));
             }
-        }
-        return sources;
+        });
     }
 
     /** The tests must also fail if the reader writes the rule with a typical mistake. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("exercises")
+    @MethodSource("ofRaft")
     void theTestsNoticeTheMutantsOfTheRule(Exercise exercise) throws IOException {
         for (String name : exercise.mutants()) {
-            Path classes = directory.resolve(name);
-            MutantClasses.compile(name, ChangedClasses.CLASS_PATH, classes);
+            Path classes = COMPILER.compile(MUTANTS.get(name).mutated(), PRODUCT, directory.resolve(name));
 
             assertThatThrownBy(() -> runTests(exercise, ChangedClasses.of(classes)))
                     .as(name)
@@ -91,19 +186,18 @@ class ExercisesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("exercises")
     void theTestsOfAnExerciseExist(Exercise exercise) throws ClassNotFoundException {
-        for (String test : exercise.tests()) {
-            String[] names = test.split("\\.");
-            assertThat(Class.forName("io.ringleader.raft." + names[0]).getDeclaredMethods())
+        for (MethodName test : exercise.tests()) {
+            assertThat(Class.forName("io.ringleader." + test.inPackage() + "." + test.type())
+                            .getDeclaredMethods())
                     .filteredOn(method -> method.isAnnotationPresent(Test.class)
                             || method.isAnnotationPresent(ParameterizedTest.class))
                     .extracting(Method::getName)
-                    .contains(names[1]);
+                    .contains(test.name());
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("exercises")
-    void theLevelsAndLessonsThatTestsNameExist(Exercise exercise) throws IOException {
+    @Test
+    void theLevelsAndLessonsThatTestsNameExist() throws IOException {
         List<String> known = new ArrayList<>();
         Level.all().forEach(level -> known.add("level " + level.texts().get("title")));
         try (Stream<Path> scripts = Files.list(Path.of("src/lab/course/lessons"))) {
@@ -111,7 +205,10 @@ class ExercisesTest {
                     known.add("lesson " + script.getFileName().toString().replace(".txt", "")));
         }
 
-        assertThat(exercise.checks()).extracting(Exercise.Check::see).isSubsetOf(known);
+        assertThat(ofRaft())
+                .flatExtracting(Exercise::checks)
+                .extracting(Exercise.Check::see)
+                .isSubsetOf(known);
     }
 
     /** The Makefile compiles these two programs without Maven. */
@@ -130,8 +227,11 @@ class ExercisesTest {
     @Test
     void theHandoutCompilesWithoutTheSourceOfAnySolution() throws IOException {
         Path handout = directory.resolve("handout");
-        Handout.write(handout, directory.resolve("solutions"));
+        Path jar = LIBRARIES.get(0); // the handout only copies its jar
+        Handout.write(handout, jar, directory.resolve("solutions"));
 
+        assertThat(handout.resolve("ringleader.jar")).hasSameBinaryContentAs(jar);
+        assertThat(handout.resolve("Ballot/pom.xml")).content(UTF_8).contains("/../ringleader.jar<", "<systemPath>");
         for (Exercise exercise : Exercise.all()) {
             Path own = handout.resolve(exercise.folder())
                     .resolve(ExerciseCopy.MAIN)
@@ -146,16 +246,15 @@ class ExercisesTest {
                     .doesNotExist();
         }
         Path project = handout.resolve("Replication");
-        String classPath = String.join(
-                File.pathSeparator, LIBRARIES, project + "/src/main/resources", project + "/src/test/resources");
-        new MutantCompiler(classPath).compile("The handout", sources(project), directory.resolve("classes"));
+        List<Path> resources = List.of(project.resolve("src/main/resources"), project.resolve("src/test/resources"));
+        COMPILER.compile(texts(sources(project)), withLibraries(resources), directory.resolve("classes"));
     }
 
     @Test
     void onlyAnExerciseWhoseTestsAllPassGivesPoints() throws IOException, InterruptedException {
         String election = Files.readString(Path.of("src/main/java/io/ringleader/raft/Election.java"));
         handIn("compare-logs", election);
-        handIn("vote", Mutant.named("two-votes-in-one-term").edit().apply(election));
+        handIn("vote", MUTANTS.get("two-votes-in-one-term").edit().apply(election));
         handIn("win", "not Java");
 
         Grade.Points points = Grade.of(directory.resolve("student"), directory.resolve("work"), Duration.ofMinutes(5));
@@ -182,11 +281,43 @@ class ExercisesTest {
         Files.writeString(Files.createDirectories(raft).resolve("Election.java"), election);
     }
 
+    private Path compile(String file, String source) throws IOException {
+        return COMPILER.compile(
+                List.of(new SourceText(file, source)), PRODUCT, Files.createTempDirectory(directory, "solution"));
+    }
+
+    private static Map<Path, String> sources(Path copy) throws IOException {
+        Map<Path, String> sources = new HashMap<>();
+        try (Stream<Path> files = Files.walk(copy.resolve("src"))) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
+                sources.put(copy.relativize(file), Files.readString(file));
+            }
+        }
+        return sources;
+    }
+
+    private static List<SourceText> texts(Map<Path, String> sources) {
+        return sources.entrySet().stream()
+                .map(each -> new SourceText(each.getKey().toString(), each.getValue()))
+                .toList();
+    }
+
+    private static List<Path> onClassPath(String names) {
+        return CLASS_PATH.stream()
+                .filter(each -> each.getFileName().toString().matches(names))
+                .toList();
+    }
+
+    private static List<Path> withLibraries(List<Path> classes) {
+        return Stream.concat(classes.stream(), LIBRARIES.stream()).toList();
+    }
+
     /** Runs the tests that know the rule. */
     private static void runTests(Exercise exercise, ChangedClasses classes) throws IOException {
         try (classes) {
-            for (String test : exercise.tests()) {
-                classes.run("raft." + test.replace('.', '#'));
+            for (MethodName test : exercise.tests()) {
+                classes.run(test.asTest());
             }
         }
     }

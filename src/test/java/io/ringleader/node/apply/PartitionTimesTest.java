@@ -35,9 +35,14 @@ class PartitionTimesTest {
         }
     }
 
+    /** An entry of partition 0 arrives, and is applied at the same moment. */
+    private void applyAtOnce(long stampMillis, boolean ownStamp) {
+        times.applied(0, stampMillis, new PartitionTimes.Stamp(stampMillis, times.passedMillis()), ownStamp);
+    }
+
     @Test
     void timeGoesOnFromTheLastStamp() {
-        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
+        applyAtOnce(STAMP, false);
         pass(90_500);
         assertThat(times.millis(0)).isEqualTo(STAMP + 90_500);
         assertThat(times.millis(1)).isEqualTo(PartitionTimes.BEGIN_MILLIS + 90_500);
@@ -54,30 +59,32 @@ class PartitionTimesTest {
 
     @Test
     void theWallClockDoesNotMatter() {
-        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
+        applyAtOnce(STAMP, false);
         wallMillis += 7_200_000;
+        assertThat(times.millis(0)).isEqualTo(STAMP);
+        wallMillis = STAMP + 7_200_000;
         assertThat(times.millis(0)).isEqualTo(STAMP);
     }
 
     @Test
     void aStampOfAnotherLeaderCountsEvenIfItIsEarlier() {
-        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
+        applyAtOnce(STAMP, false);
         pass(10_000);
-        times.applied(0, STAMP + 9_000, new PartitionTimes.Stamp(0, times.passedMillis()), false);
+        applyAtOnce(STAMP + 9_000, false);
         assertThat(times.millis(0)).isEqualTo(STAMP + 9_000);
     }
 
     @Test
     void aLeaderDoesNotLoseTheTimeItsEntryTook() {
-        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
+        applyAtOnce(STAMP, false);
         pass(10_000);
-        times.applied(0, STAMP + 9_000, new PartitionTimes.Stamp(0, times.passedMillis()), true);
+        applyAtOnce(STAMP + 9_000, true);
         assertThat(times.millis(0)).isEqualTo(STAMP + 10_000);
     }
 
     @Test
     void aJumpOfTheMonotonicClockCountsForThreeSeconds() {
-        times.applied(0, STAMP, new PartitionTimes.Stamp(0, times.passedMillis()), false);
+        applyAtOnce(STAMP, false);
         monotonicMillis += 3_600_000;
         assertThat(times.millis(0)).isEqualTo(STAMP + 3_000);
         times.look();
@@ -89,7 +96,7 @@ class PartitionTimesTest {
     void timeGoesOnFromTheArrivalOfAnEntryEvenIfItIsAppliedLater() {
         long arrivedMillis = times.passedMillis();
         pass(2_000);
-        times.applied(0, STAMP, new PartitionTimes.Stamp(0, arrivedMillis), false);
+        times.applied(0, STAMP, new PartitionTimes.Stamp(STAMP, arrivedMillis), false);
         assertThat(times.millis(0)).isEqualTo(STAMP + 2_000);
     }
 
@@ -98,5 +105,19 @@ class PartitionTimesTest {
         pass(20_000);
         times.applied(0, STAMP, new PartitionTimes.Stamp(STAMP + 20_000, times.passedMillis()), false);
         assertThat(times.millis(0)).isEqualTo(STAMP + 20_000);
+    }
+
+    @Test
+    void theTimeIsNeverBeforeAnAppliedStamp() {
+        times.applied(0, STAMP, new PartitionTimes.Stamp(STAMP - 2_000, times.passedMillis()), false);
+        assertThat(times.millis(0)).as("after an entry with a lower stamp").isEqualTo(STAMP);
+        applyAtOnce(STAMP + 5_000, true);
+        assertThat(times.millis(0)).as("after an own entry").isEqualTo(STAMP + 5_000);
+    }
+
+    @Test
+    void theTimeIsNeverBeforeItsBeginning() {
+        times.applied(0, 1, new PartitionTimes.Stamp(1, times.passedMillis()), false);
+        assertThat(times.millis(0)).isEqualTo(PartitionTimes.BEGIN_MILLIS);
     }
 }
