@@ -86,7 +86,7 @@ public final class NodeProbe {
     /** Describes commands without a result, and transactions without an outcome. */
     public String unfinished() {
         List<Integer> led = IntStream.range(0, parts.config().partitions())
-                .filter(parts.router()::leads)
+                .filter(parts.router().leaders::isLeading)
                 .boxed()
                 .toList();
         // The leader of a partition ends the transactions of dead nodes, but only if its client loop knows that it

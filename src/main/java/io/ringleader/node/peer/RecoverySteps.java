@@ -133,7 +133,7 @@ public final class RecoverySteps {
             entry.setRecovery(new Recovery(id, prepared.isAfter(id) ? prepared : id));
             require(!entry.isLogIdKept(), "the log gets a new id with each recovery");
             require(entry.version().allKnow(Feature.RECOVERIES), "releases that ignore the fence are refused");
-            router.run(Router::forgetIndexes);
+            router.run(own -> own.status.forgetIndexes());
             peers.reconnect("the cluster was recovered");
         }
     }

@@ -84,7 +84,7 @@ public final class ReplicaComparison implements Digester {
     public void beginNext() {
         for (int i = 1; i <= router.partitions(); i++) {
             int partition = (lastBegun + i) % router.partitions();
-            if (router.leads(partition)) {
+            if (router.leaders.isLeading(partition)) {
                 lastBegun = partition;
                 router.ask(partition, true, CommandWriter::beginDigests, COMMAND_BYTES, 0, ResultHandler.IGNORE, 0);
                 break;

@@ -41,11 +41,14 @@ final class PartitionQueue {
      */
     private static final int MAX_COMMANDS = 1_024;
 
-    /** A batch joins the batches in flight only if it has at least 1 / PACE of their commands. */
-    private static final int PACE = 4;
+    /** A batch joins the batches in flight only if it has at least 1 / JOINING_SHARE of their commands. */
+    private static final int JOINING_SHARE = 4;
 
     /** A batch with more commands is sent alone, because a busy queue gains more from large batches. */
     private static final int JOINING_MAX_COMMANDS = 64;
+
+    /** Replicas remember larger results only for a moment, see {@link #replaceResults}. */
+    private static final int REMEMBERED_MAX_BYTES = 64 << 10;
 
     final int partition;
     final boolean write;
@@ -174,9 +177,9 @@ final class PartitionQueue {
      *
      * <ul>
      * <li>The batch is small, because each channel keeps the results of its last batch in the replicas.
-     * <li>The batch has its share of the commands. Suppose 30 clients use one key: otherwise the first commands would take
-     *     all channels, and the remaining commands would wait for a whole round trip.
-     * <li>The partition answers as usual. Otherwise more batches would only have to be repeated.
+     * <li>The batch is not much smaller than the batches in flight together. Suppose 30 clients use one key: otherwise
+     *     the first commands would take all channels, and the remaining commands would wait for a whole round trip.
+     * <li>No batch in flight was repeated or relayed. Otherwise more batches would only have to be repeated.
      * <li>No command must wait for a command in flight, because batches may overtake each other.
      * </ul>
      */
@@ -189,11 +192,11 @@ final class PartitionQueue {
         for (Batch batch : inFlight) {
             commandsInFlight += batch.commandCount();
         }
-        if (PACE * next.commandCount() < commandsInFlight) {
+        if (JOINING_SHARE * next.commandCount() < commandsInFlight) {
             return false;
         }
         for (Batch batch : inFlight) {
-            if (!batch.isOnSchedule() || !next.isIndependentOf(batch)) {
+            if (!batch.isInFirstDirectAttempt() || !next.isIndependentOf(batch)) {
                 return false;
             }
         }
@@ -312,6 +315,11 @@ final class PartitionQueue {
                 : sealed.stream().filter(each -> nowNanos >= each.deadlineNanos).toList();
     }
 
+    /** Returns why the waiting batches are not sent. Their clients read this text after a timeout. */
+    String reasonForWaiting() {
+        return inFlight.isEmpty() ? "some reads were deferred" : inFlight.get(0).lastError;
+    }
+
     /** Called after a command was added. */
     void noteTime(Clock clock) {
         if (gathering.commandCount() == 1) {
@@ -338,10 +346,11 @@ final class PartitionQueue {
      * Otherwise a later result could have an older value than an earlier result.
      *
      * @param rest the batch in flight, after the partition has answered a part of it
-     * @param client the client that has had its turn
+     * @param answered the size of that part. The client of the last result moves; without results, the first client moves
      * @return whether the whole batch has moved, so that it is not in flight any more
      */
-    boolean letOthersPass(Batch rest, ResultHandler client, CommandReader cursor) {
+    boolean letOthersPass(Batch rest, int answered, CommandReader cursor) {
+        ResultHandler client = answered == 0 ? rest.handler() : rest.lastServed;
         if (write || !rest.waitingHandlers().contains(client)) {
             return false; // the client has no reads to move
         }
@@ -352,14 +361,12 @@ final class PartitionQueue {
         if (isOnlyClient && sealed.isEmpty() && !isGathering()) {
             return false; // no other client waits
         }
-        if (isGathering()) {
-            sealed.add(seal());
-        }
+        endBatch();
         if (isOnlyClient) {
             inFlight.remove(rest);
             sealed.add(rest);
         } else {
-            sealed.add(rest.takeOut(each -> each == client, cursor, 0));
+            sealed.add(rest.takeOut(each -> each == client, cursor));
         }
         return isOnlyClient;
     }
@@ -387,13 +394,25 @@ final class PartitionQueue {
     }
 
     /**
-     * Adds a batch without commands if nothing waits in this queue. The replicas remember the results of the last batch
-     * of this node, in case it is repeated. Suppose a client sends a {@code gat} for one large value of each partition,
-     * and then nothing more: without the empty batches, each replica would keep a copy of all these values.
+     * Adds a batch without commands after large results, if nothing waits in this queue. The replicas remember the results
+     * of the last batch of this node, in case it is repeated.
+     *
+     * <p>Suppose a client sends a {@code gat} for one large value of each partition, and then nothing more:
+     * without the empty batches, each replica would keep a copy of all these values.
      */
-    void replaceResults(long deadlineNanos) {
-        if (sealed.isEmpty() && !isGathering()) {
-            gathering.replaceResults(deadlineNanos);
+    void replaceResults(int resultBytes, Clock clock, RouterSettings settings) {
+        boolean areLarge = write
+                && resultBytes
+                        > Marks.size("bytes of results that a session keeps for long", 256, REMEMBERED_MAX_BYTES);
+        if (areLarge && sealed.isEmpty() && !isGathering()) {
+            gathering.replaceResults(clock.monotonicNanos() + settings.commandTimeoutNanos());
+            sealed.add(seal());
+        }
+    }
+
+    /** Lets the next command begin a new batch. */
+    void endBatch() {
+        if (isGathering()) {
             sealed.add(seal());
         }
     }

@@ -2,27 +2,23 @@ package io.ringleader.node.routing;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Contains all queues of this node's router. Each partition has four: for reads, for writes, for entries of
  * transactions, and for deferred reads. This class also remembers which queues may have a batch to send.
  */
 final class PartitionQueues implements Iterable<PartitionQueue> {
-    private static final long NEVER = Long.MAX_VALUE;
-
     private final List<PartitionQueue> queues = new ArrayList<>();
     private final ArrayDeque<PartitionQueue> dirty = new ArrayDeque<>();
+    private final RouterSettings settings;
+    private BooleanSupplier hasChannels = () -> false;
 
-    /** By partition: when it was first asked after its last result; {@link #NEVER} if it was not asked since. */
-    private final long[] owingSinceNanos;
-
-    PartitionQueues(int partitions, int keptBytes) {
-        owingSinceNanos = new long[partitions];
-        Arrays.fill(owingSinceNanos, NEVER);
-        int eachBytes = keptBytes / partitions / 3;
+    PartitionQueues(int partitions, RouterSettings settings) {
+        this.settings = settings;
+        int eachBytes = settings.keptBytes() / partitions / 3;
         for (int partition = 0; partition < partitions; partition++) {
             PartitionQueue deferred = new PartitionQueue(partition, false, false, 0, null);
             queues.add(new PartitionQueue(partition, false, false, eachBytes, deferred));
@@ -40,21 +36,14 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         return queues.get(4 * partition + 2);
     }
 
-    List<PartitionQueue> allOf(int partition) {
-        return queues.subList(4 * partition, 4 * partition + 4);
+    List<Batch> inFlightOf(int partition) {
+        return queues.subList(4 * partition, 4 * partition + 4).stream()
+                .flatMap(queue -> queue.inFlight.stream())
+                .toList();
     }
 
-    void onAsked(int partition, long nowNanos) {
-        owingSinceNanos[partition] = Math.min(owingSinceNanos[partition], nowNanos);
-    }
-
-    /** Called when the partition has answered a batch, or has a new leader. */
-    void onAlive(int partition) {
-        owingSinceNanos[partition] = NEVER;
-    }
-
-    boolean isOwingSince(int partition, long nanos) {
-        return owingSinceNanos[partition] <= nanos;
+    void useChannels(BooleanSupplier areKnown) {
+        hasChannels = areKnown;
     }
 
     /** Called when the queue may have a batch to send. */
@@ -64,22 +53,32 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         }
     }
 
+    /** Removes and returns a batch that may be sent now; null if no queue has one. */
+    Batch takeNext() {
+        Batch next = null;
+        while (next == null && !dirty.isEmpty()) {
+            PartitionQueue queue = dirty.poll();
+            queue.markClean();
+            next = queue.takeNext(hasChannels.getAsBoolean() ? settings.joiningMaxBytes() : 0);
+        }
+        return next;
+    }
+
+    void addInFlight(Batch batch, long nowNanos) {
+        batch.onStarted(nowNanos, settings);
+        batch.queue.addInFlight(batch);
+        touch(batch.queue); // the next batch may join this batch
+    }
+
     /** Called when a batch in flight has ended. Reads may have waited for a batch of deferred reads. */
-    void onFinished(PartitionQueue queue) {
+    void removeInFlight(Batch batch) {
+        PartitionQueue queue = batch.queue;
+        queue.inFlight.remove(batch);
         touch(queue);
         PartitionQueue reads = of(queue.partition, false);
         if (queue == reads.deferred) {
             touch(reads);
         }
-    }
-
-    /** Returns the next queue that may have a batch to send; null if there is none. */
-    PartitionQueue pollTouched() {
-        PartitionQueue queue = dirty.poll();
-        if (queue != null) {
-            queue.markClean();
-        }
-        return queue;
     }
 
     int touched() {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * A single node that starts is the exception: it waits for all partitions, because they only have to apply their logs.
  */
 public final class Readiness implements ClusterListener {
-    private static final long LOOK_NANOS = 1_000_000_000L;
+    private static final long PROBE_INTERVAL_NANOS = 1_000_000_000L;
     private static final byte[] KEY = {'k'};
     /**
      * Within this time after its start, a node learns the leaders of all partitions that have one. So if a node has
@@ -64,14 +64,14 @@ public final class Readiness implements ClusterListener {
         this.loop = loop;
         this.clock = clock;
         this.isReplaced = isReplaced;
-        graceNanos = failoverNanos + LOOK_NANOS;
+        graceNanos = failoverNanos + PROBE_INTERVAL_NANOS;
         for (int partition = 0; partition < router.partitions(); partition++) {
             leaderless.put(partition, clock.monotonicNanos());
         }
     }
 
     public void start() {
-        loop.schedule(LOOK_NANOS, () -> {
+        loop.schedule(PROBE_INTERVAL_NANOS, () -> {
             if (!hasNewResults()) {
                 readNext();
             }
@@ -85,7 +85,7 @@ public final class Readiness implements ClusterListener {
         List<Integer> silent = hasStarted || !others().isEmpty()
                 ? List.of()
                 : IntStream.range(0, router.partitions())
-                        .filter(partition -> router.knownIndex(partition) == 0)
+                        .filter(partition -> router.status.knownIndex(partition) == 0)
                         .boxed()
                         .toList();
         hasStarted = silent.isEmpty();
@@ -93,9 +93,9 @@ public final class Readiness implements ClusterListener {
     }
 
     private boolean hasNewResults() {
-        boolean any = router.resultCount() > resultCount;
+        boolean any = router.status.resultCount() > resultCount;
         if (any) {
-            resultCount = router.resultCount();
+            resultCount = router.status.resultCount();
             lastResultNanos = clock.monotonicNanos();
         }
         return any;
@@ -119,7 +119,7 @@ public final class Readiness implements ClusterListener {
     /** Sends a LOOK, which needs the leader. With a GET, idle nodes would hold read leases. */
     private void read(int partition) {
         lastRead = partition;
-        if (router.isReading(partition)) {
+        if (router.status.isReading(partition)) {
             return; // a second read would wait, and this node would tell clients that the partition is busy
         }
         router.ask(
@@ -159,18 +159,18 @@ public final class Readiness implements ClusterListener {
 
     /** Returns the other nodes of the ring. */
     private List<Integer> others() {
-        return router.ring().nodes().stream()
+        return router.routes.ring().nodes().stream()
                 .filter(node -> node != router.self())
                 .toList();
     }
 
     /** Returns the partitions that have a replica on this node, according to the ring. */
     private List<Integer> partitions() {
-        return router.ring().partitionsOf(router.self());
+        return router.routes.ring().partitionsOf(router.self());
     }
 
     private boolean reachesMajority() {
-        List<Integer> nodes = router.ring().nodes();
+        List<Integer> nodes = router.routes.ring().nodes();
         return 2 * reached(nodes) > nodes.size();
     }
 

@@ -29,60 +29,71 @@ public final class ResultDispatcher {
      * Gives the result of each command to the handler of the command, and removes these commands from the batch.
      * Passes deferred reads to their queue. Returns how many commands were answered or deferred.
      */
-    int dispatch(PartitionQueue queue, Batch batch, BatchResult result, long nowNanos) {
-        boolean write = queue.write;
-        int skipped = 0;
+    int dispatch(Batch batch, BatchResult result, long nowNanos) {
+        int count = Math.min(result.answered(), batch.commandCount());
+        int[] offsets = null; // computed at the first deferred read, because most batches have none
         results.reset(result.results(), 0, result.results().length);
-        int answered = 0;
-        while (answered < result.answered() && batch.commandCount() > 0) {
-            int start = results.position();
+        int index = 0;
+        for (; index < count; index++) {
+            int resultAt = results.position();
             if (!results.next()) {
                 break;
             }
-            if (results.code() == Result.DEFERRED && queue.deferred != null) {
-                if (skipped == 0) {
-                    commands.reset(batch.bytes, 0, batch.bytes.length);
+            if (results.code() == Result.DEFERRED && batch.queue.deferred != null) {
+                if (offsets == null) {
+                    offsets = offsetsOfReads(batch, count);
                 }
-                for (; skipped < answered; skipped++) {
-                    commands.next();
-                }
-                defer(queue.deferred, batch);
-                skipped = ++answered;
-                continue;
-            }
-            ResultHandler handler = batch.handler();
-            long slot = batch.slot();
-            if (handler != ResultHandler.IGNORE) {
-                (write ? writes : reads).add(nowNanos - batch.askedNanos());
-            }
-            batch.advance();
-            if (results.code() == Result.LOCKED) {
-                String outcome = write ? "not applied" : "not read";
-                handler.onFailure(write, slot, outcome + ": a transaction that cannot end holds the key", false);
-            } else if (write) {
-                handler.onResult(true, slot, result.results(), start, results.position());
+                defer(batch, offsets[index], offsets[index + 1]);
             } else {
-                handler.onRead(
-                        slot,
-                        result.changedAt(answered),
-                        result.changedBy(answered),
-                        result.timeMillis(),
-                        result.results(),
-                        start,
-                        results.position());
+                answer(batch, result, index, resultAt, nowNanos);
             }
-            answered++;
         }
-        commands.release();
-        return answered;
+        return index;
     }
 
-    /** Moves the first unanswered read of the batch, before which {@link #commands} is placed, to the queue. */
-    private void defer(PartitionQueue deferred, Batch batch) {
+    /** Answers the first unanswered command of the batch with the result that {@link #results} has just read. */
+    private void answer(Batch batch, BatchResult result, int index, int resultAt, long nowNanos) {
+        boolean write = batch.queue.write;
+        ResultHandler handler = batch.handler();
+        long slot = batch.slot();
+        if (handler != ResultHandler.IGNORE) {
+            (write ? writes : reads).add(nowNanos - batch.askedNanos());
+        }
+        batch.advance();
+        if (results.code() == Result.LOCKED) {
+            String outcome = write ? "not applied" : "not read";
+            handler.onFailure(write, slot, outcome + ": a transaction that cannot end holds the key", false);
+        } else if (write) {
+            handler.onResult(true, slot, result.results(), resultAt, results.position());
+        } else {
+            handler.onRead(
+                    slot,
+                    result.changedAt(index),
+                    result.changedBy(index),
+                    result.timeMillis(),
+                    result.results(),
+                    resultAt,
+                    results.position());
+        }
+    }
+
+    /** Returns where each of the first reads begins in the bytes of the batch, and where the last of them ends. */
+    private int[] offsetsOfReads(Batch batch, int count) {
+        int[] offsets = new int[count + 1];
+        commands.reset(batch.bytes, 0, batch.bytes.length);
+        for (int i = 1; i <= count; i++) {
+            commands.next();
+            offsets[i] = commands.position();
+        }
+        commands.release();
+        return offsets;
+    }
+
+    /** Moves the first unanswered read of the batch, which is at [from, end), to the queue of deferred reads. */
+    private void defer(Batch batch, int from, int end) {
         Marks.reached("a read is deferred");
-        int from = commands.position();
-        commands.next();
-        int length = commands.position() - from;
+        PartitionQueue deferred = batch.queue.deferred;
+        int length = end - from;
         Encodable read = out -> out.putBytes(batch.bytes, from, length);
         deferred.ask(read, length, 0, batch.handler(), batch.slot(), batch.askedNanos(), settings);
         queues.touch(deferred);

@@ -16,9 +16,10 @@ import java.util.TreeSet;
  * broken. Then this node sends its requests for node 2 to node 3, which passes them on.
  */
 public final class Routes {
-    private static final int ELSEWHERE_EACH = 5;
+    /** One of this many attempts goes to an {@link #outsider}. */
+    private static final int OUTSIDER_PERIOD = 5;
     /** After this many attempts, a batch also goes to replicas that this node cannot reach, through any other node. */
-    private static final int SEARCH_AFTER = 4;
+    private static final int ATTEMPTS_BEFORE_RELAYS = 4;
 
     private record Detour(int via, long untilNanos) {}
 
@@ -31,7 +32,7 @@ public final class Routes {
      * How long requests for a node take a detour after the node did not answer on an open connection. Then the direct
      * connection is tried again. While the node cannot be reached directly, the detour has no time limit.
      */
-    private final long validNanos;
+    private final long detourNanos;
 
     private boolean readsInZone;
     /** The nodes in the zone of this node; empty without {@link #readInZone}. */
@@ -40,7 +41,7 @@ public final class Routes {
     private final Set<Integer> connected = new TreeSet<>();
 
     private final Map<Integer, Detour> detours = new HashMap<>();
-    /** By partition: how many nodes outside its replicas were asked for the leader, see {@link #another}. */
+    /** By partition: how many nodes outside its replicas were asked for the leader, see {@link #nextCandidate}. */
     private final Map<Integer, Integer> searches = new HashMap<>();
     /** By partition, see {@link #onLeaderForgotten}. */
     private final Map<Integer, Integer> formerLeaders = new HashMap<>();
@@ -51,7 +52,7 @@ public final class Routes {
         this.self = self;
         this.clock = clock;
         avoidNanos = settings.attemptNanos();
-        validNanos = settings.commandTimeoutNanos();
+        detourNanos = settings.commandTimeoutNanos();
         connected.add(self);
         adopt(ring);
     }
@@ -62,7 +63,8 @@ public final class Routes {
         adopt(ring);
     }
 
-    void adopt(Ring next) {
+    /** Adopts another ring. The number of partitions never changes. */
+    public void adopt(Ring next) {
         ring = next;
         sameZone.clear();
         Map<Integer, String> zones = readsInZone ? next.zones() : Map.of();
@@ -71,6 +73,11 @@ public final class Routes {
                 sameZone.add(node);
             }
         });
+    }
+
+    /** The ring in force, as far as this node knows. */
+    Ring ring() {
+        return ring;
     }
 
     /** Whether this node is connected to the given node and has recently heard from it. Each node reaches itself. */
@@ -93,7 +100,8 @@ public final class Routes {
      * still be on other nodes, even on nodes that the ring does not name any more. So every fifth attempt goes to one of
      * the remaining nodes, in turn.
      */
-    int another(int partition, Batch batch) {
+    int nextCandidate(Batch batch) {
+        int partition = batch.partition();
         Integer former = formerLeaders.get(partition);
         if (batch.attempts > 0
                 && former != null
@@ -104,26 +112,34 @@ public final class Routes {
         // Attempts that followed a hint take no turn. Suppose two replicas still name an old leader: the attempts at
         // this old leader could otherwise take all turns of the only replica that knows the new leader.
         int turn = batch.attempts - batch.hints;
-        int outsider = turn % ELSEWHERE_EACH == ELSEWHERE_EACH - 1 ? outsider(partition) : Servers.NO_NODE;
+        int outsider = turn % OUTSIDER_PERIOD == OUTSIDER_PERIOD - 1 ? outsider(partition) : Servers.NO_NODE;
         if (outsider != Servers.NO_NODE) {
             return outsider;
         }
         List<Integer> replicas = ring.replicas(partition);
-        int first = turn - turn / ELSEWHERE_EACH; // otherwise the fifth of five replicas would never have a turn
+        int first = turn - turn / OUTSIDER_PERIOD; // otherwise the fifth of five replicas would never have a turn
         for (int i = 0; i < replicas.size(); i++) {
             int next = replicas.get((first + i) % replicas.size());
-            if (isReached(batch, next) || (batch.attempts >= SEARCH_AFTER && !reaches(next))) {
+            if (isReached(batch, next) || (batch.attempts >= ATTEMPTS_BEFORE_RELAYS && !reaches(next))) {
                 return next;
             }
         }
         return replicas.get(first % replicas.size());
     }
 
+    /** Notes that the batch is sent to the target now, and returns the relay; {@code Servers.NO_NODE} if it needs none. */
+    int beginAttempt(Batch batch, int target) {
+        if (batch.attempts > 0) {
+            onRetry(batch.partition(), target);
+        }
+        return batch.hintedRelay == Servers.NO_NODE ? relayFor(target) : batch.hintedRelay;
+    }
+
     /**
      * Called when a batch is sent again. The search moves on only after the router has asked its present
      * candidate, and the next batch continues it. So even with a short command timeout, it leaves out no node.
      */
-    void onRetry(int partition, int target) {
+    private void onRetry(int partition, int target) {
         formerLeaders.remove(partition, target);
         if (target == outsider(partition)) {
             searches.merge(partition, 1, Integer::sum);
@@ -132,7 +148,7 @@ public final class Routes {
 
     /**
      * Lets the next search ask this leader early. Suppose the ring has changed, and this node's replica is removed: the
-     * router then forgets the leader, but it still leads.
+     * router then forgets the leader, although that node still leads.
      */
     void onLeaderForgotten(int partition, int leader) {
         formerLeaders.put(partition, leader);
@@ -185,7 +201,7 @@ public final class Routes {
      * Returns the node that should pass a request on to the given node; {@code Servers.NO_NODE} to send it directly. If
      * no detour to an unreachable node is known, tries all connected nodes in turn, even those without a replica.
      */
-    int relayFor(int node) {
+    private int relayFor(int node) {
         int known = via(node);
         if (known != Servers.NO_NODE || reaches(node) || connected.size() == 1) {
             return known;
@@ -209,7 +225,7 @@ public final class Routes {
      * requests for the node take this detour.
      */
     void foundDetour(int node, int via) {
-        detours.putIfAbsent(node, new Detour(via, clock.monotonicNanos() + validNanos));
+        detours.putIfAbsent(node, new Detour(via, clock.monotonicNanos() + detourNanos));
     }
 
     /**

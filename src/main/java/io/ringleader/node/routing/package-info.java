@@ -3,9 +3,9 @@
  * gathers commands into batches, and repeats a batch until its outcome is known or the time is up.
  *
  * <p>Read {@code ResultHandler} and {@code Router} first. Then follow a command: a {@code PartitionQueue} gathers it
- * into a {@code Batch}, {@code Routes} knows how to reach the node, {@code Requests} remembers the request, and
- * {@code ResultDispatcher} gives the result to the handler. Read {@code Readiness} and {@code RecordProposal} last:
- * they use the router to send commands of their own.
+ * into a {@code Batch}, {@code Requests} remembers the request, and {@code ResultDispatcher} gives the result to the
+ * handler. The special cases are in {@code LeaderSearch}, {@code Routes}, {@code Incarnation}, {@code BatchFailures} and
+ * {@code PartitionStatus}. {@code Readiness} and {@code RecordProposal} use the router to send commands of their own.
  *
  * <p>Only the client loop uses the classes of this package.
  */

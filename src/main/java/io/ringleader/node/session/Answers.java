@@ -136,7 +136,7 @@ final class Answers implements Budget.Waiter {
         for (long number = get.first; number < end; number++) {
             Command read = queue.get(number);
             bytes += bytesOf(read, read.expectedBytes);
-            lane = bytes > 0 && services.router().isStuck(read.partition) ? read.partition : lane;
+            lane = bytes > 0 && services.router().status.isStuck(read.partition) ? read.partition : lane;
         }
         boolean isWithinOwnLimit = get.first == queue.head() || inFlightBytes + bytes <= ownRoomBytes();
         if (bytes > 0 && !(isWithinOwnLimit && grow(bytes, first, lane))) {

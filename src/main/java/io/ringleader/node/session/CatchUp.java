@@ -67,7 +67,7 @@ final class CatchUp implements ResultHandler {
         if (!hasRead) {
             hasRead = true;
             long[] indexes = IntStream.range(0, router.partitions())
-                    .mapToLong(router::knownIndex)
+                    .mapToLong(router.status::knownIndex)
                     .toArray();
             store.whenVisible(indexes, MAX_WAIT_NANOS, then);
         }

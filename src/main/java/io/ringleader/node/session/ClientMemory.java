@@ -30,8 +30,8 @@ public final class ClientMemory {
     public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long maxWaitNanos, Router router) {
         severalPartitions = router.partitions();
         this.commands = new Budget(commands, loop, maxWaitNanos)
-                .withStuckLanes(lane -> lane != severalPartitions && router.isStuck(lane));
-        this.answers = new Budget(answers, loop, maxWaitNanos).withStuckLanes(router::isStuck);
+                .withStuckLanes(lane -> lane != severalPartitions && router.status.isStuck(lane));
+        this.answers = new Budget(answers, loop, maxWaitNanos).withStuckLanes(router.status::isStuck);
     }
 
     void giveParser(TextProtocol parser) {

@@ -113,7 +113,7 @@ public final class ClientTransactions {
 
     /** Returns whether another connection of this node is about to change the key. */
     boolean isContended(int partition, long keyHash) {
-        return coordinator.isChanging(keyHash) || router.isWriting(partition, keyHash);
+        return coordinator.isChanging(keyHash) || router.status.isWriting(partition, keyHash);
     }
 
     boolean admitsRun(TransactionPlan plan) {

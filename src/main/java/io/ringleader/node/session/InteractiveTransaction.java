@@ -9,6 +9,7 @@ import io.ringleader.config.Budgets;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Replies;
+import io.ringleader.node.routing.PartitionStatus;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.transaction.Coordinator;
@@ -341,10 +342,10 @@ final class InteractiveTransaction implements Budget.Waiter {
     private void readKey(byte[] key) {
         int partition = router.partitionOf(key, 0, key.length);
         KeyRead read = new KeyRead(key);
-        if (router.isBehind(partition, false, clock.monotonicNanos())) {
+        if (router.status.isBehind(partition, false, clock.monotonicNanos())) {
             // Do not wait for a partition in which other commands have already waited too long. Otherwise the waiting
             // transactions could take all the memory that open transactions may use.
-            coordinator.soon(() -> read.onFailure(false, 0, "not read: " + Router.behind(partition), false));
+            coordinator.soon(() -> read.onFailure(false, 0, "not read: " + PartitionStatus.behind(partition), false));
             return;
         }
         router.ask(

@@ -59,7 +59,7 @@ final class RepeatedReads {
 
     void onSent(Command command, long number) {
         if (command.get != null) {
-            command.get.onSent(number, services.router().knownIndex(command.partition));
+            command.get.onSent(number, services.router().status.knownIndex(command.partition));
         }
     }
 

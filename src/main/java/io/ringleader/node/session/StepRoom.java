@@ -78,7 +78,7 @@ final class StepRoom {
 
     /** A repeated read usually ends soon, so it counts for its partition only if the partition is stuck. */
     private int laneOf(Command read) {
-        return services.router().isStuck(read.partition) ? read.partition : Budget.ANY;
+        return services.router().status.isStuck(read.partition) ? read.partition : Budget.ANY;
     }
 
     private boolean mayHaveLimit(Command command) {
@@ -88,7 +88,7 @@ final class StepRoom {
     }
 
     private boolean fitsInBatch(long resultBytes) {
-        return resultBytes < services.router().resultMaxBytes();
+        return resultBytes < services.router().status.resultMaxBytes();
     }
 
     /**
@@ -119,7 +119,7 @@ final class StepRoom {
                 // Under load, a second step is faster than a queue of batches that each have only a few gats.
                 boolean sharesBatch = isOnePartition
                         && fitsInBatch(largestBytes)
-                        && services.router().fitsInNextBatch(first.partition, largestBytes);
+                        && services.router().status.fitsInNextBatch(first.partition, largestBytes);
                 return sharesBatch ? ValueLimit.NONE : limit;
             }
             roomBytes -= Regions.of(later.length() + limit + Command.OVERHEAD_BYTES);

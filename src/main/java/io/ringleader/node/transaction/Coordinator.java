@@ -180,7 +180,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
          */
         void leaveQueuesIfStuck(long nowNanos) {
             boolean isSlow = nowNanos - beganNanos >= settings.timeoutNanos / QUEUING_SHARE;
-            if (place != null && (isSlow || Arrays.stream(plan.partitions()).anyMatch(router::isSilent))) {
+            if (place != null && (isSlow || Arrays.stream(plan.partitions()).anyMatch(router.status::isSilent))) {
                 place.leave();
             }
         }
@@ -262,7 +262,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         this.clock = clock;
         this.random = random;
         this.router = router;
-        budget = new Budget(settings.memory, loop, settings.timeoutNanos / 2).withStuckLanes(router::isSilent);
+        budget = new Budget(settings.memory, loop, settings.timeoutNanos / 2).withStuckLanes(router.status::isSilent);
         waitingBytes = new long[router.partitions()];
         unfinishedIn =
                 Stream.generate(TreeSet<Long>::new).limit(router.partitions()).toList();
@@ -289,7 +289,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         int lane = slowest(plan);
         if (transaction.claim.grow(plan.bytes() + OWN_BYTES, lane)) {
             transaction.onGranted();
-        } else if (lane != Budget.ANY && router.isSilent(lane)) {
+        } else if (lane != Budget.ANY && router.status.isSilent(lane)) {
             transaction.onOverdue();
         }
         ticker.start();
@@ -317,7 +317,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         return !isFull()
                 && haveRoom(plan, 2)
                 && TransactionAttempt.entryBytes(plan.bytes(), plan.partitions()) <= settings.entryMaxBytes
-                && Arrays.stream(plan.partitions()).noneMatch(router::isSilent);
+                && Arrays.stream(plan.partitions()).noneMatch(router.status::isSilent);
     }
 
     /** Returns whether a transaction or run of this node is about to change the key. */
@@ -347,7 +347,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         require(transaction.attempt == null, "a transaction has one open attempt at a time");
         expect(transaction.claim.bytes() > 0, "a transaction begins only when it has its memory");
         transaction.attempts++;
-        TransactionId id = new TransactionId(settings.self, router.incarnation(), ++lastNumber);
+        TransactionId id = new TransactionId(settings.self, router.incarnation.current(), ++lastNumber);
         long takenBytes = transaction.plan.bytes() + OWN_BYTES;
         transaction.attempt = new TransactionAttempt(
                 id,
@@ -375,7 +375,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      */
     private int[] order(Transaction transaction) {
         int[] partitions = transaction.plan.partitions();
-        int[] silent = Arrays.stream(partitions).filter(router::isSilent).toArray();
+        int[] silent = Arrays.stream(partitions).filter(router.status::isSilent).toArray();
         if (silent.length == 0 && transaction.attempts < Marks.size("first orderly attempt", 1, ORDERLY_FROM)) {
             return silent;
         }
@@ -670,7 +670,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private void forget() {
         require(ofAttempts.isEmpty(), "partitions forget only finished transactions");
         expect(Arrays.stream(waitingBytes).allMatch(bytes -> bytes == 0), "no partition waits for a finished attempt");
-        TransactionId last = new TransactionId(settings.self, router.incarnation(), Math.max(1, lastNumber));
+        TransactionId last = new TransactionId(settings.self, router.incarnation.current(), Math.max(1, lastNumber));
         for (int partition : remembering) {
             router.askTransaction(
                     partition,
@@ -704,7 +704,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /** Whether this process has begun the transaction under its present incarnation. */
     boolean isMine(TransactionId id) {
-        return id.node() == settings.self && id.incarnation() == router.incarnation();
+        return id.node() == settings.self && id.incarnation() == router.incarnation.current();
     }
 
     /** Whether all transactions of this process have ended, and all their participants know the outcome. */

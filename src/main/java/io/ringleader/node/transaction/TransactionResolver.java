@@ -65,7 +65,7 @@ public final class TransactionResolver implements ClusterListener {
         Map<TransactionId, Long> seen = new HashMap<>();
         transactions.forEach(each -> seen.put(each.id(), before.getOrDefault(each.id(), clock.monotonicNanos())));
         seenNanos.put(partition, seen);
-        if (!router.leads(partition)) {
+        if (!router.leaders.isLeading(partition)) {
             return;
         }
         for (Unsettled each : transactions) {

@@ -77,7 +77,7 @@ class RouterRoutesTest extends RouterHarness {
     @Test
     void anUnreachableLeaderIsAskedAgainOnceConnected() {
         Asked missed = missTheLeader();
-        side.loop.execute(() -> side.router.onReach(missed.node(), true));
+        side.loop.execute(() -> side.router.leaders.onReach(missed.node(), true));
         side.respond(BatchResult.notLeader(awaitNext().request().id(), missed.node()));
         Asked again = awaitNext();
         assertThat(again.node()).isEqualTo(missed.node());
@@ -101,7 +101,7 @@ class RouterRoutesTest extends RouterHarness {
     void aDetourIsForgottenWhenTheNodeIsConnected() {
         Asked missed = missTheLeader();
         takeADetourTo(missed.node());
-        side.loop.execute(() -> side.router.onReach(missed.node(), true));
+        side.loop.execute(() -> side.router.leaders.onReach(missed.node(), true));
         Asked next = sendSet();
         assertThat(next.node()).isEqualTo(missed.node());
         assertThat(next.via()).isZero();
@@ -111,7 +111,7 @@ class RouterRoutesTest extends RouterHarness {
     @Test
     void theRouterDoesNotWaitForASilentNode() {
         Asked first = sendSet();
-        side.loop.execute(() -> side.router.onReach(first.node(), false));
+        side.loop.execute(() -> side.router.leaders.onReach(first.node(), false));
         assertThat(awaitNext().node()).isNotEqualTo(first.node());
         assertThat(side.world.wallMillis()).isLessThan(ClientSide.ATTEMPT_MILLIS);
     }
@@ -119,7 +119,7 @@ class RouterRoutesTest extends RouterHarness {
     @Test
     void aLostNodeIsAskedOnlyThroughAnotherNodeUntilItReturns() {
         Asked first = sendSet();
-        side.loop.execute(() -> side.router.onPeerDown(first.node()));
+        side.loop.execute(() -> side.router.leaders.onPeerDown(first.node()));
         long end = side.world.wallMillis() + 3 * ClientSide.ATTEMPT_MILLIS;
         while (side.world.wallMillis() < end) {
             Asked other = awaitNext();
@@ -127,7 +127,7 @@ class RouterRoutesTest extends RouterHarness {
                     .isNotEqualTo(first.node());
             side.respond(BatchResult.notLeader(other.request().id(), Servers.NO_NODE));
         }
-        side.loop.execute(() -> side.router.onReach(first.node(), true));
+        side.loop.execute(() -> side.router.leaders.onReach(first.node(), true));
         Asked again = awaitNext();
         for (int i = 0; i < 3 && again.node() != first.node(); i++) {
             side.respond(BatchResult.notLeader(again.request().id(), Servers.NO_NODE));
@@ -142,7 +142,7 @@ class RouterRoutesTest extends RouterHarness {
         client.says("get " + key + "\r\n");
         Asked here = side.next();
         assertThat(here.node()).isEqualTo(1);
-        side.loop.execute(() -> side.router.onReach(2, false));
+        side.loop.execute(() -> side.router.leaders.onReach(2, false));
         side.respond(BatchResult.notLeader(here.request().id(), 2));
         Asked other = awaitNext();
         assertThat(other.node()).isNotEqualTo(2);
@@ -153,7 +153,7 @@ class RouterRoutesTest extends RouterHarness {
     void aNewLeaderIsNotAskedWhileItIsSilent() {
         Asked first = sendSet();
         int leader = first.node() == 2 ? 3 : 2;
-        side.loop.execute(() -> side.router.onReach(leader, false));
+        side.loop.execute(() -> side.router.leaders.onReach(leader, false));
         side.loop.execute(() -> side.router.onLeaderChanged(0, leader));
         side.settle();
         assertThat(side.asked).as("the first node may still answer").isEmpty();
@@ -165,8 +165,8 @@ class RouterRoutesTest extends RouterHarness {
     void ofTwoSilentNodesNeitherIsAsked() {
         Asked first = askOneOfTwo();
         int second = first.node() == 2 ? 3 : 2;
-        side.loop.execute(() -> side.router.onReach(first.node(), false));
-        side.loop.execute(() -> side.router.onReach(second, false));
+        side.loop.execute(() -> side.router.leaders.onReach(first.node(), false));
+        side.loop.execute(() -> side.router.leaders.onReach(second, false));
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS / 2);
         while (!side.asked.isEmpty()) {
             Asked asked = side.asked.poll();
@@ -181,7 +181,7 @@ class RouterRoutesTest extends RouterHarness {
         Asked teller = takeADetourTo(missed.node());
         Asked relayed = sendSet();
         assertThat(relayed.via()).isEqualTo(teller.node());
-        side.loop.execute(() -> side.router.onPeerDown(missed.node()));
+        side.loop.execute(() -> side.router.leaders.onPeerDown(missed.node()));
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS / 2);
         assertThat(side.asked).isEmpty();
         side.answer(relayed, Result.STORED);
@@ -197,7 +197,7 @@ class RouterRoutesTest extends RouterHarness {
     /** Suppose node 4 was removed from the ring, but still leads the partition, because its data has not moved yet. */
     @Test
     void aNodeThatIsNoLongerInTheRingMayKnowTheLeader() {
-        side.loop.execute(() -> side.router.onReach(4, true));
+        side.loop.execute(() -> side.router.leaders.onReach(4, true));
         client.says("set " + key + " 0 0 1\r\n1\r\n");
         Asked asked = side.next();
         for (int i = 0; i < 30 && asked.node() != 4; i++) {
@@ -212,8 +212,8 @@ class RouterRoutesTest extends RouterHarness {
     /** Nodes 4 and 6 are in the ring, but do not answer directly. A search may need several commands. */
     @Test
     void theSearchForALeaderLeavesOutNoNode() {
-        side.router.adopt(Ring.build(List.of(1, 2, 3, 4, 5, 6, 7, 8, 9), 2, 3, 32, 1.25));
-        List.of(5, 7, 8, 9).forEach(node -> side.router.onReach(node, true));
+        side.router.routes.adopt(Ring.build(List.of(1, 2, 3, 4, 5, 6, 7, 8, 9), 2, 3, 32, 1.25));
+        List.of(5, 7, 8, 9).forEach(node -> side.router.leaders.onReach(node, true));
         Set<Integer> asked = new TreeSet<>();
         for (int command = 0; command < 2; command++) {
             set(key);
@@ -229,10 +229,10 @@ class RouterRoutesTest extends RouterHarness {
     @Test
     void theSearchFindsEachLeaderEvenIfNodesNameAnOldOne() {
         List<Integer> nodes = List.of(1, 2, 3, 4, 5, 6);
-        nodes.forEach(node -> side.router.onReach(node, true));
+        nodes.forEach(node -> side.router.leaders.onReach(node, true));
         for (int replicas = 1; replicas <= 5; replicas++) {
             Ring ring = Ring.build(nodes, 2, replicas, 32, 1.25);
-            side.router.adopt(ring);
+            side.router.routes.adopt(ring);
             for (int leader : ring.replicas(0)) {
                 for (int old : nodes) {
                     assertThat(answerToASet(leader, old))

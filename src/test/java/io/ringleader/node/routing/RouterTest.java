@@ -309,7 +309,7 @@ class RouterTest extends RouterHarness {
     @Test
     void aLostConnectionMakesTheOutcomeUnknownAtOnce() {
         Asked first = sendSet();
-        side.loop.execute(() -> side.router.onPeerDown(first.node()));
+        side.loop.execute(() -> side.router.leaders.onPeerDown(first.node()));
         side.world.runMillis(30);
         Asked second = side.next();
         assertThat(second.node()).isNotEqualTo(first.node());
@@ -330,7 +330,7 @@ class RouterTest extends RouterHarness {
     }
 
     private void refuseAsStale(Asked asked) {
-        side.router.whenOutdated(highest -> side.router.setIncarnation(highest + 1));
+        side.router.incarnation.whenOutdated(highest -> side.router.incarnation.raiseTo(highest + 1));
         side.respond(BatchResult.stale(asked.request().id(), 8));
         side.world.runMillis(50);
     }
@@ -361,11 +361,11 @@ class RouterTest extends RouterHarness {
     /** Other nodes may have aborted the transactions of the old incarnation, and a partition may have forgotten that. */
     @Test
     void entriesOfTransactionsKeepTheIncarnationUnderWhichTheyWereAsked() {
-        long old = side.router.incarnation();
+        long old = side.router.incarnation.current();
         Encodable entry = out -> TransactionCommands.forget(out, new TransactionId(1, old, 1), true);
         side.loop.execute(() -> {
             side.router.askTransaction(0, entry, 1, 0, ResultHandler.IGNORE, 0);
-            side.router.setIncarnation(old + 10);
+            side.router.incarnation.raiseTo(old + 10);
         });
         side.world.runMillis(10);
         Asked asked = side.next();

@@ -151,7 +151,7 @@ class TransactionAttemptTest {
             answer(Op.PREPARE, Vote.BUSY, Vote.BUSY);
             side.world.runMillis(LONGEST_PAUSE_MILLIS);
         }
-        side.router.setIncarnation(side.router.incarnation() + 1);
+        side.router.incarnation.raiseTo(side.router.incarnation.current() + 1);
         answer(Op.PREPARE, Vote.YES); // from the fourth attempt on, partition 1 is asked after partition 0
         answer(Op.ABORT, Vote.GONE);
     }

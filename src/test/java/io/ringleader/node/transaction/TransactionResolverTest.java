@@ -19,7 +19,7 @@ class TransactionResolverTest {
     void aLateMessageOfAFormerLeaderDoesNotPreventTheRecovery() {
         TransactionResolver recovery =
                 new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
-        long earlier = side.router.incarnation() - 1;
+        long earlier = side.router.incarnation.current() - 1;
         Unsettled abandoned = new Unsettled(new TransactionId(1, earlier, 1), true, new int[] {0});
         side.loop.execute(() -> {
             side.router.onLeaderChanged(0, 1);
@@ -46,7 +46,7 @@ class TransactionResolverTest {
     private ClientSide.Asked refuseInFirstOfTwoPartitions() {
         TransactionResolver recovery =
                 new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
-        TransactionId id = new TransactionId(1, side.router.incarnation() - 1, 1);
+        TransactionId id = new TransactionId(1, side.router.incarnation.current() - 1, 1);
         side.loop.execute(() -> {
             side.router.onLeaderChanged(0, 1);
             recovery.look(0, List.of(new Unsettled(id, true, new int[] {0, 1})));
