@@ -29,7 +29,7 @@ public record Applied(
         /** The batch had been applied before. Nothing was executed, and its results are returned again. */
         REPEATED,
         /**
-         * The {@link LastBatch} has sent newer batches, so nobody waits for the results of this batch. Nothing was
+         * The channel has sent newer batches, so nobody waits for the results of this batch. Nothing was
          * executed, and there are no results.
          */
         STALE

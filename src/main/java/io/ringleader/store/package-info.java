@@ -1,5 +1,5 @@
 /**
- * The state machine of a partition: items, expiry, exactly-once sessions, transactions and snapshots.
+ * The state machine of a partition: items, expiry, the detection of repeated batches, transactions and snapshots.
  *
  * <p>This package uses no clock, thread, randomness or file. The leader stamps the time on each entry. So replicas that
  * have applied the same entries hold the same state, except for the {@code AccessHints}.

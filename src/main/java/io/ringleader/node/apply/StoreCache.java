@@ -53,7 +53,7 @@ public final class StoreCache {
     /** How a partition uses its memory after it has applied this entry. */
     public record Report(long appliedIndex, Usage usage) {}
 
-    /** A session whose last batch has found no room. */
+    /** A channel whose last batch has found no room. */
     private static final class Waiter {
         long bytes;
         long sinceNanos;
@@ -72,7 +72,7 @@ public final class StoreCache {
     private final Clock clock;
     private final PartitionTimes times;
     private final Map<Integer, PartitionStore> stores = new TreeMap<>();
-    /** By partition and session. */
+    /** By partition and channel. */
     private final Map<Integer, Map<Integer, Waiter>> waiters = new TreeMap<>();
     /** By partition: the hashes for the next {@link Uses}. */
     private final Map<Integer, ByteWriter> uses = new TreeMap<>();
@@ -225,7 +225,7 @@ public final class StoreCache {
      * Sends the result of the batch that the store has just applied. But if the batch has found no room, delays the
      * result until there is room, so that the router does not fill the log with repetitions.
      *
-     * <p>The session wants more room with each repetition. Suppose small writes of other clients take the room again
+     * <p>The channel wants more room with each repetition. Suppose small writes of other clients take the room again
      * and again: otherwise a large write might never fit.
      */
     void answer(int partition, int channelId, long lackingBytes, Runnable answer) {

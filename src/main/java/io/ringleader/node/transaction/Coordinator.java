@@ -683,7 +683,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         remembering.clear();
     }
 
-    // ---- for holds, recovery and statistics
+    // ---- for holds, the resolver and statistics
 
     /**
      * Returns a random number for a {@linkplain TransactionHolds hold}, which prevents new transactions. Backups choose

@@ -201,7 +201,7 @@ public final class ResultReader extends ByteCursor {
         return expiresAtMillis;
     }
 
-    /** For LOOKED, returns the marks of the item, see {@code Item.attributes}. */
+    /** For LOOKED, returns the attributes of the item, see {@code Item.attributes}. */
     public int attributes() {
         return attributes;
     }
