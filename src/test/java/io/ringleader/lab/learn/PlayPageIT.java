@@ -199,6 +199,18 @@ class PlayPageIT {
     }
 
     @Test
+    void aLaptopShowsAllLogsOfFigure7WithoutScrolling() throws Exception {
+        browser.size(1366, 768, false);
+        open("#lesson/figure-7/");
+        Object visible = browser.evaluate("""
+                [...document.querySelectorAll('#logs .of-row')]
+                  .filter(row => row.textContent.startsWith('node') && row.getBoundingClientRect().bottom < innerHeight).length""");
+        browser.size(1440, 900, false);
+
+        assertThat(visible).isEqualTo(7.0);
+    }
+
+    @Test
     void aWrongLineChangesNothing() throws Exception {
         open("#free//nodes+3;start+1+2+3");
 
