@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * Remembers what a page needs to show the past when it is opened: how many commands there were in the last hour, the
- * last elections, and when this node lost or reached other nodes. The history takes less than 1 MB. Any thread may use
+ * last elections, and when this node lost or reached other nodes. The history takes about 1 MB at most. Any thread may use
  * it.
  */
 final class History {
@@ -37,39 +37,52 @@ final class History {
     /**
      * @param kind {@code leader} if {@code node} has won elections, {@code down} if it can no longer be reached, {@code
      *     up} if it can be reached again
+     * @param terms the term of each of the {@code partitions}
      */
-    private record Event(long at, String kind, int node, List<Integer> partitions, String detail) {}
+    private record Event(long at, String kind, int node, List<Integer> partitions, List<Long> terms, String detail) {}
+
+    /** The elections that one node has won in the same second are one event. */
+    private record Winner(int node, long second) {}
 
     private record Past(int node, List<Point> past, List<Event> events) {}
 
     private final Deque<Point> points = new ArrayDeque<>();
     private final Deque<Event> events = new ArrayDeque<>();
     private final Map<Integer, Long> elections = new HashMap<>();
+    private final Map<Integer, Long> losses = new HashMap<>();
+    private final Map<Integer, Long> returns = new HashMap<>();
     private NodeFacts before;
 
     /** Adds the present state of the node. Must be called every {@link #STEP_MILLIS}. */
     synchronized void add(NodeFacts now) {
         commandsUntil(now, now.wallMillis() - STEP_MILLIS / 2).ifPresent(points::add);
-        if (before != null) {
-            for (NodeFacts.Other other : now.others()) {
-                if (before.others().contains(new NodeFacts.Other(other.node(), !other.reached()))) {
-                    String kind = other.reached() ? "up" : "down";
-                    // If a node is lost, the event gets the time of the previous call, when this node could still reach
-                    // the lost node. So the event comes before the elections that the loss has caused.
-                    long at = other.reached() ? now.wallMillis() : before.wallMillis();
-                    events.add(new Event(at, kind, other.node(), List.of(), ""));
-                }
-            }
-        }
-        addElections(now.replicas());
+        addEvents(now);
         while (!points.isEmpty() && points.peek().at() < now.wallMillis() - POINTS_MAX * STEP_MILLIS
                 || points.size() > POINTS_MAX) {
             points.remove();
         }
+        before = now;
+    }
+
+    private void addEvents(NodeFacts now) {
+        for (NodeFacts.Other other : now.others()) {
+            if (advance(losses, other.node(), other.lostMillis())) {
+                events.add(new Event(other.lostMillis(), "down", other.node(), List.of(), List.of(), ""));
+            }
+            if (advance(returns, other.node(), other.backMillis())) {
+                events.add(new Event(other.backMillis(), "up", other.node(), List.of(), List.of(), ""));
+            }
+        }
+        addElections(now.replicas());
         while (events.size() > EVENTS_MAX) {
             events.remove();
         }
-        before = now;
+    }
+
+    /** Stores the time of an event, and returns whether it is later than the time that was stored for this key. */
+    private static boolean advance(Map<Integer, Long> times, int key, long millis) {
+        Long last = times.put(key, millis);
+        return millis > (last == null ? 0 : last);
     }
 
     /** Returns the commands since the last {@link #add}, as the point of the interval that contains this time. */
@@ -86,25 +99,23 @@ final class History {
                 .toList();
     }
 
-    /**
-     * Adds one event for each node that has won elections. The event lists the partitions that the winner has begun to
-     * lead.
-     */
+    /** Adds one event for each {@link Winner}, with the partitions that it has begun to lead. */
     private void addElections(List<ReplicaFacts> replicas) {
-        Map<Integer, Event> won = new HashMap<>();
+        Map<Winner, Event> won = new HashMap<>();
         for (ReplicaFacts replica : replicas) {
-            Long last = elections.put(replica.partition(), replica.electionMillis());
-            if (replica.leader() > 0 && replica.electionMillis() > (last == null ? 0 : last)) {
+            if (replica.leader() > 0 && advance(elections, replica.partition(), replica.electionMillis())) {
                 Event event = won.computeIfAbsent(
-                        replica.leader(),
-                        leader -> new Event(
+                        new Winner(replica.leader(), replica.electionMillis() / 1_000),
+                        winner -> new Event(
                                 replica.electionMillis(),
                                 "leader",
-                                leader,
+                                winner.node(),
+                                new ArrayList<>(),
                                 new ArrayList<>(),
                                 "term " + replica.term() + ": " + replica.electionReason()));
                 if (event.partitions().size() < PARTITIONS_MAX) {
                     event.partitions().add(replica.partition());
+                    event.terms().add(replica.term());
                 }
             }
         }
@@ -114,11 +125,11 @@ final class History {
     /**
      * Returns the history as JSON, for a page that is opened now.
      *
-     * @param now the present state of the node; empty if the node does not answer. The history includes the elections
+     * @param now the present state of the node; empty if the node does not answer. The history includes the events
      *     and commands since the last {@link #add}
      */
     synchronized String message(int node, Optional<NodeFacts> now) {
-        now.ifPresent(facts -> addElections(facts.replicas()));
+        now.ifPresent(this::addEvents);
         List<Point> all = new ArrayList<>(points);
         now.flatMap(facts -> commandsUntil(facts, facts.wallMillis())).ifPresent(all::add);
         return Json.of(new Past(node, all, List.copyOf(events)));

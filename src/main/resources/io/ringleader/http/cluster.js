@@ -10,13 +10,14 @@ const EVENTS_MAX = 200;
 const TOGETHER_MILLIS = 1500;
 /** Nodes look every ten seconds for what they remember. */
 const REMEMBERED_MILLIS = 15000;
+const EVENT_TEXTS = { leader: ' leads', candidate: ' stands for election', down: ' is down', up: ' is back' };
 
 class Cluster {
   constructor() {
     this.name = '';
     this.nodes = new Map(); // id to { id, up, reason, knownAt, heardAt, state }
     this.replicas = new Map(); // "node/partition" to what it told last
-    this.events = []; // newest first: { at, kind, text, partitions, term, reason }
+    this.events = []; // newest first: { at, kind, node, text, partitions, terms (by partition), reason }
     this.revision = 0;
   }
 
@@ -67,13 +68,16 @@ class Cluster {
     const missed = (event) => event.kind === 'leader' && node.state?.wallMillis - event.at < REMEMBERED_MILLIS;
     const events = node.past ? message.events.filter(missed) : message.events;
     node.past ||= message.past;
-    const texts = { leader: ' leads', down: ' is down', up: ' is back' };
-    for (const event of events) {
-      const partitions = event.kind === 'leader' ? event.partitions : [undefined];
-      const [, term, reason] = /^term (\d+): (.*)/.exec(event.detail) || [];
+    for (const event of [...events].sort((a, b) => a.at - b.at)) {
+      if (event.kind !== 'leader') {
+        this.tellReach(event.at, event.kind, event.node, '');
+        continue;
+      }
+      const [, firstTerm, detail] = /^term (\d+): (.*)/.exec(event.detail) || [];
+      const terms = event.terms ?? [Number(firstTerm)]; // before 0.7.0, a node names only the term of the first partition
       // Only the winner knows why there was an election. A follower only says that it has received a message.
-      const facts = { term, reason: event.node === node.id ? reason : '' };
-      partitions.forEach((partition) => this.tell(event.at, event.kind, 'Node ' + event.node + texts[event.kind], { ...facts, partition }, REMEMBERED_MILLIS));
+      const reason = event.node === node.id ? detail : '';
+      event.partitions.forEach((partition, k) => this.tellElection(event.at, 'leader', event.node, { partition, term: terms[k], reason }));
     }
   }
 
@@ -92,9 +96,9 @@ class Cluster {
       Object.assign(replica, { role: event.role, term: Number(event.term), leader: Number(event.leader) });
     }
     if (event.role === 'leader') {
-      this.tell(now, 'leader', 'Node ' + node.id + ' leads', { partition, term: event.term });
+      this.tellElection(now, 'leader', node.id, { partition, term: Number(event.term) });
     } else if (event.role === 'candidate') {
-      this.tell(now, 'candidate', 'Node ' + node.id + ' stands for election', { partition, reason: event.reason });
+      this.tellElection(now, 'candidate', node.id, { partition, reason: event.reason });
     }
   }
 
@@ -108,7 +112,7 @@ class Cluster {
       node.reason ||= 'it does not answer';
     }
     if (node.up !== null) {
-      this.tell(now, up ? 'up' : 'down', 'Node ' + node.id + (up ? ' is back' : ' is down'), { reason: up ? '' : node.reason });
+      this.tellReach(now, up ? 'up' : 'down', node.id, up ? '' : node.reason);
     }
     node.up = up;
   }
@@ -138,19 +142,39 @@ class Cluster {
     return speaking.length > 0 && !speaking.some((node) => node.state.others.some((other) => other.node === id));
   }
 
-  tell(at, kind, text, { partition, term, reason } = {}, together = TOGETHER_MILLIS) {
-    const before = this.events.find((event) => Math.abs(at - event.at) < together && event.kind === kind && event.text === text);
-    if (before) {
-      before.reason ||= reason;
-      if (partition !== undefined && !before.partitions.includes(partition)) {
-        before.partitions.push(partition);
-        before.partitions.sort((a, b) => a - b);
-      }
-      return;
+  /** Several nodes report the same failure or return, so a report that repeats the previous or next line of its node adds no line. */
+  tellReach(at, kind, node, reason) {
+    const lines = this.events.filter((line) => line.node === node && (line.kind === 'down' || line.kind === 'up'));
+    const neighbours = [lines.find((line) => line.at <= at), lines.filter((line) => line.at > at).pop()];
+    const same = neighbours.find((line) => line?.kind === kind && Math.abs(at - line.at) < REMEMBERED_MILLIS);
+    (same ?? this.addLine(at, kind, node)).reason ||= reason;
+  }
+
+  /** Partition and term identify an election. A line has the simultaneous elections of one node, but only one for each partition. */
+  tellElection(at, kind, node, { partition, term, reason }) {
+    const lines = this.events.filter((line) => line.node === node && line.kind === kind);
+    let line = lines.find((each) => term && each.terms[partition] === term);
+    if (line && line.at - at >= TOGETHER_MILLIS) { // this line is from a node that has learned of the election late, after a restart
+      this.removeFromLine(line, partition);
+      line = undefined;
     }
-    this.events.push({ at, kind, text, term, reason, partitions: partition === undefined ? [] : [partition] });
-    this.events.sort((a, b) => b.at - a.at);
-    this.events.length = Math.min(this.events.length, EVENTS_MAX);
+    line ??= lines.find((each) => Math.abs(at - each.at) < TOGETHER_MILLIS && !(term && each.terms[partition]));
+    line ??= this.addLine(at, kind, node);
+    line.reason ||= reason;
+    line.terms[partition] ||= term;
+    line.partitions = Object.keys(line.terms).map(Number);
+  }
+
+  addLine(at, kind, node) {
+    const line = { at, kind, node, text: 'Node ' + node + EVENT_TEXTS[kind], partitions: [], terms: {}, reason: '' };
+    this.events = [line, ...this.events].sort((a, b) => b.at - a.at).slice(0, EVENTS_MAX);
+    return line;
+  }
+
+  removeFromLine(line, partition) {
+    delete line.terms[partition];
+    line.partitions = Object.keys(line.terms).map(Number);
+    this.events = this.events.filter((each) => each !== line || line.partitions.length > 0);
   }
 
   /** One that has an HTTP port speaks, or is said to be down, soon after the page was opened. */
@@ -261,7 +285,8 @@ class Cluster {
 
 /** Each partition counts its own terms, so an event of several partitions has no term. */
 function detailOf(event) {
-  return [event.term && event.partitions.length === 1 ? 'term ' + event.term : '', event.reason].filter((part) => part).join(': ');
+  const term = event.partitions.length === 1 && event.terms[event.partitions[0]];
+  return [term ? 'term ' + term : '', event.reason].filter((part) => part).join(': ');
 }
 
 function named(partitions, of) {

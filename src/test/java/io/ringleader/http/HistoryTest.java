@@ -1,6 +1,7 @@
 package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
 import io.ringleader.lab.browser.JsonReader;
 import java.util.List;
@@ -45,6 +46,52 @@ class HistoryTest {
                 .anySatisfy(event -> assertThat(event.toString())
                         .contains("kind=leader", "partitions=[0.0")
                         .doesNotContain("node=" + (double) leader));
+    }
+
+    private List<Long> timesOf(String kind) {
+        return told("events").stream()
+                .map(event -> (Map<?, ?>) event)
+                .filter(event -> event.get("kind").equals(kind))
+                .map(event -> ((Double) event.get("at")).longValue())
+                .toList();
+    }
+
+    @Test
+    void aFailureHasTheTimeAtWhichTheNodeWasLost() {
+        cluster.runMillis(4_000);
+        long crashMillis = cluster.facts(other).wallMillis();
+        cluster.crash(leader);
+        cluster.runMillis(6_000);
+        history.add(cluster.facts(other));
+
+        long electionMillis = cluster.facts(other).replicas().get(0).electionMillis();
+        assertThat(timesOf("down")).singleElement(LONG).isBetween(crashMillis, electionMillis);
+    }
+
+    @Test
+    void itKnowsARestartOfTheLastSeconds() {
+        cluster.crash(leader);
+        cluster.runMillis(2_000);
+        cluster.start(leader);
+        cluster.runMillis(2_000);
+
+        assertThat(timesOf("down")).hasSize(1);
+        assertThat(timesOf("up"))
+                .singleElement(LONG)
+                .isGreaterThan(timesOf("down").get(0));
+    }
+
+    @Test
+    void aLossOfLessThanASecondIsNoFailure() {
+        cluster.crash(leader);
+        cluster.runMillis(100);
+        assertThat(cluster.facts(other).others()).anyMatch(node -> !node.reached());
+        history.add(cluster.facts(other));
+        cluster.start(leader);
+        cluster.runMillis(2_000);
+
+        assertThat(timesOf("down")).isEmpty();
+        assertThat(timesOf("up")).isEmpty();
     }
 
     @Tag("long")

@@ -172,6 +172,27 @@ class StatusPageIT {
                         cluster.events.map(detailOf).join()""")).isEqualTo("timeout,term 3");
     }
 
+    /** Node 1 has restarted, so it has learned of the second election late. */
+    @Test
+    void eachElectionIsListedOnceWithItsOwnTimeAndReason() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken("""
+                        const won = (at, term, why) =>
+                          ({ at, kind: 'leader', node: 2, partitions: [0], terms: [term], detail: `term ${term}: ${why}` });
+                        cluster.hear({ node: 1, past: [], events: [won(90000, 3, 'heard')] }, 99000);
+                        cluster.hear({ node: 2, past: [], events: [won(37000, 1, 'start'), won(44000, 3, 'failure')] }, 99000);
+                        cluster.events.map((event) => event.at + ' ' + detailOf(event)).join()""")).isEqualTo("44000 term 3: failure,37000 term 1: start");
+    }
+
+    @Test
+    void twoFailuresWithinSecondsAreBothListed() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken("""
+                        for (const node of [1, 2]) {
+                          const events = ['down', 'up', 'down'].map((kind, k) => ({ at: 4000 * k - node, kind, node: 3 }));
+                          cluster.hear({ node, past: [], events }, 9000);
+                        }
+                        cluster.events.map((event) => event.kind).join()""")).isEqualTo("down,up,down");
+    }
+
     /** Evaluates an expression in the page, which has received the state of node 1 only. Node 2 leads the partition. */
     private static Object afterOnlyNode1HasSpoken(String expression) throws Exception {
         Optional<Path> program = Chromium.program();

@@ -23,6 +23,8 @@ public final class Routes {
 
     private record Detour(int via, long untilNanos) {}
 
+    public final Outages outages;
+
     private final int self;
     private Ring ring;
     private final Clock clock;
@@ -51,6 +53,7 @@ public final class Routes {
     Routes(int self, Ring ring, Clock clock, RouterSettings settings) {
         this.self = self;
         this.clock = clock;
+        outages = new Outages(clock);
         avoidNanos = settings.attemptNanos();
         detourNanos = settings.commandTimeoutNanos();
         connected.add(self);
@@ -188,12 +191,15 @@ public final class Routes {
 
     void lost(int node) {
         expect(node != self, "a node always reaches itself");
-        connected.remove(node);
+        if (connected.remove(node)) {
+            outages.onLost(node);
+        }
         detours.values().removeIf(detour -> detour.via == node);
     }
 
     void reached(int node) {
         connected.add(node);
+        outages.onReached(node);
         detours.remove(node);
     }
 

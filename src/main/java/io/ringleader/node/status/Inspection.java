@@ -6,6 +6,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.node.Durations;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
+import io.ringleader.node.routing.Outages;
 import io.ringleader.node.session.ClientServices;
 import io.ringleader.store.StoreCounters;
 import io.ringleader.store.StoreCounters.Counter;
@@ -116,6 +117,11 @@ public final class Inspection {
                         : Optional.empty());
     }
 
+    private NodeFacts.Other other(int node) {
+        Outages.Times outage = parts.router().routes.outages.of(node);
+        return new NodeFacts.Other(node, parts.readiness().reaches(node), outage.lostMillis(), outage.backMillis());
+    }
+
     private NodeFacts facts(StoreHost.StoreFacts stores, RaftFacts facts) {
         Limits limits = parts.config().limits();
         NodeFacts.Disk disk = parts.disk()
@@ -132,7 +138,7 @@ public final class Inspection {
                 parts.entry().ring().nodes().stream()
                         .map(RingRecord.Member::id)
                         .filter(node -> node != parts.self().id())
-                        .map(node -> new NodeFacts.Other(node, parts.readiness().reaches(node)))
+                        .map(this::other)
                         .toList(),
                 parts.clients().commands(),
                 services.admission().refusals(),

@@ -73,8 +73,12 @@ public record NodeFacts(
                 replicas);
     }
 
-    /** @param reached whether this node is connected to the other node and has recently heard from it */
-    public record Other(int node, boolean reached) {}
+    /**
+     * @param reached whether this node is connected to the other node and has recently heard from it
+     * @param lostMillis when this node last lost the other node for a second or more, by the wall clock; 0 for never
+     * @param backMillis when this node last reached the other node again after such a loss; 0 for never
+     */
+    public record Other(int node, boolean reached, long lostMillis, long backMillis) {}
 
     /** @param limitBytes beyond this limit, the node refuses or delays commands, or ends a backup */
     public record Queue(String name, long bytes, long limitBytes) {}
