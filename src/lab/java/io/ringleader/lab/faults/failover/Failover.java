@@ -5,6 +5,7 @@ import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
         description = "Measures what clients notice of faults. Needs root.",
         mixinStandardHelpOptions = true)
 final class Failover implements Callable<Integer> {
-    /** The longest wait varies severalfold, so the manual shows the range of this many runs, each with new clusters. */
+    /** The longest wait varies severalfold, so the manual shows the median and the range of this many runs. */
     private static final int RUNS_FOR_THE_MANUAL = 3;
 
     @Option(names = "--only", description = "A part of the names of faults, or overload, fairness or kubernetes.")
@@ -35,24 +36,28 @@ final class Failover implements Callable<Integer> {
         System.exit(new CommandLine(new Failover()).execute(arguments));
     }
 
+    /** The runs of a fault follow each other, so that they share a cluster. */
+    private List<Scenario> repeated(List<Scenario> faults) {
+        return faults.stream()
+                .flatMap(fault -> Collections.nCopies(writes ? RUNS_FOR_THE_MANUAL : 1, fault).stream())
+                .toList();
+    }
+
     @Override
     public Integer call() throws Exception {
         Predicate<String> isChosen = only.asPredicate();
 
         List<String> failures = new ArrayList<>();
         try {
-            List<Noticed> measured = new ArrayList<>();
-            for (int run = 0; run < (writes ? RUNS_FOR_THE_MANUAL : 1); run++) {
-                try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
-                    failures.addAll(tables.run(Scenario.faults()));
-                    failures.addAll(tables.run(Scenario.rings()));
-                    measured.addAll(tables.measured());
+            try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
+                failures.addAll(tables.run(repeated(Scenario.faults())));
+                failures.addAll(tables.run(Scenario.rings()));
+                if (writes && !tables.measured().isEmpty()) {
+                    String machine = "\nRingleader " + ManualPage.release() + ". Nodes and clients shared one machine: "
+                            + ManualPage.machine() + ".\n";
+                    ManualPage.write(
+                            Path.of("docs/failover.md"), "failover", Noticed.summary(tables.measured()) + machine);
                 }
-            }
-            if (writes && !measured.isEmpty()) {
-                String machine = "\nRingleader " + ManualPage.release() + ". Nodes and clients shared one machine: "
-                        + ManualPage.machine() + ".\n";
-                ManualPage.write(Path.of("docs/failover.md"), "failover", Noticed.summary(measured) + machine);
             }
             if (isChosen.test("overload")) {
                 failures.addAll(Overload.run());

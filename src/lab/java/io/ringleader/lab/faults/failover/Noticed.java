@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -34,10 +33,10 @@ record Noticed(
 
     private static final int SHOWN_MAX = 10;
 
-    /** The table for the manual. Each fault has one row, with the range of its runs. */
+    /** The table for the manual. Each fault has one row, with the median and the range of its runs. */
     static String summary(List<Noticed> all) {
         StringBuilder table = new StringBuilder("""
-                | fault | runs | longest wait for a success, ms | errors | lost, doubled or stale |
+                | fault | runs | longest wait, ms: median (range) | errors | lost, doubled or stale |
                 | --- | ---: | ---: | ---: | ---: |
                 """);
         Map<String, List<Noticed>> byFault = all.stream()
@@ -46,15 +45,16 @@ record Noticed(
                 .formatted(
                         fault,
                         runs.size(),
-                        range(runs, run -> Math.round(run.gapMillis[2])),
-                        range(runs, Noticed::errorCount),
-                        range(runs, Noticed::violationCount))));
+                        medianAndRange(runs, run -> Math.round(run.gapMillis[2])),
+                        medianAndRange(runs, Noticed::errorCount),
+                        medianAndRange(runs, Noticed::violationCount))));
         return table.toString();
     }
 
-    private static String range(List<Noticed> runs, ToLongFunction<Noticed> figure) {
-        LongSummaryStatistics all = runs.stream().mapToLong(figure).summaryStatistics();
-        return all.getMin() + (all.getMin() == all.getMax() ? "" : " to " + all.getMax());
+    private static String medianAndRange(List<Noticed> runs, ToLongFunction<Noticed> figure) {
+        long[] all = runs.stream().mapToLong(figure).sorted().toArray();
+        long most = all[all.length - 1];
+        return all[all.length / 2] + (all[0] == most ? "" : " (" + all[0] + " to " + most + ")");
     }
 
     private int errorCount() {

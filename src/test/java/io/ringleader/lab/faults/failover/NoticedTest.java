@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 class NoticedTest {
     @Test
-    void theManualGetsTheRangeOfAllRunsOfAFault() {
+    void theManualGetsTheMedianAndRangeOfAllRunsOfAFault() {
         assertThat(Noticed.summary(List.of(run(103), run(12), run(230, "a write"))))
-                .endsWith("---: |\n| nothing | 3 | 12 to 230 | 0 | 0 to 1 |\n");
+                .endsWith("---: |\n| nothing | 3 | 103 (12 to 230) | 0 | 0 (0 to 1) |\n");
     }
 
     private static Noticed run(double longestWaitMillis, String... lost) {
