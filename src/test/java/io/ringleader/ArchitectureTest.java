@@ -134,7 +134,8 @@ class ArchitectureTest {
         arrows.put("lab.script", List.of("raft", "config", "lab.spec"));
         arrows.put("lab.modelcheck", List.of("raft", "lab.spec", "lab.script"));
         arrows.put("lab.mutants", and(inTheJar, "lab.script"));
-        arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants"));
+        arrows.put("lab.project", List.of("raft", "lab.spec", "lab.trace", "lab.mutants"));
+        arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants", "lab.project"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
         arrows.put("lab.example", List.of("raft", "driver"));
         arrows.put("lab.common", List.of("lab.protocol"));

@@ -116,6 +116,11 @@ public record Mutant(String name, String breaks, List<Edit> edits, List<String> 
         return edits.get(0);
     }
 
+    /** Writes the changed classes into the directory, which is created. It must come first on the class path. */
+    void compile(String classPath, Path directory) throws IOException {
+        new MutantCompiler(classPath).compile("The mutant " + name, mutated(), directory);
+    }
+
     /** Returns the changed sources. */
     public List<SourceText> mutated() throws IOException {
         Map<String, String> sources = new TreeMap<>();

@@ -15,6 +15,6 @@ public final class MutantClasses {
      * @throws IllegalArgumentException if there is no such mutant; the message lists the existing ones
      */
     public static void compile(String name, String classPath, Path directory) throws IOException {
-        new MutantCompiler(classPath).compile(Mutant.named(name), directory);
+        Mutant.named(name).compile(classPath, directory);
     }
 }

@@ -17,12 +17,11 @@ public final class MutantCompiler {
         this.classPath = classPath;
     }
 
-    /** Writes the classes into the directory, which is created. It must come first on the class path. */
-    void compile(Mutant mutant, Path directory) throws IOException {
-        compile("The mutant " + mutant.name(), mutant.mutated(), directory);
-    }
-
-    /** @param what the subject of the error message if the sources do not compile */
+    /**
+     * Writes the classes into the directory, which is created.
+     *
+     * @param what the subject of the error message if the sources do not compile
+     */
     public void compile(String what, List<SourceText> sources, Path directory) throws IOException {
         Files.createDirectories(directory);
         StringWriter messages = new StringWriter();

@@ -131,7 +131,7 @@ final class Trials implements Callable<Integer> {
         String classPath = ChangedClasses.CLASS_PATH;
         if (mutant.isPresent()) {
             Path classes = directory.resolve(mutant.get().name());
-            new MutantCompiler(classPath).compile(mutant.get(), classes);
+            mutant.get().compile(classPath, classes);
             classPath = classes + File.pathSeparator + classPath;
         }
         Path output = directory.resolve(mutant.map(Mutant::name).orElse("original") + ".txt");

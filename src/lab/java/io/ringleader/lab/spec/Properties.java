@@ -24,6 +24,14 @@ final class Properties {
      * @param all the states of all servers, including {@code after}
      */
     static void check(Server before, Server after, Collection<Server> all, History history) {
+        checkExceptOwnTerm(before, after, all, history);
+        if (after.commitIndex() > before.commitIndex()) {
+            commitmentByOwnTerm(after);
+        }
+    }
+
+    /** Checks all properties except {@link #commitmentByOwnTerm}. */
+    static void checkExceptOwnTerm(Server before, Server after, Collection<Server> all, History history) {
         monotonic(before, after);
         electionSafety(before, after, history);
         require(after.role() == Role.FOLLOWER || after.isVoter(), "Voters Only", after, () -> "it is no voter");
@@ -151,7 +159,7 @@ final class Properties {
     /**
      * Checks the entries that a server has just committed. The first server that commits an entry must be a leader, and
      * a majority must have the entry on disk. In a joint configuration, these are a majority of the old voters and a
-     * majority of the new voters. The last entry that a leader commits must be of its own term (§5.4.2).
+     * majority of the new voters.
      *
      * <p>If a server has committed an entry at an index, no other server will ever commit a different entry there
      * (State Machine Safety, §5.4.3).
@@ -186,6 +194,10 @@ final class Properties {
                     () -> entry + " is only on the disks of " + holders);
             history.commit(entry, after.currentTerm());
         }
+    }
+
+    /** The last entry that a leader commits must be of its own term (§5.4.2). */
+    static void commitmentByOwnTerm(Server after) {
         require(
                 !after.isLeader() || after.log().term(after.commitIndex()) == after.currentTerm(),
                 "Commitment by Own Term",
@@ -295,7 +307,7 @@ final class Properties {
      */
     private static void require(boolean holds, String property, Server server, Supplier<String> violated) {
         if (!holds) {
-            throw new SpecViolation(property + " does not hold: " + violated.get() + ". It is " + server + ".");
+            throw new SpecViolation(property, violated.get(), server);
         }
     }
 }

@@ -49,7 +49,7 @@ class MutantsTest {
     @ParameterizedTest
     @MethodSource("faults")
     void theTestsOfAFaultNoticeIt(Mutant fault) throws IOException {
-        new MutantCompiler(ChangedClasses.CLASS_PATH).compile(fault, directory);
+        fault.compile(ChangedClasses.CLASS_PATH, directory);
         assertThat(fault.tests()).isNotEmpty();
         for (String test : fault.tests()) {
             try (ChangedClasses classes = ChangedClasses.of(directory)) {

@@ -1,0 +1,60 @@
+package io.ringleader.lab.learn;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+
+/**
+ * {@code make project} makes the folder in which a student writes a whole Raft: the empty classes, the text, and the
+ * judge as a jar. The folder contains no solution. This class needs only the JDK.
+ */
+final class MakeProject {
+    static final String FOLDER = "project";
+
+    private MakeProject() {}
+
+    public static void main(String[] arguments) throws IOException {
+        Path directory = Path.of("exercise", FOLDER);
+        if (Files.exists(directory)) {
+            System.out.println("The folder " + directory + " exists already, so nothing in it was changed.");
+        } else {
+            write(directory, Files.createTempDirectory(Path.of("target"), FOLDER));
+        }
+        System.out.println("Read " + directory.resolve("README.md") + ", and write your Raft in "
+                + directory.resolve("src") + ". To judge stage 1:");
+        System.out.println("  cd " + directory + " && java -jar judge.jar 1");
+    }
+
+    /** @param classes a new or empty directory for the classes of the judge */
+    static void write(Path directory, Path classes) throws IOException {
+        run(
+                "javac",
+                List.of("--release", "17", "-proc:none", "-encoding", "UTF-8", "-g", "-parameters"),
+                List.of("-cp", classes.toString(), "-d", classes.toString()),
+                List.of("-sourcepath", "src/lab/java" + File.pathSeparator + "src/main/java"),
+                List.of("src/lab/java/io/ringleader/lab/project/Judge.java"));
+        Path sources = Files.createDirectories(directory.resolve("src"));
+        run(
+                "jar",
+                List.of("--create", "--file", directory.resolve("judge.jar").toString()),
+                List.of("--main-class", "io.ringleader.lab.project.Judge", "-C", classes.toString(), "."),
+                List.of("-C", "src/lab/resources", "io/ringleader/lab/trace"),
+                List.of("-C", "src/main/resources", "io/ringleader/page"));
+        for (String name : List.of("Node.java", "Election.java", "Replication.java")) {
+            Files.copy(Path.of("src/lab/course/project", name), sources.resolve(name));
+        }
+        Files.copy(Path.of("docs/project.md"), directory.resolve("README.md"));
+    }
+
+    private static void run(String tool, List<?>... arguments) {
+        String[] words =
+                Stream.of(arguments).flatMap(List::stream).map(Object::toString).toArray(String[]::new);
+        if (ToolProvider.findFirst(tool).orElseThrow().run(System.out, System.err, words) != 0) {
+            throw new IllegalStateException(tool + " could not make the judge. The messages above say why.");
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.ringleader.lab.project;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Runs a schedule in a thread of its own, because the code of a student may never return. */
+final class Watchdog {
+    static final String ENDLESS = "Your code does not return";
+    private static final long POLL_NANOS = 50_000_000;
+
+    private Watchdog() {}
+
+    /**
+     * After an endless loop, the thread may keep running until the process ends.
+     *
+     * @param limit how long the run may compute or sleep. The time that it waits for a processor does not count, so a
+     *     busy machine fails no solution
+     */
+    @SuppressWarnings("deprecation") // Java 17 has no replacement for Thread.getId
+    static Schedule.Outcome run(Schedule schedule, Duration limit) throws InterruptedException {
+        FutureTask<Schedule.Outcome> task = new FutureTask<>(schedule::run);
+        Thread thread = new Thread(task, "run");
+        thread.setDaemon(true);
+        thread.start();
+        long sleptNanos = 0;
+        while (true) {
+            try {
+                return task.get(POLL_NANOS, TimeUnit.NANOSECONDS);
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof OutOfMemoryError) {
+                    throw new Mistake(
+                            "Your code has used all memory. Look for an endless loop that fills a collection.");
+                }
+                throw new IllegalStateException("The judge has a bug.", e.getCause());
+            } catch (TimeoutException e) {
+                sleptNanos += thread.getState() == Thread.State.RUNNABLE ? 0 : POLL_NANOS;
+                long usedNanos =
+                        sleptNanos + ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+                String place = usedNanos > limit.toNanos() ? Solution.place(thread.getStackTrace()) : "";
+                if (!place.isEmpty()) {
+                    Schedule.Outcome outcome = schedule.fail(
+                            ENDLESS + " in time" + place
+                                    + ". Look for an endless loop, and never wait: the clock and the network stand still during a call.");
+                    thread.interrupt();
+                    return outcome;
+                }
+            }
+        }
+    }
+}
