@@ -80,6 +80,9 @@ exercise: $(if $(HAS_DRAFT),build) ## Write a rule of Raft or of the database yo
 	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/MakeExercise.java
 	@java -cp target/exercise io.ringleader.lab.learn.MakeExercise '$(RULE)'
 
+project: ## Write elections and replication from empty classes, with a judge (see docs/project.md)
+	@java src/lab/java/io/ringleader/lab/learn/MakeProject.java
+
 handout: build ## Make the folder "handout" for students: all exercises, and no solutions
 	@mkdir -p target/exercise
 	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/Handout.java

@@ -5,6 +5,8 @@ import io.ringleader.lab.mutants.ChangedClasses;
 import io.ringleader.lab.mutants.MutantCompiler;
 import io.ringleader.lab.mutants.NamedTests;
 import io.ringleader.lab.mutants.SourceText;
+import io.ringleader.lab.project.Judge;
+import io.ringleader.lab.project.Stage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +30,7 @@ final class Grade {
 
     record Points(int points, int possible, List<Result> exercises) {}
 
-    /** @param problem why the tests did not all run; empty if they did */
+    /** @param problem why the tests did not all run, or why a stage of the project fails */
     record Result(String name, int points, int possible, Optional<String> problem, List<Failure> failures) {}
 
     record Failure(String test, String explanation) {}
@@ -62,13 +64,14 @@ final class Grade {
 
     /**
      * @param work an empty directory for the classes
-     * @param limit how long the tests of one exercise may take
+     * @param limit how long the tests of one exercise may take. The project may take ten times as long
      */
     static Points of(Path folder, Path work, Duration limit) throws IOException, InterruptedException {
         List<Result> results = new ArrayList<>();
         for (Exercise exercise : Exercise.all()) {
             results.add(grade(exercise, folder, work.resolve(exercise.name()), limit));
         }
+        results.addAll(gradeProject(folder, work.resolve(MakeProject.FOLDER), limit.multipliedBy(10)));
         return new Points(
                 results.stream().mapToInt(Result::points).sum(),
                 results.stream().mapToInt(Result::possible).sum(),
@@ -96,7 +99,9 @@ final class Grade {
         } catch (IllegalStateException e) {
             return withoutPoints(exercise, e.getMessage());
         }
-        List<String> verdicts = verdicts(exercise, classes, limit);
+        List<String> tests =
+                exercise.tests().stream().map(test -> test.asTest()).toList();
+        List<String> verdicts = verdicts(Tests.class, tests, classes, limit);
         if (verdicts.size() < exercise.checks().size()) {
             return withoutPoints(
                     exercise,
@@ -119,8 +124,34 @@ final class Grade {
         return new Result(exercise.name(), 0, exercise.points(), Optional.of(problem), List.of());
     }
 
-    /** Runs the tests with the classes of the student, and returns a line for each test that has ended. */
-    private static List<String> verdicts(Exercise exercise, Path classes, Duration limit)
+    /** Returns a result for each stage. Takes only the sources from the folder, so a changed judge has no effect. */
+    private static List<Result> gradeProject(Path folder, Path work, Duration limit)
+            throws IOException, InterruptedException {
+        Optional<Path> sources = Stream.of(folder.resolve(MakeProject.FOLDER), folder)
+                .map(project -> project.resolve("src"))
+                .filter(each -> Files.exists(each.resolve("Node.java")))
+                .findFirst();
+        List<String> verdicts = sources.isEmpty()
+                ? List.of("The folder does not have project/src/Node.java.")
+                : verdicts(
+                        Judge.Grading.class, List.of(sources.get().toString()), Files.createDirectories(work), limit);
+        int passed = (int) verdicts.stream().takeWhile(Judge.PASSED::equals).count();
+        String mistake = passed < verdicts.size()
+                ? String.join("\n", verdicts.subList(passed, verdicts.size()))
+                : "The code did not end within " + limit.toSeconds() + " s, or ended its process.";
+        List<Result> results = new ArrayList<>();
+        for (Stage stage : Stage.values()) {
+            Optional<String> problem = stage.number() <= passed
+                    ? Optional.empty()
+                    : Optional.of(stage.number() == passed + 1 ? mistake : "An earlier stage has not passed.");
+            int points = problem.isEmpty() ? stage.points() : 0;
+            results.add(new Result("project-" + stage.number(), points, stage.points(), problem, List.of()));
+        }
+        return results;
+    }
+
+    /** Runs a program with the code of the student, and returns the verdicts that it has written in time. */
+    private static List<String> verdicts(Class<?> program, List<String> arguments, Path classes, Duration limit)
             throws IOException, InterruptedException {
         Path verdicts = Files.createFile(classes.resolve("verdicts.txt"));
         List<String> command = new ArrayList<>(List.of(
@@ -129,9 +160,9 @@ final class Grade {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classes + File.pathSeparator + ChangedClasses.CLASS_PATH,
-                Tests.class.getName(),
+                program.getName(),
                 verdicts.toString()));
-        exercise.tests().forEach(test -> command.add(test.asTest()));
+        command.addAll(arguments);
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

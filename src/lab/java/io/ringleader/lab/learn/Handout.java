@@ -50,6 +50,7 @@ final class Handout {
                 replaceByClasses(project.resolve("src/test"), ExerciseCopy.SPECIFICATION, ".*", classes);
             }
         }
+        MakeProject.write(directory.resolve(MakeProject.FOLDER), classes.resolve(MakeProject.FOLDER));
         Files.writeString(directory.resolve("README.md"), readme(folders));
     }
 
@@ -107,6 +108,8 @@ final class Handout {
 
                 In each folder, change only the class that has the name of the folder. An exercise gives its points if all
                 its tests pass.
+
+                The folder `project` is different: you write a whole Raft from empty classes, as its README.md explains.
 
                 | folder | exercise | paper | points |
                 | --- | --- | --- | --- |

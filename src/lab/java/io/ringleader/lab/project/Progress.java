@@ -37,15 +37,15 @@ final class Progress {
             throw stalled("none of their " + ledTerms.size() + " leaders has stayed for " + STABLE_SECONDS
                     + " s. The heartbeats of a leader must prevent further elections (§5.2).");
         } else if (group.stream().anyMatch(id -> cluster.state(id).isLeader())) {
-            throw stalled(
-                    "they are not all in the term of their leader. Every request and every reply with a higher term changes the term of its receiver (§5.1).");
+            throw stalled("they are not all in the term of their leader. Every request and"
+                    + " every reply with a higher term changes the term of its receiver (§5.1).");
         } else if (highestTerm() - firstTerm <= 1) {
-            throw stalled(
-                    "they have no leader, and start no election. A follower or a candidate starts one when its timeout elapses (§5.2).");
+            throw stalled("they have no leader, and start no election. A follower or a"
+                    + " candidate starts one when its timeout elapses (§5.2).");
         }
-        throw stalled(
-                "they have had no leader in " + (highestTerm() - firstTerm)
-                        + " terms. Check that timeouts are random, that a new term frees the vote, and that a bare majority wins (§5.2).");
+        throw stalled("they have had no leader in " + (highestTerm() - firstTerm)
+                + " terms. Check that timeouts are random, that a new term frees the vote,"
+                + " and that a bare majority wins (§5.2).");
     }
 
     /** Gives a command to the leader, and waits until all servers of the group have committed it. */

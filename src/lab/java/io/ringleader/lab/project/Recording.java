@@ -131,8 +131,9 @@ final class Recording {
             return m.voteGranted() ? "yes" : "no";
         } else if (message instanceof AppendEntries m) {
             int last = m.prevLogIndex() + m.entries().size();
-String entries = m.entries().isEmpty() ? "" : (m.prevLogIndex() + 1) + ".." + last;
-return "after " + m.prevLogIndex() + "@" + m.prevLogTerm() + " [" + entries + "] commit " + m.leaderCommit();
+            String entries = m.entries().isEmpty() ? "" : (m.prevLogIndex() + 1) + ".." + last;
+            return "after " + m.prevLogIndex() + "@" + m.prevLogTerm() + " [" + entries + "] commit "
+                    + m.leaderCommit();
         }
         return ((AppendReply) message).success() ? "yes" : "no";
     }

@@ -6,6 +6,7 @@ import io.ringleader.lab.mutants.MutantCompiler;
 import io.ringleader.lab.mutants.SourceText;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.URLEncoder;
@@ -50,7 +51,8 @@ final class Solution {
             sources.add(new SourceText(URLEncoder.encode(file.getFileName().toString(), UTF_8), text));
         }
         try {
-            new MutantCompiler(System.getProperty("java.class.path")).compile("Your code", sources, classes);
+            URL judge = Rules.class.getProtectionDomain().getCodeSource().getLocation();
+            new MutantCompiler(Path.of(URI.create(judge.toString())).toString()).compile("Your code", sources, classes);
             ClassLoader loader =
                     new URLClassLoader(LOADER, new URL[] {classes.toUri().toURL()}, Rules.class.getClassLoader());
             loader.setDefaultAssertionStatus(true);

@@ -42,9 +42,9 @@ final class Watchdog {
                         sleptNanos + ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
                 String place = usedNanos > limit.toNanos() ? Solution.place(thread.getStackTrace()) : "";
                 if (!place.isEmpty()) {
-                    Schedule.Outcome outcome = schedule.fail(
-                            ENDLESS + " in time" + place
-                                    + ". Look for an endless loop, and never wait: the clock and the network stand still during a call.");
+                    Schedule.Outcome outcome = schedule.fail(ENDLESS + " in time" + place
+                            + ". Look for an endless loop, and never wait:"
+                            + " the clock and the network stand still during a call.");
                     thread.interrupt();
                     return outcome;
                 }

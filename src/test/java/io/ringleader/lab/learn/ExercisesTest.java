@@ -231,6 +231,7 @@ class ExercisesTest {
         Handout.write(handout, jar, directory.resolve("solutions"));
 
         assertThat(handout.resolve("ringleader.jar")).hasSameBinaryContentAs(jar);
+        assertThat(handout.resolve("project/src/Election.java")).content(UTF_8).contains("// TODO");
         assertThat(handout.resolve("Ballot/pom.xml")).content(UTF_8).contains("/../ringleader.jar<", "<systemPath>");
         for (Exercise exercise : Exercise.all()) {
             Path own = handout.resolve(exercise.folder())
@@ -238,6 +239,7 @@ class ExercisesTest {
                     .resolve(exercise.source());
             try (Stream<Path> files = Files.walk(handout)) {
                 assertThat(files.filter(file -> file.endsWith(own.getFileName())))
+                        .filteredOn(file -> !file.startsWith(handout.resolve("project")))
                         .containsExactly(own);
             }
             assertThat(own).content(UTF_8).contains("// TODO " + exercise.title());

@@ -97,7 +97,8 @@ class JudgeTest {
                                 "from, request.prevLogIndex());",
                                 "from, 1);")),
                 new Wrong("a late request truncates", CRASHES, "conflict", "&& log.term(index) != entry.term()", ""),
-                new Wrong("old replies count", CRASHES, "needs an index", "|| request.term() != server.currentTerm", ""),
+                new Wrong(
+                        "old replies count", CRASHES, "needs an index", "|| request.term() != server.currentTerm", ""),
                 new Wrong("the term is not saved", CRASHES, "saved its term", "server.save(); // the term", ""),
                 new Wrong("the vote is not saved", CRASHES, "saved its vote", "server.save(); // the vote", ""),
                 new Wrong(
