@@ -82,9 +82,30 @@ class PagesTest {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"docs/tour.md", "src/main/java/io/ringleader/raft/README.md"})
-    void everyExcerptMatchesItsSource(Path page) throws IOException {
+    @Test
+    void theTourShowsWholeMethodsAsTheyAre() throws IOException {
+        Path tour = Path.of("docs/tour.md");
+
+        assertThat(tour).content().contains("```java");
+        assertThat(Excerpts.notWholeMethods(tour))
+                .as("Copy the whole method into %s, and check the text around it", tour)
+                .isEmpty();
+    }
+
+    @Test
+    void aWholeMethodLacksNoLine() {
+        String source = "class A {\n    void m() {\n        if (a) {\n            b();\n        }\n    }\n}\n";
+
+        assertThat(Excerpts.isWholeMethod("void m() {\n    if (a) {\n        b();\n    }\n}", source))
+                .isTrue();
+        assertThat(List.of("void m() {\n    ...\n}", "void m() {\n    if (a) {", "if (a) {\n    b();\n}", "    }\n}"))
+                .noneMatch(part -> Excerpts.isWholeMethod(part, source));
+    }
+
+    @Test
+    void everyExcerptInTheReadmeOfTheLibraryMatchesItsSource() throws IOException {
+        Path page = Path.of("src/main/java/io/ringleader/raft/README.md");
+
         assertThat(page).content().contains("```java");
         assertThat(Excerpts.outdated(page))
                 .as("Copy the new code into %s, and check the text around it", page)
