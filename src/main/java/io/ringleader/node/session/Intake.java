@@ -20,7 +20,7 @@ final class Intake implements RequestHandler {
     private final CommandQueue queue;
     private final OpenSession session;
     private final NodeQueries queries;
-    private final Backpressure backpressure;
+    private final ClientBackpressure backpressure;
     private final Login login;
     private final SoloCommands solo;
 
@@ -36,7 +36,7 @@ final class Intake implements RequestHandler {
             SessionParts parts,
             OpenSession session,
             NodeQueries queries,
-            Backpressure backpressure,
+            ClientBackpressure backpressure,
             Login login,
             SoloCommands solo) {
         this.session = session;

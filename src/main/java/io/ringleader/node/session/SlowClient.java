@@ -12,7 +12,7 @@ final class SlowClient {
     private final ClientServices services;
     private final ClientConnection client;
     private final OpenSession session;
-    private final Backpressure backpressure;
+    private final ClientBackpressure backpressure;
     private final OpenTransaction transaction;
     private final SoloCommands solo;
     private final Pace pace = new Pace();
@@ -20,7 +20,7 @@ final class SlowClient {
     SlowClient(
             SessionParts parts,
             OpenSession session,
-            Backpressure backpressure,
+            ClientBackpressure backpressure,
             OpenTransaction transaction,
             SoloCommands solo) {
         this.session = session;

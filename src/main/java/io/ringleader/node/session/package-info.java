@@ -12,7 +12,7 @@
  * <p>Each special case has its own classes:
  *
  * <pre>
- *   a request has no memory          Backpressure, LongGetRoom
+ *   a request has no memory          ClientBackpressure, LongGetRoom
  *   a result has no memory           Answers, StepRoom
  *   a command is sent again          RepeatedReads, MultiKeyGet, RepeatedGats
  *   a command fails                  CommandDeadline, Refusals, Outcomes

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * a client that sends faster than it is served, or does not read its replies. If a request has waited for the command
  * timeout, it is admitted without memory, and gets an error.
  */
-final class Backpressure implements Budget.Waiter {
+final class ClientBackpressure implements Budget.Waiter {
     /** If the commands in the queue take this much memory, the session reads no more. */
     private static final int QUEUE_MAX_BYTES = 1 << 20;
     /** The largest size of a command for one key of a get or gat. */
@@ -55,7 +55,7 @@ final class Backpressure implements Budget.Waiter {
     /** Null unless the session reads a long get. */
     private LongGetRoom longGet;
 
-    Backpressure(SessionParts parts, Refusals refusals, Login login, Departure departure) {
+    ClientBackpressure(SessionParts parts, Refusals refusals, Login login, Departure departure) {
         this.refusals = refusals;
         this.login = login;
         this.departure = departure;
