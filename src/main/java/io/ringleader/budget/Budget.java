@@ -37,7 +37,7 @@ public final class Budget {
     /** The lane of a request that waits for no particular partition. In this lane, each holder counts by itself. */
     public static final int ANY = -1;
 
-    /** While somebody waits, the budget checks its waiters this many times within their patience. */
+    /** While somebody waits, the budget checks its waiters this many times within the maximum wait. */
     private static final int CHECKS = 20;
     /** A request of at most 1 / SMALL_SHARE of the common part is small. Large requests leave that much free. */
     private static final int SMALL_SHARE = 16;
@@ -59,7 +59,9 @@ public final class Budget {
         /** Called when the claim holds the bytes for which it has waited. */
         void onGranted();
 
-        /** Called again and again once the patience is over or the lane is stuck. The holder may then stop waiting. */
+        /**
+         * Called again and again once the maximum wait is over or the lane is stuck. The holder may then stop waiting.
+         */
         default void onOverdue() {}
     }
 

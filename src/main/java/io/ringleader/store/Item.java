@@ -14,7 +14,7 @@ import java.util.Arrays;
  * change. An item of a {@link SnapshotCapture} is valid until the capture is released. A cell contains, big-endian:
  *
  * <pre>
- * u8  keyLength         u8 marks         u8 access                          u8 state
+ * u8  keyLength         u8 attributes    u8 access                          u8 state
  * i32 valueLength       u64 cas          u32 clientFlags
  * u32 last access, seconds
  * i64 expiresAtMillis (0 = never)        key        value

@@ -25,7 +25,7 @@ import io.ringleader.store.command.Vote;
  *            u64 number                     if NUMBER
  *            i32 valueLength, value         if VALUE
  * VOTE       u8 {@link Vote}, i32 index of the part or command that is the reason for it; -1 = none
- * LOOKED     u8 keyLength, key, u32 clientFlags, u64 cas, i64 expiresAtMillis (0 = never), u8 marks
+ * LOOKED     u8 keyLength, key, u32 clientFlags, u64 cas, i64 expiresAtMillis (0 = never), u8 attributes
  *            i32 valueLength, value
  * RAN        i32 length, results
  * others     nothing

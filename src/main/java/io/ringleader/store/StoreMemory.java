@@ -29,7 +29,7 @@ public final class StoreMemory {
         return items.heapBytes() - items.keptBytes();
     }
 
-    /** How much heap the results take that the partition remembers for the last batch of each session. */
+    /** How much heap the results take that the partition remembers for the last batch of each channel. */
     public long rememberedBytes() {
         long bytes = 0;
         for (LastBatch lastBatch : duplicates.all()) {

@@ -19,14 +19,14 @@ import java.util.List;
  * u64  magic "RINGSTOR"        u16  version (5 or 6)
  * i32  partition               i64  applied index
  * i64  time, ms                i64  last cas id            i64  pending flush, ms; 0 = none
- * i32  number of sessions      i64  number of items
+ * i32  number of channels      i64  number of items
  * i64  version of the ring record, 0 = none    i32 its length | record
- * sessions, sorted by node id:  i32 node | i64 incarnation | i64 sequence | i32 length of results | results
+ * channels, sorted by id:  i32 id | i64 incarnation | i64 sequence | i32 length of results | results
  * i32  length of transactions | transactions, see {@link Transactions}; empty if there are none
  * only in version 6: {@link CacheState}
  * items, sorted by the upper 12 bits of the key's 64-bit hash, then by the lower 24 bits, then by the key as
  * unsigned bytes:
- *   u8 keyLength | u32 clientFlags | u64 cas | i64 expiresAtMillis (0 = never) | u8 marks
+ *   u8 keyLength | u32 clientFlags | u64 cas | i64 expiresAtMillis (0 = never) | u8 attributes
  *   | i32 valueLength | key | value
  * </pre>
  *
@@ -39,7 +39,7 @@ public final class StoreSnapshot {
 
     /**
      * A partition writes this version once it has flushed its cache, has marked a value as {@link ItemAttributes#NO_NAME}, or has
-     * a {@linkplain DuplicateTable session} of a channel above 0.
+     * a {@linkplain DuplicateTable channel} above 0.
      */
     static final short CACHE_VERSION = 6;
 

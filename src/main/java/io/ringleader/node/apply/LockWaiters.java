@@ -58,7 +58,7 @@ final class LockWaiters {
      * Lets a command continue if no transaction locks its key any more. Must be called after entries were applied,
      * because these entries may have ended transactions.
      */
-    void look() {
+    void releaseUnlocked() {
         expect(waiters.isEmpty() || ticking, "a timer ends each wait for a lock");
         if (!waiters.isEmpty()) {
             release(Long.MIN_VALUE);

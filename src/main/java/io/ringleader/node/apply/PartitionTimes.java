@@ -31,7 +31,7 @@ public final class PartitionTimes {
      */
     public static final long BEGIN_MILLIS = 1_577_836_800_000L;
     /**
-     * The time moves forward by at most this much between two calls of {@link #look}, even if the monotonic clock jumps
+     * The time moves forward by at most this much between two calls of {@link #readClock}, even if the monotonic clock jumps
      * further. For example, the clock of a virtual machine may jump by an hour when the machine is moved to other
      * hardware. This node cannot know whether the hour has really passed, so it counts only 3 s of it. Items may then
      * live up to an hour too long, but none expires more than 3 s early.
@@ -39,7 +39,7 @@ public final class PartitionTimes {
     private static final long GAP_NANOS = 3_000_000_000L;
 
     /** A reading of the monotonic clock, and how long the process had run at that moment. */
-    private record Look(long monotonicNanos, long passedNanos) {}
+    private record Reading(long monotonicNanos, long passedNanos) {}
 
     /** The time of a partition at one moment, and how long the process had run at that moment. */
     public record Stamp(long timeMillis, long passedMillis) {
@@ -52,11 +52,11 @@ public final class PartitionTimes {
 
     private final Clock clock;
     private final AtomicReferenceArray<Stamp> stamps;
-    private volatile Look look;
+    private volatile Reading reading;
 
     public PartitionTimes(int partitions, Clock clock) {
         this.clock = clock;
-        look = new Look(clock.monotonicNanos(), 0);
+        reading = new Reading(clock.monotonicNanos(), 0);
         stamps = new AtomicReferenceArray<>(partitions);
         for (int partition = 0; partition < partitions; partition++) {
             restored(partition, BEGIN_MILLIS);
@@ -67,13 +67,13 @@ public final class PartitionTimes {
      * Reads the monotonic clock. The store loop and the raft loop both call this at least every second, so the time
      * continues while one of these loops hangs.
      */
-    public synchronized void look() {
+    public synchronized void readClock() {
         // Suppose the clock were read twice, with a pause of the process in between: the pause would count twice.
         long nowNanos = clock.monotonicNanos();
-        look = new Look(nowNanos, passedNanos(look, nowNanos));
+        reading = new Reading(nowNanos, passedNanos(reading, nowNanos));
     }
 
-    private static long passedNanos(Look last, long nowNanos) {
+    private static long passedNanos(Reading last, long nowNanos) {
         long sinceNanos = nowNanos - last.monotonicNanos;
         return last.passedNanos + Math.max(0, Math.min(GAP_NANOS, sinceNanos));
     }
@@ -90,7 +90,7 @@ public final class PartitionTimes {
 
     /** Returns how long this process has run. */
     public long passedMillis() {
-        return passedNanos(look, clock.monotonicNanos()) / Clock.NANOS_PER_MILLI;
+        return passedNanos(reading, clock.monotonicNanos()) / Clock.NANOS_PER_MILLI;
     }
 
     /** The time of the partition now. */

@@ -239,7 +239,7 @@ public final class StoreHost {
     public void replace(int partition, PartitionStore store, long appliedTerm) {
         remove(partition);
         add(partition, store, appliedTerm);
-        lookAtRing(store);
+        reportNewRing(store);
     }
 
     /** Returns the last entry that the partition has applied; 0 without a replica. Simulations may call this, too. */
@@ -272,7 +272,7 @@ public final class StoreHost {
      * How much heap all partitions take, apart from their present items.
      *
      * @param keptBytes old versions of items that only captures still read
-     * @param rememberedBytes the results of the last batch of each session, in case the batch is repeated
+     * @param rememberedBytes the results of the last batch of each channel, in case the batch is repeated
      * @param preparedBytes prepared transactions, and the old versions of items that runs save
      */
     public record Memory(long keptBytes, long rememberedBytes, long preparedBytes, long preparedLimitBytes) {
@@ -345,7 +345,7 @@ public final class StoreHost {
             }
             compare(partition, slot.store, applied, committed);
             heap.onChanged(slot.store);
-            waiters.look(); // the next entry may lock the same key again
+            waiters.releaseUnlocked(); // the next entry may lock the same key again
         }
         itemSum += slot.store.itemCount() - itemsBefore;
         byteSum += slot.store.usedBytes() - bytesBefore;
@@ -355,7 +355,7 @@ public final class StoreHost {
         if (slot.store.expiry().entriesToPurge() > 0) {
             purging.start();
         }
-        lookAtRing(slot.store);
+        reportNewRing(slot.store);
     }
 
     private void compare(int partition, PartitionStore store, Applied applied, List<Committed> committed) {
@@ -378,7 +378,7 @@ public final class StoreHost {
                 .orElse(0);
     }
 
-    private void lookAtRing(PartitionStore store) {
+    private void reportNewRing(PartitionStore store) {
         if (store.ring().version() > ringVersion) {
             ringVersion = store.ring().version();
             whenRingChanged.accept(store.ring());
@@ -617,7 +617,7 @@ public final class StoreHost {
         audit(() -> byteSum == sum(PartitionStore::usedBytes), "the size of the items equals a recount");
         audit(() -> heap.watches(stores()) && cache.watches(stores()), "all parts know the same stores");
         audit(() -> stores().stream().allMatch(this::hasReachedStamp), "no partition is behind its last stamp");
-        times.look();
+        times.readClock();
         heap.tick();
         slots.forEach((partition, slot) -> {
             long nowMillis = times.millis(partition);

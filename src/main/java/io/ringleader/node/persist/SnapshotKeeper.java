@@ -107,7 +107,7 @@ public class SnapshotKeeper {
     }
 
     /**
-     * Deletes the partition's snapshots before this point. Called when the log says that recovery starts from this
+     * Deletes the partition's snapshots before this point. Called when the log says that the loader starts from this
      * point.
      *
      * <p>Also deletes incomplete files that this node was receiving, unless their snapshots are newer than this point.

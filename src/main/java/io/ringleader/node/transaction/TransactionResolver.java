@@ -60,7 +60,7 @@ public final class TransactionResolver implements ClusterListener {
      * Called regularly with the {@linkplain Unsettled unsettled} transactions of the partition. If this node leads the
      * partition, it ends the transactions whose coordinator seems to have failed.
      */
-    public void look(int partition, List<Unsettled> transactions) {
+    public void onUnsettled(int partition, List<Unsettled> transactions) {
         Map<TransactionId, Long> before = seenNanos.getOrDefault(partition, Map.of());
         Map<TransactionId, Long> seen = new HashMap<>();
         transactions.forEach(each -> seen.put(each.id(), before.getOrDefault(each.id(), clock.monotonicNanos())));
@@ -128,7 +128,7 @@ public final class TransactionResolver implements ClusterListener {
 
         void sendToAll(byte op) {
             boolean isCommitted = !transaction.holdsKeys() || ballot.outcome() == Outcome.COMMITTED;
-            require(op != Op.COMMIT || isCommitted, "a recovery commits only with the votes of all");
+            require(op != Op.COMMIT || isCommitted, "the resolver commits only with the votes of all");
             require(op != Op.ABORT || (ballot.outcome() == Outcome.DEAD && missing == 0), "an abort awaits all votes");
             require(op != Op.FORGET || (told == Op.COMMIT && !failed), "a commit is kept until all know it");
             told = op;
@@ -178,7 +178,7 @@ public final class TransactionResolver implements ClusterListener {
 
         private void answered() {
             missing--;
-            expect(missing >= 0, "each participant answers a recovery once");
+            expect(missing >= 0, "each participant answers the resolver once");
             if (missing > 0) {
                 return;
             }

@@ -12,11 +12,11 @@ import java.util.Arrays;
  *  9  i64  partitionMaxBytes   stamped by the leader: memory limit of the partition
  * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
  * 21  u8   rules               stamped by the leader: see {@link #RULES}
- * 22  i32  channelId         the session of the node that sends the batch, see {@code Sessions};
+ * 22  i32  channelId           the channel of the node that sends the batch, see {@code DuplicateTable};
  *                              0 = the leader has made the batch: a {@link #tick}, a {@link #casGap}, or only
  *                              {@link Op#EVICT}
- * 26  i64  incarnation  grows with every start of that node
- * 34  i64  sequence     number of the batch, see {@code Sessions}
+ * 26  i64  incarnation         grows with every start of that node
+ * 34  i64  sequence            number of the batch, see {@code DuplicateTable}
  * 42  i32  commandCount
  * 46  i64  mostFreeBytes       only in version 2, stamped by the leader: see {@link #mostFreeBytes}
  *     commands, see {@link CommandWriter}
@@ -41,7 +41,7 @@ public final class CommandBatch {
     public static final byte RULES = 3;
     /** The largest id of a node. */
     public static final int MAX_NODE = 65_535;
-    /** A node adds this to its id for the sessions with the entries of transactions. */
+    /** A node adds this to its id for the channels with the entries of transactions. */
     public static final int TRANSACTION_CHANNELS = MAX_NODE + 1;
 
     /** The largest legal time, about the year 146 million. Adding a time to live to it does not overflow. */
@@ -94,7 +94,7 @@ public final class CommandBatch {
         ByteWriter.setInt(batch, COUNT_AT, commandCount);
     }
 
-    /** Returns an empty batch with the same session and number. */
+    /** Returns an empty batch with the same channel and number. */
     public static byte[] withoutCommands(byte[] batch) {
         byte[] header = Arrays.copyOf(batch, HEADER_BYTES);
         ByteWriter.setInt(header, COUNT_AT, 0);

@@ -31,7 +31,7 @@ class PartitionTimesTest {
     private void pass(long millis) {
         for (long left = millis; left > 0; left -= 1_000) {
             monotonicMillis += Math.min(left, 1_000);
-            times.look();
+            times.readClock();
         }
     }
 
@@ -52,7 +52,7 @@ class PartitionTimesTest {
     void aPauseOfTheProcessCountsOnce() {
         long beganMillis = monotonicMillis;
         pauseMillis = 1_000;
-        times.look();
+        times.readClock();
         pauseMillis = 0;
         assertThat(times.passedMillis()).isEqualTo(monotonicMillis - beganMillis);
     }
@@ -87,7 +87,7 @@ class PartitionTimesTest {
         applyAtOnce(STAMP, false);
         monotonicMillis += 3_600_000;
         assertThat(times.millis(0)).isEqualTo(STAMP + 3_000);
-        times.look();
+        times.readClock();
         pass(1_000);
         assertThat(times.millis(0)).isEqualTo(STAMP + 4_000);
     }

@@ -79,7 +79,7 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(givesReadIndex(1)).isTrue();
         for (int ask = 2; ask < 35; ask++) {
             world.runMillis(100);
-            store.times.look();
+            store.times.readClock();
             onLoop(() -> host.onHealth(2, new Health(false, false, false, false, Health.Syncs.SLOW)));
             givesReadIndex(ask);
         }

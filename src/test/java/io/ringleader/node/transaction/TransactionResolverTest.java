@@ -17,14 +17,14 @@ class TransactionResolverTest {
     /** Node 2 has led the partition before node 1, and its message comes late. */
     @Test
     void aLateMessageOfAFormerLeaderDoesNotPreventTheRecovery() {
-        TransactionResolver recovery =
+        TransactionResolver resolver =
                 new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
         long earlier = side.router.incarnation.current() - 1;
         Unsettled abandoned = new Unsettled(new TransactionId(1, earlier, 1), true, new int[] {0});
         side.loop.execute(() -> {
             side.router.onLeaderChanged(0, 1);
             side.router.onLeads(0, 2);
-            recovery.look(0, List.of(abandoned));
+            resolver.onUnsettled(0, List.of(abandoned));
         });
         assertThat(side.next().op()).isEqualTo(Op.SETTLE);
     }
@@ -44,12 +44,12 @@ class TransactionResolverTest {
 
     /** Returns the request to the second partition. */
     private ClientSide.Asked refuseInFirstOfTwoPartitions() {
-        TransactionResolver recovery =
+        TransactionResolver resolver =
                 new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
         TransactionId id = new TransactionId(1, side.router.incarnation.current() - 1, 1);
         side.loop.execute(() -> {
             side.router.onLeaderChanged(0, 1);
-            recovery.look(0, List.of(new Unsettled(id, true, new int[] {0, 1})));
+            resolver.onUnsettled(0, List.of(new Unsettled(id, true, new int[] {0, 1})));
         });
         ClientSide.Asked first = side.next();
         ClientSide.Asked second = side.next();
