@@ -31,16 +31,26 @@ final class DamageRuns {
 
     /** Makes the run of the exercise, and returns what happened. The last line is the verdict. */
     static String story(String exercise) {
-        DamageRuns run = new DamageRuns();
+        Logger log = (Logger) LoggerFactory.getLogger("io.ringleader");
+        Level before = log.getLevel();
+        log.setLevel(Level.OFF);
+        try {
+            return new DamageRuns().run(exercise);
+        } finally {
+            log.setLevel(before);
+        }
+    }
+
+    private String run(String exercise) {
         switch (exercise) {
-            case "once" -> run.loseAnAnswer();
-            case "group-commit" -> run.cutThePower();
-            case "ring" -> run.addANode();
-            case "two-phase" -> run.transferMoney();
-            case "expiry" -> run.failOverToAWrongClock();
+            case "once" -> loseAnAnswer();
+            case "group-commit" -> cutThePower();
+            case "ring" -> addANode();
+            case "two-phase" -> transferMoney();
+            case "expiry" -> failOverToAWrongClock();
             default -> throw new IllegalArgumentException("DamageRuns has no run for the exercise " + exercise + ".");
         }
-        return run.story.toString();
+        return story.toString();
     }
 
     private void loseAnAnswer() {
@@ -160,7 +170,6 @@ final class DamageRuns {
     }
 
     private static SimCluster cluster(int partitions) {
-        ((Logger) LoggerFactory.getLogger("io.ringleader")).setLevel(Level.OFF);
         ClusterOptions options = new ClusterOptions();
         options.partitions = partitions;
         SimCluster cluster = new SimCluster(1, options).start().awaitLeaders();

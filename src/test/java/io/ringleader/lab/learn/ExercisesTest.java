@@ -114,7 +114,6 @@ class ExercisesTest {
         runTests(exercise, ChangedClasses.only(commonClasses, classes));
     }
 
-    /** The solution is not the original, which passes the same tests in their own classes. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             once         | after one incr, the counter is 2
@@ -123,7 +122,7 @@ class ExercisesTest {
             two-phase    | 30 coins have vanished
             expiry       | Ann and Bob both hold the lock
             """)
-    void aDraftDoesDamageAndAnotherSolutionPasses(String name, String damage) throws IOException, InterruptedException {
+    void aDraftDoesDamageAndFailsItsTests(String name, String damage) throws IOException, InterruptedException {
         Exercise exercise = Exercise.all().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
@@ -140,11 +139,20 @@ class ExercisesTest {
                 .message()
                 .containsAnyOf(
                         exercise.checks().stream().map(Exercise.Check::fails).toArray(String[]::new));
+    }
 
-        runTests(
-                exercise,
-                ChangedClasses.only(
-                        compile(exercise.source(), Solution.of(exercise).source()), classes, product));
+    /** All solutions run in one product, because loading its classes takes longer than the tests. */
+    @Test
+    void correctSolutionsThatDifferFromTheOriginalPass() throws IOException {
+        List<SourceText> solutions = new ArrayList<>();
+        for (Exercise exercise : withSolutions().toList()) {
+            solutions.add(
+                    new SourceText(exercise.source(), Solution.of(exercise).source()));
+        }
+
+        try (ChangedClasses classes = ChangedClasses.of(COMPILER.compile(solutions, PRODUCT, directory))) {
+            assertThat(withSolutions()).flatExtracting(Exercise::tests).allSatisfy(test -> classes.run(test.asTest()));
+        }
     }
 
     /** Leaves out the run of the whole product, whose sentence names the damage and no mistake. */
