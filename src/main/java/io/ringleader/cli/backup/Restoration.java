@@ -249,8 +249,8 @@ public final class Restoration {
             if (!keepsExisting) {
                 sent += ItemRestorer.store(item, nowMillis, node::send) ? 1 : 0;
             } else if (item.stale()) {
-                stale++; // only a second command makes an item stale, and it could hit a value that a client has just
-                // stored
+                // Only a second command makes an item stale, and it could hit a value that a client has just stored.
+                stale++;
             } else {
                 sent += ItemRestorer.store(item, nowMillis, " q ME", node::send) ? 1 : 0;
             }

@@ -47,7 +47,7 @@ final class PartitionQueue {
     /** A batch with more commands is sent alone, because a busy queue gains more from large batches. */
     private static final int JOINING_MAX_COMMANDS = 64;
 
-    /** Replicas remember larger results only for a moment, see {@link #replaceResults}. */
+    /** Replicas remember larger results only for a moment, see {@link #freeLargeResults}. */
     private static final int REMEMBERED_MAX_BYTES = 64 << 10;
 
     final int partition;
@@ -400,7 +400,7 @@ final class PartitionQueue {
      * <p>Suppose a client sends a {@code gat} for one large value of each partition, and then nothing more:
      * without the empty batches, each replica would keep a copy of all these values.
      */
-    void replaceResults(int resultBytes, Clock clock, RouterSettings settings) {
+    void freeLargeResults(int resultBytes, Clock clock, RouterSettings settings) {
         boolean areLarge = write
                 && resultBytes
                         > Marks.size("bytes of results that a session keeps for long", 256, REMEMBERED_MAX_BYTES);

@@ -187,8 +187,8 @@ final class Intake implements RequestHandler {
     @Override
     public void tooLarge() {
         services.stats().onTooLarge();
-        if (!backpressure
-                .isRefusing()) { // otherwise the refusal is the error, and must be the first command in the queue
+        // A refused request gets only the refusal, which must be the first command in the queue.
+        if (!backpressure.isRefusing()) {
             suppressedError(Replies.TOO_LARGE);
         }
     }
