@@ -200,7 +200,7 @@ class PlayPageIT {
 
     @Test
     void aLaptopShowsAllLogsOfFigure7WithoutScrolling() throws Exception {
-        browser.size(1366, 768, false);
+        browser.size(1366, 650, false); // the browser and the desktop take the rest of the 768 pixels
         open("#lesson/figure-7/");
         Object visible = browser.evaluate("""
                 [...document.querySelectorAll('#logs .of-row')]
