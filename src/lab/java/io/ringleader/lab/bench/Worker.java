@@ -106,7 +106,7 @@ final class Worker implements Runnable {
     }
 
     private void wakeWhenDue() {
-        long number = 1;
+        long number = 0;
         while (pace.dueNanos(number) < endNanos && !Thread.currentThread().isInterrupted()) {
             long leftNanos = pace.dueNanos(number) - System.nanoTime();
             if (leftNanos > 0) {

@@ -69,7 +69,9 @@ final class Rounds {
     private void measureInTurn(List<Candidate> systems, int rounds) throws InterruptedException {
         forEach(systems, 1, system -> {
             Path directory = turns.admit(system);
-            measureDisk(system, directory);
+            for (int round = 1; round <= rounds; round++) {
+                measureDisk(system, round, directory);
+            }
             if (!Rows.loads(rows, system).isEmpty()) {
                 system.start(directory);
                 run(system, "store all keys", system.storing(Load.KEYS, Load.VALUE_BYTES, true));
@@ -133,11 +135,11 @@ final class Rounds {
                         new LoadGenerator.Observer() {}));
     }
 
-    private void measureDisk(Candidate candidate, Path directory) throws IOException, InterruptedException {
+    private void measureDisk(Candidate candidate, int round, Path directory) throws IOException, InterruptedException {
         for (Row sync : List.of(Rows.SYNC, Rows.SYNC_OF_THREE)) {
             if (rows.contains(sync)) {
                 int files = sync.equals(Rows.SYNC) ? 1 : 3;
-                figures.add(sync, candidate.name, 1, DiskSync.medianNanos(directory, SYNCS, files) / 1e3);
+                figures.add(sync, candidate.name, round, DiskSync.medianNanos(directory, SYNCS, files) / 1e3);
             }
         }
     }
