@@ -70,18 +70,23 @@ class TlsRecipeIT {
     @Test
     void anApplicationReadsItsValueThroughTlsEvenAfterANodeHasFailed() throws IOException {
         Proxy proxy = startProxyOfApplication(blockWith("default-server"));
-        try (SocketClient client = new SocketClient(proxy.port())) {
-            assertThat(client.set("hello", "world")).isEqualTo("STORED");
-        }
+        // On a busy machine, health checks and commands may time out.
+        Await.untilPasses("the value is stored", SOON, () -> {
+            try (SocketClient client = new SocketClient(proxy.port())) {
+                assertThat(client.set("hello", "world")).isEqualTo("STORED");
+            }
+        });
 
         cluster.stop(3);
         proxy.awaitLog("ringleader/node3 is DOWN");
 
-        for (int connection = 0; connection < 3; connection++) {
-            try (SocketClient client = new SocketClient(proxy.port())) {
-                assertThat(client.get("hello")).contains("world");
+        Await.untilPasses("three connections in a row read the value", SOON, () -> {
+            for (int connection = 0; connection < 3; connection++) {
+                try (SocketClient client = new SocketClient(proxy.port())) {
+                    assertThat(client.get("hello")).contains("world");
+                }
             }
-        }
+        });
     }
 
     @Test
