@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  *   <li>Bytes that a holder can do without, such as for reading ahead, are one more lane. Nobody waits for them.
  * </ol>
  *
+ * <p>A quarter of the common part always belongs to the budget. The rest comes from the {@link SpareHeap}, which all
+ * budgets of a node share.
+ *
  * <p>Only one loop uses a budget. Other threads may read its numbers, which are then a little old.
  */
 public final class Budget {
@@ -42,15 +45,36 @@ public final class Budget {
     /** A request of at most 1 / SMALL_SHARE of the common part is small. Large requests leave that much free. */
     private static final int SMALL_SHARE = 16;
 
-    /** One row in the table of a node's memory. */
-    public record Size(String name, long commonBytes, long reserveBytes) {
+    /**
+     * One row in the table of a node's memory.
+     *
+     * @param heapPerByte the most heap that a byte of the common part takes
+     */
+    public record Size(String name, long commonBytes, long reserveBytes, int heapPerByte) {
+        /** For a budget that counts the lengths of arrays. An array takes up to twice its length, see {@link Regions}. */
+        public Size(String name, long commonBytes, long reserveBytes) {
+            this(name, commonBytes, reserveBytes, 2);
+        }
+
+        public static Size inRegions(String name, long commonBytes, long reserveBytes) {
+            return new Size(name, commonBytes, reserveBytes, 1);
+        }
+
         public long limitBytes() {
             return commonBytes + reserveBytes;
         }
 
-        /** Returns how much of the common part the budget can lend to the items, see {@link SpareHeap}. */
-        public long loanBytes() {
-            return commonBytes / 4 * 3;
+        /** Returns how much {@link SpareHeap} the whole common part needs. */
+        public long spareHeapBytes() {
+            return spareHeapFor(commonBytes);
+        }
+
+        private long spareHeapFor(long heldBytes) {
+            return Math.max(0, heldBytes - ownBytes()) * heapPerByte;
+        }
+
+        private long ownBytes() {
+            return commonBytes - commonBytes / 4 * 3;
         }
     }
 
@@ -85,6 +109,7 @@ public final class Budget {
     private final Set<Claim> waiters = new LinkedHashSet<>();
     private final List<Runnable> whileShort = new ArrayList<>();
     private IntPredicate isStuck = lane -> false;
+    private SpareHeap spare = SpareHeap.unlimited();
 
     private final Lane anyLane = new Lane(ANY);
     /** The other lanes, by number. */
@@ -120,6 +145,12 @@ public final class Budget {
         return this;
     }
 
+    /** Makes the budget share this heap with other budgets. Called before the first claim. */
+    public void share(SpareHeap ofNode) {
+        expect(usedBytes == 0, "a budget returns bytes to the heap from which it took them");
+        spare = ofNode;
+    }
+
     /** Adds a task that runs at intervals while somebody waits. It may end holders that make no progress. */
     public void whileShort(Runnable task) {
         whileShort.add(task);
@@ -153,14 +184,15 @@ public final class Budget {
 
     /** Returns how much of the common part is free. */
     public long freeBytes() {
-        return Math.max(0, size.commonBytes() + allowanceBytes - commonBytes);
+        long ofHeap = Math.max(0, size.ownBytes() - commonBytes) + spare.freeBytes() / size.heapPerByte();
+        return Math.max(0, Math.min(ofHeap, size.commonBytes() + allowanceBytes - commonBytes));
     }
 
     /**
-     * Lets the common part exceed its size by this much, or shrinks it if the number is negative. Holders keep what they
-     * have. Any thread may call this for a budget whose allowance is never positive.
+     * Lets the common part exceed its size by this much. If the holders have taken more, the budget is
+     * {@linkplain #whileShort short} until they have returned the difference.
      */
-    void allow(long bytes) {
+    public void allow(long bytes) {
         allowanceBytes = bytes;
         peakAllowanceBytes = Math.max(peakAllowanceBytes, bytes);
         if (exceedsAllowance()) {
@@ -174,7 +206,7 @@ public final class Budget {
     }
 
     private boolean exceedsAllowance() {
-        return excessBytes() > Math.max(0, allowanceBytes);
+        return excessBytes() > allowanceBytes;
     }
 
     /** Returns the present limit, including the allowance. */
@@ -204,8 +236,19 @@ public final class Budget {
         return reserveHolder == null ? 0 : reserveHolder.inReserveBytes;
     }
 
-    private boolean fits(long heldBytes, long bytes) {
-        return heldBytes + bytes + Math.min(bytes, smallBytes) <= freeBytes();
+    /** Takes bytes of the common part for a lane that holds {@code heldBytes}. Returns false if they have no room. */
+    private boolean takeCommon(long heldBytes, long bytes) {
+        boolean fits = heldBytes + bytes + Math.min(bytes, smallBytes) <= freeBytes();
+        if (!fits || !spare.take(size.spareHeapFor(commonBytes + bytes) - size.spareHeapFor(commonBytes))) {
+            return false;
+        }
+        commonBytes += bytes;
+        return true;
+    }
+
+    private void releaseCommon(long bytes) {
+        spare.release(size.spareHeapFor(commonBytes) - size.spareHeapFor(commonBytes - bytes));
+        commonBytes -= bytes;
     }
 
     private boolean isStuck(Lane lane) {
@@ -273,7 +316,7 @@ public final class Budget {
         }
         if (isShort()) {
             whileShort.forEach(Runnable::run);
-            serveSoon(); // a lane may no longer be stuck
+            serveSoon(); // a lane may no longer be stuck, or another budget may have released spare heap
         }
         return isShort();
     }
@@ -316,12 +359,11 @@ public final class Budget {
             if (bytes <= 0) {
                 return true;
             }
-            if ((totalBytes > smallBytes && !waiters.isEmpty()) || !fits(optionalBytes + bytes(), bytes)) {
+            if ((totalBytes > smallBytes && !waiters.isEmpty()) || !takeCommon(optionalBytes + bytes(), bytes)) {
                 return false;
             }
             ownOptionalBytes += bytes;
             optionalBytes += bytes;
-            commonBytes += bytes;
             used(bytes);
             return true;
         }
@@ -372,7 +414,7 @@ public final class Budget {
 
         /** Takes the bytes from the common part, or else from the reserve. Returns false if neither has room. */
         private boolean grant(long bytes, Lane toLane, boolean isItsTurn) {
-            if (bytes == 0 || fits(heldIn(toLane), bytes)) {
+            if (bytes == 0 || takeCommon(heldIn(toLane), bytes)) {
                 addToLane(bytes);
             } else if (mayUseReserve(bytes, toLane, isItsTurn)) {
                 reserveHolder = this;
@@ -409,7 +451,6 @@ public final class Budget {
         private void addToLane(long bytes) {
             inLaneBytes += bytes;
             lane.bytes += bytes;
-            commonBytes += bytes;
         }
 
         private void used(long bytes) {
@@ -445,8 +486,8 @@ public final class Budget {
             addToLane(-ofLane);
             ownOptionalBytes -= ofOptional;
             optionalBytes -= ofOptional;
-            commonBytes -= ofOptional;
-            if (reserveHolder == this && (inReserveBytes == 0 || fits(heldIn(lane), inReserveBytes))) {
+            releaseCommon(ofLane + ofOptional);
+            if (reserveHolder == this && (inReserveBytes == 0 || takeCommon(heldIn(lane), inReserveBytes))) {
                 addToLane(inReserveBytes);
                 inReserveBytes = 0;
                 reserveHolder = null;

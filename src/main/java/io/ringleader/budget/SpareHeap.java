@@ -1,52 +1,79 @@
 package io.ringleader.budget;
 
-import java.util.List;
+import static io.ringleader.invariant.Invariant.expect;
 
-/** Decides who gets the heap that items and connections leave unused, by giving each budget an allowance. */
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Decides who gets the heap that items and connections leave unused. Items and connections come first. All budgets share
+ * the rest as one limit, and the first budget that asks gets the bytes. If the limit falls, holders keep what they have,
+ * and no budget gets more until enough is released.
+ *
+ * <p>Sharing cannot cause a deadlock, because a {@link Budget} needs only its reserve to serve each waiter. The reserves
+ * are not shared: a largest request holds one reserve while it waits for the next.
+ *
+ * <p>Any thread may use this class.
+ */
 public final class SpareHeap {
     /** How much heap a connection takes without its commands and results. This includes short input and output. */
     public static final long CONNECTION_BYTES = 4 << 10;
 
+    private final long itemHeapBytes;
+    private final long maxConnections;
+    private final long leastBytes;
+    private final long allowanceMaxBytes;
+
+    private final AtomicLong takenBytes = new AtomicLong();
+    private volatile long limitBytes;
+
     /**
-     * @param loanBytes the part of {@code itemHeapBytes} that the budgets lend
-     * @param allowanceMaxBytes by how much the heap has lowered the configured budget for requests
+     * @param leastBytes the heap that is spare even if items and connections have reached their limits
+     * @param allowanceMaxBytes the largest {@link #allowanceOfRequests}
      */
-    public record Sizes(long itemHeapBytes, long maxConnections, long loanBytes, long allowanceMaxBytes) {
-        /** Returns whether items and connections take more heap than they have without the loan. */
-        public boolean needsLoan(long itemBytes, long connections) {
-            long unusedBytes = (maxConnections - connections) * CONNECTION_BYTES;
-            return loanBytes > 0 && itemBytes > itemHeapBytes - loanBytes + unusedBytes;
-        }
-
-        /** The allowance ends well before the node is full, so that the requests can return it before the items need it. */
-        long allowanceBytes(long itemBytes) {
-            return Math.max(0, Math.min(allowanceMaxBytes, (itemHeapBytes / 8 * 7 - itemBytes) / 2));
-        }
+    public SpareHeap(long itemHeapBytes, long maxConnections, long leastBytes, long allowanceMaxBytes) {
+        this.itemHeapBytes = itemHeapBytes;
+        this.maxConnections = maxConnections;
+        this.leastBytes = leastBytes;
+        this.allowanceMaxBytes = allowanceMaxBytes;
+        onUsed(0, 0);
     }
 
-    private final Sizes sizes;
-    private final List<Budget> budgets;
-    private final Budget requests;
-
-    /** @param requests the budget among {@code budgets} that has the unfinished requests of clients; null in a simulation */
-    public SpareHeap(Sizes sizes, List<Budget> budgets, Budget requests) {
-        this.sizes = sizes;
-        this.budgets = budgets;
-        this.requests = requests;
+    static SpareHeap unlimited() {
+        return new SpareHeap(0, 0, Long.MAX_VALUE / 2, 0);
     }
 
-    /** Called on the loop of the requests, with the heap that the items take. Returns whether the budgets lend. */
-    public boolean onUsed(long itemBytes, long connections) {
-        boolean lends = sizes.needsLoan(itemBytes, connections);
-        for (Budget budget : budgets) {
-            if (lends) {
-                budget.allow(-budget.size().loanBytes());
-            } else if (budget == requests) {
-                budget.allow(sizes.allowanceBytes(itemBytes));
-            } else {
-                budget.allow(0);
-            }
+    /** Called at least once a second, with the heap that the items take. */
+    public void onUsed(long itemBytes, long connections) {
+        long unusedBytes = itemHeapBytes - itemBytes + (maxConnections - connections) * CONNECTION_BYTES;
+        limitBytes = leastBytes + Math.max(0, unusedBytes);
+    }
+
+    /**
+     * Returns by how much the budget for unfinished requests may exceed its size. Suppose an application server freezes
+     * while fifty of its connections send large values: with the allowance, other clients need not wait until the node has
+     * closed these connections. The allowance ends well before the node is full, so that it is back when the items need it.
+     */
+    public long allowanceOfRequests(long itemBytes) {
+        return Math.max(0, Math.min(allowanceMaxBytes, (itemHeapBytes / 8 * 7 - itemBytes) / 2));
+    }
+
+    public long freeBytes() {
+        return Math.max(0, limitBytes - takenBytes.get());
+    }
+
+    /** Returns false if the bytes are not free. Another loop may have taken them since the call of {@link #freeBytes}. */
+    boolean take(long bytes) {
+        if (bytes == 0 || takenBytes.addAndGet(bytes) <= limitBytes) {
+            return true;
         }
-        return lends;
+        release(bytes);
+        return false;
+    }
+
+    void release(long bytes) {
+        if (bytes > 0) {
+            long restBytes = takenBytes.addAndGet(-bytes);
+            expect(restBytes >= 0, "budgets release only the spare heap that they have taken");
+        }
     }
 }

@@ -38,7 +38,7 @@ public record Budgets(Limits limits) {
 
     /** Input that the sessions have not read yet, counted in regions. */
     public Size requests() {
-        return new Size("requests", quarterBytes() / 2, wholeRegions(LINE_MAX_BYTES + largestBytes()));
+        return Size.inRegions("requests", quarterBytes() / 2, wholeRegions(LINE_MAX_BYTES + largestBytes()));
     }
 
     /** Commands, from the moment at which a session reads them until their replies are written. */
@@ -49,7 +49,7 @@ public record Budgets(Limits limits) {
     /** Results that wait for their turn, counted in regions, and replies that the clients have not read. */
     public Size answers() {
         long wholeGetBytes = Math.max(256 * KIB, Math.min(limits.transactionQueueBytes(), WHOLE_GET_MAX_BYTES));
-        return new Size("answers", 2 * quarterBytes(), Math.max(Regions.of(largestBytes()), wholeGetBytes));
+        return Size.inRegions("answers", 2 * quarterBytes(), Math.max(Regions.of(largestBytes()), wholeGetBytes));
     }
 
     /** Transactions between {@code begin} and {@code commit}. */
@@ -104,7 +104,7 @@ public record Budgets(Limits limits) {
     /** Frames of other nodes that have not arrived completely, counted in regions. */
     public Size frames() {
         long frameBytes = wholeRegions(frameTargetBytes() + messageBytes() + Limits.FRAME_OVERHEAD_BYTES);
-        return new Size("frames", uncommitted().commonBytes(), frameBytes);
+        return Size.inRegions("frames", uncommitted().commonBytes(), frameBytes);
     }
 
     // ---- buffers of a fixed size
@@ -162,26 +162,27 @@ public record Budgets(Limits limits) {
         return forClients + forReplicas + forPeers + buffers;
     }
 
-    /** Returns how much less than {@link #heapBytes} the budgets take while they lend. */
-    long loanBytes(int peers) {
-        Stream<Size> once = Stream.of(requests(), answers());
-        Stream<Size> twice = Stream.of(commands(), openTransactions(), commits(), uncommitted(), unapplied(), reads());
-        long forPeers = 2 * unsynced().loanBytes() + 2 * catchUp().loanBytes() + frames().loanBytes();
-        return once.mapToLong(Size::loanBytes).sum()
-                + 2 * twice.mapToLong(Size::loanBytes).sum()
-                + (peers == 0 ? 0 : forPeers);
+    /** Returns the part of {@link #heapBytes} that the budgets take only from the {@link SpareHeap}. */
+    public long spareHeapBytes(int peers) {
+        Stream<Size> ofEachNode = Stream.of(
+                requests(), commands(), answers(), openTransactions(), commits(), uncommitted(), unapplied(), reads());
+        Stream<Size> forPeers = peers == 0 ? Stream.of() : Stream.of(unsynced(), catchUp(), frames());
+        return Stream.concat(ofEachNode, forPeers)
+                .mapToLong(Size::spareHeapBytes)
+                .sum();
     }
 
     /** @param written the limits before {@link HeapLimits} has lowered them */
-    public SpareHeap.Sizes spareHeap(Limits written) {
-        long loweredBytes =
-                written.budgets().requests().commonBytes() - requests().commonBytes();
-        return new SpareHeap.Sizes(limits.itemHeapBytes(), limits.maxConnections(), limits.loanBytes(), loweredBytes);
+    public SpareHeap newSpareHeap(Limits written, int peers) {
+        return new SpareHeap(
+                limits.itemHeapBytes(),
+                limits.maxConnections(),
+                spareHeapBytes(peers) - limits.loanBytes(),
+                written.budgets().requests().commonBytes() - requests().commonBytes());
     }
 
-    /** For a budget that counts the lengths of arrays. An array takes up to twice its length, see {@link Regions}. */
     private static long heapOf(Size size) {
-        return 2 * size.commonBytes() + Regions.of(size.reserveBytes());
+        return size.heapPerByte() * size.commonBytes() + Regions.of(size.reserveBytes());
     }
 
     private static long wholeRegions(long length) {

@@ -11,9 +11,21 @@ import java.util.function.Predicate;
  *
  * @param written the limits of the configuration
  * @param partitions how many partitions have a replica on the node
- * @param evicts whether the node has cache prefixes
  */
-public record HeapLimits(Limits written, long partitions, int peers, boolean evicts) {
+public record HeapLimits(Limits written, long partitions, int peers, Kind kind) {
+    /** Decides how much {@link SpareHeap} the budgets keep when the node is full. */
+    public enum Kind {
+        /** The node is rarely full, so the budgets keep nothing. */
+        DATABASE,
+        /** The node is always full, so all budgets keep their whole sizes. */
+        CACHE,
+        /**
+         * The container is too small for {@code -m}. The budgets keep as much as the open transactions need, because
+         * a transaction without room is refused, while other requests only wait.
+         */
+        SMALL_CACHE
+    }
+
     private static final long MIB = 1L << 20;
 
     /** How much heap Java and a node without data take. In a tiny heap, they get 1 / OWN_SHARE. */
@@ -54,6 +66,17 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
     /** From this heap on, each batch takes one more region, so a slightly smaller heap has more room for items. */
     private static final long FULL_BATCH_HEAP_BYTES = 256 * MIB;
 
+    /**
+     * Sharing leaves the budgets of a cache at least this much heap, because the collector needs their unused room for the
+     * evicted items. With 40 MiB, a burst of large values causes full collections.
+     */
+    private static final long CACHE_BUDGETS_MIN_BYTES = 64 * MIB;
+
+    /** @param evicts whether the node has cache prefixes */
+    public HeapLimits(Limits written, long partitions, int peers, boolean evicts) {
+        this(written, partitions, peers, evicts ? Kind.CACHE : Kind.DATABASE);
+    }
+
     public static HeapLimits of(ClusterConfig config, int node) {
         return new HeapLimits(
                 config.limits(),
@@ -64,7 +87,11 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
 
     /** See {@link Limits#withFullTransactions}. */
     public HeapLimits withFullTransactions() {
-        return new HeapLimits(written.withFullTransactions(), partitions, peers, evicts);
+        return new HeapLimits(written.withFullTransactions(), partitions, peers, kind);
+    }
+
+    public HeapLimits inSmallContainer() {
+        return kind == Kind.CACHE ? new HeapLimits(written, partitions, peers, Kind.SMALL_CACHE) : this;
     }
 
     /**
@@ -77,16 +104,28 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
             itemMax = Math.max(ITEM_MAX_LEAST_BYTES, Long.highestOneBit(itemMax) - HEADERS_BYTES);
         }
         long ownBytes = itemHeapBytes(itemMax, heapBytes);
-        long loanBytes = ownBytes == 0 ? 0 : budgets(itemMax, heapBytes).loanBytes(peers);
+        Budgets budgets = budgets(itemMax, heapBytes);
+        long spareBytes = ownBytes == 0 ? 0 : budgets.spareHeapBytes(peers);
         // If memory_bytes leaves heap unused, more clients may connect.
-        long spareBytes = written.memoryBytes() == 0 ? 0 : Math.max(0, ownBytes + loanBytes - configuredHeapBytes());
+        long unusedBytes = written.memoryBytes() == 0 ? 0 : Math.max(0, ownBytes + spareBytes - configuredHeapBytes());
         long more = Math.min(
-                written.maxConnections() - usualConnections(heapBytes), spareBytes / SpareHeap.CONNECTION_BYTES);
-        if (evicts) { // a cache is always full, so its items would never return the loan
-            loanBytes = Math.min(loanBytes, more * SpareHeap.CONNECTION_BYTES);
-        }
-        long itemHeap = ownBytes + loanBytes - more * SpareHeap.CONNECTION_BYTES;
+                written.maxConnections() - usualConnections(heapBytes), unusedBytes / SpareHeap.CONNECTION_BYTES);
+        // These clients rarely all connect, so the budgets and the clients keep the same heap.
+        long moreBytes = more * SpareHeap.CONNECTION_BYTES;
+        long keptBytes = Math.max(moreBytes, Math.min(spareBytes, keptBytes(budgets)));
+        long itemHeap = ownBytes + spareBytes - keptBytes;
+        long loanBytes = spareBytes - keptBytes + moreBytes;
         return lowered(itemMax, heapBytes, usualConnections(heapBytes) + more, itemHeap, loanBytes);
+    }
+
+    private long keptBytes(Budgets budgets) {
+        long unsharedBytes = budgets.heapBytes(partitions, peers) - budgets.spareHeapBytes(peers);
+        return switch (kind) {
+            case DATABASE -> 0;
+            case CACHE -> budgets.spareHeapBytes(peers);
+            case SMALL_CACHE ->
+                Math.max(budgets.openTransactions().spareHeapBytes(), CACHE_BUDGETS_MIN_BYTES - unsharedBytes);
+        };
     }
 
     /** Returns how much heap the items take when they have reached {@code memory_bytes}. */
@@ -102,7 +141,7 @@ public record HeapLimits(Limits written, long partitions, int peers, boolean evi
         return lowered(itemMax, heapBytes, usualConnections(heapBytes), 0, 0).budgets();
     }
 
-    /** Returns how much heap is left for items without a loan, if values may have {@code itemMax} bytes. */
+    /** Returns how much heap is left for items beside full budgets, if values may have {@code itemMax} bytes. */
     private long itemHeapBytes(long itemMax, long heapBytes) {
         long collector = Math.max(heapBytes / 100 * COLLECTOR_PERCENT, Math.min(COLLECTOR_MIN_BYTES, heapBytes / 8));
         long budgets = budgets(itemMax, heapBytes).heapBytes(partitions, peers);

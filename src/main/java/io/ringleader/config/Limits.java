@@ -107,7 +107,7 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         return size(Size.ITEM_HEAP, 0);
     }
 
-    /** The part of {@link #itemHeapBytes} that the budgets lend. */
+    /** The part of {@link #itemHeapBytes} that the items have only because the budgets share one limit. */
     public long loanBytes() {
         return size(Size.LOAN, 0);
     }

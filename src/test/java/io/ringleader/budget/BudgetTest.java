@@ -64,8 +64,8 @@ class BudgetTest {
     }
 
     @Test
-    void aBudgetThatLendsKeepsAQuarterAndItsReserve() {
-        budget.allow(-budget.size().loanBytes());
+    void withoutSpareHeapABudgetKeepsAQuarterAndItsReserve() {
+        budget.share(new SpareHeap(0, 0, 0, 0));
 
         IntStream.range(0, 200).forEach(i -> ask(50, Budget.ANY));
 

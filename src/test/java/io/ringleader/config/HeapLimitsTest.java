@@ -2,6 +2,7 @@ package io.ringleader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.SpareHeap;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -29,17 +30,60 @@ class HeapLimitsTest {
         return new HeapLimits(written, partitions, peers, false).fit(heapBytes);
     }
 
+    private static long spareBytes(Limits limits, int peers, long itemBytes, long connections) {
+        SpareHeap spare = limits.budgets().newSpareHeap(limits, peers);
+        spare.onUsed(itemBytes, connections);
+        return spare.freeBytes();
+    }
+
     @Test
     void theBudgetsLendOnlyWhileItemsAndConnectionsNeedIt() throws ConfigException {
         Limits limits = fit(written(""), PARTITIONS, PEERS, 256 * MIB);
         long ownBytes = limits.itemHeapBytes() - limits.loanBytes();
+        long allBytes = limits.budgets().spareHeapBytes(PEERS);
 
-        assertThat(limits.budgets().spareHeap(limits).needsLoan(ownBytes, limits.maxConnections()))
-                .isFalse();
-        assertThat(limits.budgets().spareHeap(limits).needsLoan(ownBytes + 1, limits.maxConnections()))
-                .isTrue();
-        assertThat(limits.budgets().spareHeap(limits).needsLoan(ownBytes + 1, 0))
-                .isFalse();
+        assertThat(spareBytes(limits, PEERS, ownBytes, limits.maxConnections())).isEqualTo(allBytes);
+        assertThat(spareBytes(limits, PEERS, ownBytes + 1, limits.maxConnections()))
+                .isLessThan(allBytes);
+        assertThat(spareBytes(limits, PEERS, ownBytes + 1, 0)).isGreaterThan(allBytes);
+    }
+
+    @Test
+    void aFullCacheInASmallContainerKeepsSpareHeapOnlyForTransactions() {
+        HeapLimits cache = new HeapLimits(Limits.usual(256 * MIB, 5 * MIB, 16_384), PARTITIONS, 0, true);
+
+        Limits small = cache.inSmallContainer().fit(192 * MIB);
+
+        assertThat(small.itemHeapBytes()).isGreaterThan(cache.fit(192 * MIB).itemHeapBytes() * 5 / 4);
+        assertThat(spareBytes(small, 0, small.itemHeapBytes(), small.maxConnections()))
+                .isEqualTo(small.budgets().openTransactions().spareHeapBytes());
+    }
+
+    @Test
+    void aCacheWithSmallBudgetsLeavesTheirRoomToTheCollector() {
+        HeapLimits cache = new HeapLimits(Limits.usual(512 * MIB, MIB, 16_384), PARTITIONS, 0, true);
+
+        assertThat(cache.inSmallContainer().fit(192 * MIB).loanBytes()).isZero();
+        assertThat(cache.inSmallContainer().fit(478 * MIB).itemHeapBytes()).isGreaterThanOrEqualTo(335 * MIB);
+    }
+
+    @Test
+    void sharingLowersNoLimitOfACacheAndItsItemsFitWithoutSharing() {
+        for (long heapBytes = 32 * MIB; heapBytes < 4_096 * MIB; heapBytes += heapBytes / 16) {
+            for (long itemMaxBytes : new long[] {MIB, 5 * MIB}) {
+                HeapLimits cache = new HeapLimits(Limits.usual(256 * MIB, itemMaxBytes, 16_384), PARTITIONS, 0, true);
+                Limits usual = cache.fit(heapBytes);
+
+                Limits small = cache.inSmallContainer().fit(heapBytes);
+
+                assertThat(small.itemHeapBytes())
+                        .isBetween(usual.itemHeapBytes(), HeapLimits.itemHeapMaxBytes(usual, PARTITIONS, 0));
+                assertThat(small.itemMaxBytes()).isEqualTo(usual.itemMaxBytes());
+                assertThat(small.maxConnections()).isEqualTo(usual.maxConnections());
+                assertThat(small.budgets().openTransactions())
+                        .isEqualTo(usual.budgets().openTransactions());
+            }
+        }
     }
 
     @Test

@@ -36,7 +36,7 @@ final class Resources {
         long heapBytes = Runtime.getRuntime().maxMemory();
         Sizing sizing = Sizing.ofThisProcess();
         HeapFit fit = new HeapFit(
-                sizing == Sizing.FULL ? heap.withFullTransactions() : heap,
+                sizing.adapt(heap),
                 heapBytes,
                 written.limits(),
                 sizing,

@@ -2,6 +2,8 @@ package io.ringleader.cli.serve;
 
 import static io.ringleader.cli.serve.Machine.MIB;
 
+import io.ringleader.config.HeapLimits;
+
 /** Whether {@code -m} has chosen the heap. {@link Launch} tells the node by a system property. */
 enum Sizing {
     /** The heap does not follow from {@code -m}. */
@@ -15,6 +17,14 @@ enum Sizing {
 
     static Sizing ofThisProcess() {
         return valueOf(System.getProperty(PROPERTY, NONE.name()));
+    }
+
+    HeapLimits adapt(HeapLimits heap) {
+        return switch (this) {
+            case NONE -> heap;
+            case FULL -> heap.withFullTransactions();
+            case LIMITED -> heap.inSmallContainer();
+        };
     }
 
     String javaFlag() {

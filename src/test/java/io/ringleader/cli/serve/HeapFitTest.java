@@ -50,12 +50,6 @@ class HeapFitTest {
                 .orElse(Sizing.NONE);
         ServeCommand serve = CommandLine.populateCommand(new ServeCommand(), words.split(" "));
         HeapLimits heap = HeapLimits.of(serve.single.config(), SingleNode.ID);
-        return new HeapFit(
-                        sizing == Sizing.FULL ? heap.withFullTransactions() : heap,
-                        heapBytes,
-                        heap.written(),
-                        sizing,
-                        0)
-                .warning(machine);
+        return new HeapFit(sizing.adapt(heap), heapBytes, heap.written(), sizing, 0).warning(machine);
     }
 }

@@ -3,6 +3,7 @@ package io.ringleader.cli.serve;
 import static io.ringleader.cli.serve.Machine.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.SpareHeap;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import java.io.IOException;
@@ -66,8 +67,9 @@ class LaunchTest {
                 .isEqualTo(huge.budgets().openTransactions());
         assertThat(inForce.budgets().answers().reserveBytes())
                 .isEqualTo(huge.budgets().answers().reserveBytes());
-        assertThat(inForce.budgets().spareHeap(huge).needsLoan(limits.configuredHeapBytes(), 100))
-                .isFalse();
+        SpareHeap spare = inForce.budgets().newSpareHeap(huge, 0);
+        spare.onUsed(limits.configuredHeapBytes(), 100);
+        assertThat(spare.freeBytes()).isGreaterThanOrEqualTo(inForce.budgets().spareHeapBytes(0));
     }
 
     @Test
