@@ -81,6 +81,7 @@ exercise: $(if $(HAS_DRAFT),build) ## Write a rule of Raft or of the database yo
 	@java -cp target/exercise io.ringleader.lab.learn.MakeExercise '$(RULE)'
 
 project: ## Write elections and replication from empty classes, with a judge (see docs/project.md)
+	@mkdir -p target
 	@java src/lab/java/io/ringleader/lab/learn/MakeProject.java
 
 handout: build ## Make the folder "handout" for students: all exercises, and no solutions

@@ -63,28 +63,54 @@ final class Grade {
     }
 
     /**
+     * Grades only the parts of the course that the folder has, because a teacher may hand out each part alone. A folder
+     * without any part counts as unsolved exercises of Raft.
+     *
      * @param work an empty directory for the classes
      * @param limit how long the tests of one exercise may take. The project may take ten times as long
      */
     static Points of(Path folder, Path work, Duration limit) throws IOException, InterruptedException {
+        List<Exercise> present = Exercise.all().stream()
+                .filter(exercise -> sourceOf(exercise, folder).isPresent())
+                .toList();
+        boolean withProject = Files.isDirectory(folder.resolve(MakeProject.FOLDER))
+                || projectSources(folder).isPresent();
+        boolean withDatabase = present.stream().anyMatch(exercise -> !exercise.isOfRaft());
+        boolean withRaft = present.stream().anyMatch(Exercise::isOfRaft) || !(withDatabase || withProject);
+
         List<Result> results = new ArrayList<>();
         for (Exercise exercise : Exercise.all()) {
-            results.add(grade(exercise, folder, work.resolve(exercise.name()), limit));
+            if (exercise.isOfRaft() ? withRaft : withDatabase) {
+                results.add(grade(exercise, folder, work.resolve(exercise.name()), limit));
+            }
         }
-        results.addAll(gradeProject(folder, work.resolve(MakeProject.FOLDER), limit.multipliedBy(10)));
+        if (withProject) {
+            results.addAll(gradeProject(folder, work.resolve(MakeProject.FOLDER), limit.multipliedBy(10)));
+        }
         return new Points(
                 results.stream().mapToInt(Result::points).sum(),
                 results.stream().mapToInt(Result::possible).sum(),
                 results);
     }
 
-    private static Result grade(Exercise exercise, Path folder, Path classes, Duration limit)
-            throws IOException, InterruptedException {
-        Optional<Path> file = Stream.of(exercise.name(), exercise.folder())
+    private static Optional<Path> sourceOf(Exercise exercise, Path folder) {
+        return Stream.of(exercise.name(), exercise.folder())
                 .map(project ->
                         folder.resolve(project).resolve(ExerciseCopy.MAIN).resolve(exercise.source()))
                 .filter(Files::isRegularFile)
                 .findFirst();
+    }
+
+    private static Optional<Path> projectSources(Path folder) {
+        return Stream.of(folder.resolve(MakeProject.FOLDER), folder)
+                .map(project -> project.resolve("src"))
+                .filter(each -> Files.exists(each.resolve("Node.java")))
+                .findFirst();
+    }
+
+    private static Result grade(Exercise exercise, Path folder, Path classes, Duration limit)
+            throws IOException, InterruptedException {
+        Optional<Path> file = sourceOf(exercise, folder);
         if (file.isEmpty()) {
             return withoutPoints(exercise, "The folder does not have this exercise.");
         }
@@ -127,10 +153,7 @@ final class Grade {
     /** Returns a result for each stage. Takes only the sources from the folder, so a changed judge has no effect. */
     private static List<Result> gradeProject(Path folder, Path work, Duration limit)
             throws IOException, InterruptedException {
-        Optional<Path> sources = Stream.of(folder.resolve(MakeProject.FOLDER), folder)
-                .map(project -> project.resolve("src"))
-                .filter(each -> Files.exists(each.resolve("Node.java")))
-                .findFirst();
+        Optional<Path> sources = projectSources(folder);
         List<String> verdicts = sources.isEmpty()
                 ? List.of("The folder does not have project/src/Node.java.")
                 : verdicts(

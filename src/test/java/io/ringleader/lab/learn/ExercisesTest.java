@@ -277,6 +277,18 @@ class ExercisesTest {
     }
 
     @Test
+    void aFolderWithOnlyExercisesOfRaftLosesNoPointsForTheOtherParts() throws IOException, InterruptedException {
+        handIn("Election", "not Java");
+
+        Grade.Points points = Grade.of(directory.resolve("student"), directory.resolve("work"), Duration.ofMinutes(5));
+
+        assertThat(points.exercises())
+                .extracting(Grade.Result::name)
+                .contains("vote", "leave")
+                .doesNotContain("once", "project-1");
+    }
+
+    @Test
     void codeThatNeverEndsGivesNoPoints() throws IOException, InterruptedException {
         String election = Files.readString(Path.of("src/main/java/io/ringleader/raft/Election.java"));
         handIn("vote", election.replace("boolean isVoteFree =", "while (state != null) {} boolean isVoteFree ="));

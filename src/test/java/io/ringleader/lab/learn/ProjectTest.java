@@ -57,9 +57,8 @@ class ProjectTest {
             Files.writeString(sources.resolve(name), right.replace("log.term(n) == server.currentTerm", "true"));
         }
 
-        List<Grade.Result> stages = Grade.of(student, work, Duration.ofMinutes(1)).exercises().stream()
-                .filter(result -> result.name().startsWith("project-"))
-                .toList();
+        List<Grade.Result> stages =
+                Grade.of(student, work, Duration.ofMinutes(1)).exercises();
 
         assertThat(stages).extracting(Grade.Result::points).containsExactly(15, 0, 0);
         assertThat(stages.get(1).problem().orElseThrow()).contains("fails with seed", "Figure 8");
