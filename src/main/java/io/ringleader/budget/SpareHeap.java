@@ -25,6 +25,8 @@ public final class SpareHeap {
 
     private final AtomicLong takenBytes = new AtomicLong();
     private volatile long limitBytes;
+    /** Null until {@link #setAsideFor}. */
+    private SpareHeap aside;
 
     /**
      * @param leastBytes the heap that is spare even if items and connections have reached their limits
@@ -42,10 +44,25 @@ public final class SpareHeap {
         return new SpareHeap(0, 0, Long.MAX_VALUE / 2, 0);
     }
 
+    /**
+     * Keeps the first spare bytes for this budget alone. Suppose the clients of a full cache read their answers slowly: if
+     * the answers took all spare heap, the node would refuse transactions. Called once, before the loops start.
+     */
+    public void setAsideFor(Budget budget) {
+        aside = new SpareHeap(0, 0, budget.size().spareHeapBytes(), 0);
+        budget.share(aside);
+        onUsed(0, 0);
+    }
+
     /** Called at least once a second, with the heap that the items take. */
     public void onUsed(long itemBytes, long connections) {
         long unusedBytes = itemHeapBytes - itemBytes + (maxConnections - connections) * CONNECTION_BYTES;
-        limitBytes = leastBytes + Math.max(0, unusedBytes);
+        long spareBytes = leastBytes + Math.max(0, unusedBytes);
+        if (aside != null) {
+            aside.limitBytes = Math.min(aside.leastBytes, spareBytes);
+            spareBytes -= aside.limitBytes;
+        }
+        limitBytes = spareBytes;
     }
 
     /**

@@ -55,6 +55,23 @@ class SpareHeapTest {
     }
 
     @Test
+    void noOtherBudgetTakesTheHeapThatIsSetAside() {
+        spare.setAsideFor(ofRegions);
+
+        assertThat(ofArrays.claim().growIfSpare(OWN_BYTES + 100)).isFalse();
+        assertThat(ofRegions.freeBytes()).isEqualTo(COMMON_BYTES);
+    }
+
+    @Test
+    void theItemsGetTheHeapThatIsSetAside() {
+        spare.setAsideFor(ofRegions);
+
+        spare.onUsed(ITEM_HEAP_BYTES, 0);
+
+        assertThat(ofRegions.freeBytes()).isEqualTo(OWN_BYTES);
+    }
+
+    @Test
     void largestRequestsPassTwoBudgetsWithoutSpareHeap() {
         spare.onUsed(ITEM_HEAP_BYTES, 0);
         List<Request> requests = Stream.generate(Request::new).limit(20).toList();
