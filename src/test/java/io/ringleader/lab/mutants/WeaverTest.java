@@ -33,7 +33,7 @@ class WeaverTest {
 
         assertThat(directory.resolve("io/ringleader/node/routing/Router.class"))
                 .content(StandardCharsets.ISO_8859_1)
-                .contains("old-commands-take-effect-after-a-stop", "results-of-gat-fill-the-memory");
+                .contains("every-write-fails-if-a-sync-takes-longer-than-an-attempt", "results-of-gat-fill-the-memory");
     }
 
     @Test
