@@ -31,9 +31,12 @@ class WeaverTest {
     void allFaultsOfThePastCompileTogether() throws IOException {
         Weaver.weaveFaults(Mutant.faults(), ChangedClasses.CLASS_PATH, directory);
 
-        assertThat(directory.resolve("io/ringleader/node/routing/Router.class"))
+        assertThat(directory.resolve("io/ringleader/node/routing/BatchFailures.class"))
                 .content(StandardCharsets.ISO_8859_1)
-                .contains("every-write-fails-if-a-sync-takes-longer-than-an-attempt", "results-of-gat-fill-the-memory");
+                .contains("old-commands-take-effect-after-a-stop");
+        assertThat(directory.resolve("io/ringleader/node/routing/PartitionQueue.class"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("results-of-gat-fill-the-memory");
     }
 
     @Test
