@@ -11,7 +11,7 @@ public final class ClusterVersion {
     /** The oldest version that this release speaks. */
     public static final int OLDEST = 7;
     /** The version of this release. */
-    public static final int NEWEST = 12;
+    public static final int NEWEST = 13;
 
     private volatile int version = OLDEST;
 
@@ -43,6 +43,7 @@ public final class ClusterVersion {
             case 10 -> "release 0.5.0";
             case 11 -> "release 0.6.0";
             case 12 -> "release 0.7.0";
+            case 13 -> "release 0.8.0";
             default -> "a release with version " + version + " of the peer protocol";
         };
     }

@@ -65,7 +65,11 @@ public enum Feature {
     /** A process confirms that it runs beside a clone of its directory. */
     CLONE_PROOFS(12),
     /** Each {@code apply} counts and records the running processes, and later processes may add protections. */
-    PROTECTING_RESTARTS(12);
+    PROTECTING_RESTARTS(12),
+
+    // ---- release 0.8.0
+    /** Nodes accept links from proxies, and settle the transactions of proxies. */
+    PROXIES(13);
 
     private final int since;
 
