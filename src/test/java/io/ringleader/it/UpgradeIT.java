@@ -156,14 +156,14 @@ class UpgradeIT {
     /** The old release must refuse the data of node 3. With an empty directory, the other nodes must refuse it. */
     private void requireNoWayBack(Path oldJar) throws IOException {
         ProcessNode node = cluster.node(3);
-        node.awaitLog("All nodes run release 0.7.0 or later");
+        node.awaitLog("All nodes run release 0.8.0 or later");
         node.stop();
         node.withJar(oldJar).start();
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.log()).contains("was written by another release of Ringleader");
         Files.move(node.data, node.data.resolveSibling("upgraded"));
         node.start();
-        node.awaitLog("Install release 0.7.0 on that node");
+        node.awaitLog("Install release 0.8.0 on that node");
     }
 
     /** Stores more cached items than the memory holds. */

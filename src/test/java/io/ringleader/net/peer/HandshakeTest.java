@@ -303,7 +303,7 @@ class HandshakeTest {
 
     @Test
     void aNodeOfRelease010IsRefusedWithAdvice() {
-        String advice = "runs release 0.1.0, which cannot work together with release 0.7.0. Stop all nodes, install";
+        String advice = "runs release 0.1.0, which cannot work together with release 0.8.0. Stop all nodes, install";
         Refused atAcceptor =
                 (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(KeptBytes.of("handshake 6 hello")));
         assertThat(new String(atAcceptor.bytes(), UTF_8)).contains(advice);
@@ -320,7 +320,7 @@ class HandshakeTest {
         upgraded.version().raise(10);
         Result result = run(dial(identity(1, "s"), 2, version, random), accept(upgraded));
         assertThat(result.diallerRefused().reason())
-                .contains("all nodes have run release 0.5.0 or later", "Install release 0.7.0 on that node");
+                .contains("all nodes have run release 0.5.0 or later", "Install release 0.8.0 on that node");
         Outcome atDialler =
                 dial(upgraded, 1).receive(ByteBuffer.wrap(KeptBytes.of("handshake " + version + " refusal")));
         assertThat(((Refused) atDialler).problem()).isEqualTo(Problem.VERSION);
@@ -332,7 +332,7 @@ class HandshakeTest {
         recovered.version().raise(12);
         Result result = run(dial(inCluster(1, List.of("s")), 2, 11, random), accept(recovered));
         assertThat(result.acceptorRefused().formerMember()).contains(address(1));
-        assertThat(result.diallerRefused().reason()).contains("all nodes have run release 0.7.0 or later");
+        assertThat(result.diallerRefused().reason()).contains("all nodes have run release 0.8.0 or later");
     }
 
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
