@@ -120,6 +120,7 @@ final class Metrics {
                 facts.commands(),
                 each -> Labels.of("command", each.command(), "outcome", each.outcome()),
                 ClientStats.Commands::count);
+        counter("writes_cancelled", "Unanswered writes of clients that had given up.", facts.cancelledWrites());
         made.add(new HistogramSnapshot(
                 metadata("command_duration_seconds", "From reading a command to its result."),
                 List.of(

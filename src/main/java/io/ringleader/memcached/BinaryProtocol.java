@@ -357,6 +357,15 @@ final class BinaryProtocol implements Protocol {
         return true;
     }
 
+    static boolean endsWithQuit(ByteBuffer in) {
+        int at = in.limit() - BinaryPacket.HEADER_BYTES;
+        if (at < in.position() || in.get(at) != BinaryPacket.REQUEST) {
+            return false;
+        }
+        Opcode opcode = Opcode.of(in.get(at + BinaryPacket.OPCODE_AT) & 0xff);
+        return opcode == Opcode.QUIT || opcode == Opcode.QUITQ;
+    }
+
     private boolean end(RequestHandler handler) {
         if (!handler.beginLocal()) {
             return false;

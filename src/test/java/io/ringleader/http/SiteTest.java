@@ -113,6 +113,19 @@ class SiteTest {
     }
 
     @Test
+    void cancelledWritesAreCounted() {
+        cluster.isolate(1);
+        TextClient client = cluster.clientHost().unjudgedClient(1);
+        client.sendOnly("delete a\r\nget a\r\ndelete b noreply\r\n");
+        cluster.runMillis(500);
+        client.close();
+        cluster.runMillis(100);
+
+        assertThat(cluster.client(1).ask("stats")).contains("STAT cancelled_writes 2\r\n");
+        assertThat(metric(1, "ringleader_writes_cancelled_total")).isEqualTo(2);
+    }
+
+    @Test
     void refusedClientsAreCounted() {
         for (int i = 0; i < cluster.options().maxConnections; i++) {
             cluster.client(1);

@@ -2,13 +2,16 @@ package io.ringleader.node.session;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Protocol;
+import java.nio.ByteBuffer;
 
 /**
  * Decides whether a client has given up when its connection ends. Suppose a set waits for a leader, and its client times
  * out and sets a newer value at another node. If this node carried on, the old value would replace the newer value.
  *
  * <p>A script such as {@code nc -N} also closes its side, but still wants its commands executed. TCP shows no difference,
- * so the time decides: a script closes at once, and a client that gives up has waited for a reply.
+ * so the time decides: a script closes at once, and a client that gives up has waited for a reply. A client that
+ * ends with {@code quit} has not given up: libmemcached ends its buffered writes in this way, and reports no error for them.
  */
 final class Departure {
     /** Below the shortest usual timeout of client libraries, which is 500 ms. */
@@ -30,6 +33,11 @@ final class Departure {
     /** How much input waits for room in the queue. */
     private int stalledBytes = NOT_STALLED;
 
+    /** Whether the last bytes of the input look like a {@code quit}. Matters only while they wait for room. */
+    private boolean endsWithQuit;
+    /** Whether the client has sent {@code quit} or has given up. */
+    private boolean isDecided;
+
     private boolean hasEnded;
     /** {@link #WAIT_NANOS} before the end of the connection. The client has waited for each command that is older. */
     private long cutoffNanos;
@@ -40,9 +48,9 @@ final class Departure {
         this.cancellation = cancellation;
     }
 
-    /** Called before the session reads commands from an input of this size. */
-    void onInput(long nowNanos, int inputBytes) {
-        if (hasEnded || (watchesForEnd() && inputBytes == stalledBytes)) {
+    /** Called before the session reads commands from the input. */
+    void onInput(long nowNanos, ByteBuffer in) {
+        if (hasEnded || (watchesForEnd() && in.remaining() == stalledBytes)) {
             return; // nothing new has arrived
         }
         long inputNanos = services.stops().awake.read(nowNanos);
@@ -51,6 +59,11 @@ final class Departure {
             head = queue.head();
         }
         queue.stampWith(inputNanos);
+        endsWithQuit = Protocol.endsWithQuit(in);
+    }
+
+    void onQuit() {
+        isDecided = true;
     }
 
     /** Called when the session has read commands, before they begin. */
@@ -80,6 +93,9 @@ final class Departure {
     }
 
     private void giveUpAwaitedWrite() {
+        if (isDecided || (watchesForEnd() && endsWithQuit)) {
+            return;
+        }
         if (progressNanos > cutoffNanos) {
             return; // Suppose a long script has filled the queue during an election: its end could not arrive earlier.
         }
@@ -94,7 +110,17 @@ final class Departure {
         }
         if (queue.has(awaited) && queue.get(awaited).readNanos <= cutoffNanos) {
             Marks.reached("a client gives up a write");
+            isDecided = true;
+            countCancelledFrom(write);
             cancellation.giveUpFrom(write);
+        }
+    }
+
+    private void countCancelledFrom(long write) {
+        for (long number = write; queue.has(number); number++) {
+            if (queue.get(number).isOpenWrite()) {
+                services.stats().onCancelledWrite();
+            }
         }
     }
 }

@@ -23,6 +23,7 @@ final class Intake implements RequestHandler {
     private final ClientBackpressure backpressure;
     private final Login login;
     private final SoloCommands solo;
+    private final Departure departure;
 
     // The request that begin() has announced
     /** The partition of a single key; otherwise {@link ClientMemory#severalPartitions}. */
@@ -38,12 +39,14 @@ final class Intake implements RequestHandler {
             NodeQueries queries,
             ClientBackpressure backpressure,
             Login login,
-            SoloCommands solo) {
+            SoloCommands solo,
+            Departure departure) {
         this.session = session;
         this.queries = queries;
         this.backpressure = backpressure;
         this.login = login;
         this.solo = solo;
+        this.departure = departure;
         services = parts.services;
         client = parts.client;
         queue = parts.queue;
@@ -163,6 +166,7 @@ final class Intake implements RequestHandler {
 
     @Override
     public void quit() {
+        departure.onQuit();
         client.quit();
     }
 

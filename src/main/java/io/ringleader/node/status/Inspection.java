@@ -141,6 +141,7 @@ public final class Inspection {
                         .map(this::other)
                         .toList(),
                 parts.clients().commands(),
+                parts.clients().cancelledWrites(),
                 services.admission().refusals(),
                 parts.router().dispatcher.reads.copy(),
                 parts.store().reads.local(),

@@ -16,6 +16,7 @@ import java.util.Optional;
  *     not caught up, or a disk that is full or hangs; empty if there is no such reason
  * @param others the other nodes
  * @param commands how many commands were answered since the start
+ * @param cancelledWrites how many writes were cancelled since the start, because their clients had given up
  * @param refusedClients how many clients were refused since the start, because there were too many. The connections
  *     that the port itself refused are not included
  * @param reads how long reads took, without the time for which they waited for earlier commands of their client
@@ -37,6 +38,7 @@ public record NodeFacts(
         Optional<String> filling,
         List<Other> others,
         List<ClientStats.Commands> commands,
+        long cancelledWrites,
         long refusedClients,
         Histogram reads,
         long localReads,
@@ -59,6 +61,7 @@ public record NodeFacts(
                 filling,
                 others,
                 commands,
+                cancelledWrites,
                 refusedClients,
                 reads,
                 localReads,

@@ -115,6 +115,36 @@ class DepartureTest extends SessionHarness {
     }
 
     @Test
+    void aClientThatSaysQuitHasNotGivenUp() {
+        client.says(delete + deleteOther);
+        side.world.runMillis(400);
+        client.says("quit\r\n").endsInput();
+        side.answer(repeated(), Result.DELETED);
+        side.answer(side.next(), Result.DELETED);
+        assertThat(client.heard()).isEqualTo("DELETED\r\n".repeat(2));
+        assertThat(side.stats.cancelledWrites()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQuitCountsEvenIfItWaitsForMemory(boolean isBinary) {
+        String binaryDelete = "\200\4\0\1" + "\0".repeat(7) + "\1" + "\0".repeat(12) + "k";
+        client.says(isBinary ? binaryDelete : delete);
+        ClientSide.exhaust(side.services.memory().commands);
+        side.world.runMillis(400);
+        client.says(isBinary ? binaryDelete + "\200\7" + "\0".repeat(22) : delete + "quit\r\n");
+        client.endsInput();
+        assertThat(commands(repeated())).isOne();
+    }
+
+    @Test
+    void theValueQuitIsNoQuit() {
+        client.says("set k 0 0 4\r\nquit\r\n");
+        endInputAfter(400);
+        assertThat(commands(repeated())).isZero();
+    }
+
+    @Test
     void aScriptIsServedIfBackpressureHasDelayedItsEnd() {
         client.says(delete + deleteOther.repeat(150));
         assertThat(client.reading).isFalse();

@@ -90,7 +90,10 @@ public final class ImpatientClients {
         });
     }
 
-    /** The key is new, so only a second execution can refuse the add. Some clients close their side early, like a script. */
+    /**
+     * The key is new, so only a second execution can refuse the add. Some clients close their side early, like a script.
+     * Other clients close it late, after a quit, like a library that buffers its writes.
+     */
     private void addPatiently(int node) {
         TextClient client = cluster.clientHost().unjudgedClient(node);
         busyClients++;
@@ -103,6 +106,11 @@ public final class ImpatientClients {
         });
         if (random.nextBoolean()) {
             cluster.world().after(SETTLE_MILLIS, client::endOutput);
+        } else if (random.nextBoolean()) {
+            cluster.world().after(PATIENCE_MILLIS + random.nextInt(PATIENCE_MILLIS), () -> {
+                client.sendOnly("quit\r\n");
+                client.endOutput();
+            });
         }
     }
 
