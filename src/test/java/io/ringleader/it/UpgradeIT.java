@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "dc3a17da";
+    private static final String LAST_RELEASE = "108eb9ce";
+    private static final String RELEASE_0_6 = "dc3a17da";
     private static final String RELEASE_0_5 = "f324e32c";
     private static final String RELEASE_0_4 = "52385c93";
     private static final String RELEASE_0_3 = "6a22e7f2";
@@ -124,6 +125,7 @@ class UpgradeIT {
         Path release03 = EarlierRelease.jar(RELEASE_0_3);
         Path release04 = EarlierRelease.jar(RELEASE_0_4);
         Path release05 = EarlierRelease.jar(RELEASE_0_5);
+        Path release06 = EarlierRelease.jar(RELEASE_0_6);
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
@@ -147,6 +149,7 @@ class UpgradeIT {
         upgrade(cluster.node(2));
         cluster.node(2).awaitLog("All nodes run release 0.4.0 or later");
         install(cluster.node(3), release05);
+        install(cluster.node(3), release06);
         upgrade(cluster.node(3));
         requireRightAnswers();
         requireLocked("new", "old");

@@ -280,11 +280,11 @@ class HandshakeTest {
         byte[] hello = dial(identity(1, "s"), 2).opening();
         hello[4] = ClusterVersion.NEWEST + 1;
         Refused refused = (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(hello));
-        assertThat(refused.reason()).contains("version 12").contains("version 13");
+        assertThat(refused.reason()).contains("version 13").contains("version 14");
         byte[] refusal = refused.bytes().clone();
         refusal[4] = ClusterVersion.NEWEST + 2;
         Refused heard = (Refused) dial(identity(1, "s"), 2).receive(ByteBuffer.wrap(refusal));
-        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 12");
+        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 13");
     }
 
     @ParameterizedTest
@@ -332,12 +332,12 @@ class HandshakeTest {
         recovered.version().raise(12);
         Result result = run(dial(inCluster(1, List.of("s")), 2, 11, random), accept(recovered));
         assertThat(result.acceptorRefused().formerMember()).contains(address(1));
-        assertThat(result.diallerRefused().reason()).contains("all nodes have run release 0.8.0 or later");
+        assertThat(result.diallerRefused().reason()).contains("all nodes have run release 0.7.0 or later");
     }
 
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
     @ParameterizedTest
-    @ValueSource(ints = {7, 8, 9, 10, 11, 12})
+    @ValueSource(ints = {7, 8, 9, 10, 11, 12, 13})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
         IntFunction<Handshake.Newest> newest = node -> new Handshake.Newest(
                 10L * node,
