@@ -1,5 +1,6 @@
 package io.ringleader.lab.faults.namespaces;
 
+import io.ringleader.lab.common.Commands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package io.ringleader.lab.faults.namespaces;
 
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
+import io.ringleader.lab.common.Commands;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;

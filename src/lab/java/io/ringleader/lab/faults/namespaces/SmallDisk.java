@@ -1,5 +1,6 @@
 package io.ringleader.lab.faults.namespaces;
 
+import io.ringleader.lab.common.Commands;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Commands;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.net.SocketTimeoutException;

@@ -1,4 +1,4 @@
-package io.ringleader.lab.faults.namespaces;
+package io.ringleader.lab.common;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs programs of the system, and waits until they end. Any thread may use it. */
-final class Commands {
+public final class Commands {
     private static final long LIMIT_SECONDS = 30;
 
     private Commands() {}
@@ -16,7 +16,7 @@ final class Commands {
      *
      * @throws IOException if the command fails. The message contains its output
      */
-    static String run(String... command) throws IOException {
+    public static String run(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -38,11 +38,11 @@ final class Commands {
     }
 
     /** Like {@link #run}, but splits the command at its spaces. */
-    static String words(String command) throws IOException {
+    public static String words(String command) throws IOException {
         return run(command.split(" "));
     }
 
-    static List<String> lines(String command) throws IOException {
+    public static List<String> lines(String command) throws IOException {
         return words(command).lines().toList();
     }
 }
