@@ -173,6 +173,11 @@ jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, W
 	@$(LAB).faults.jepsen.Jepsen --minutes $(MINUTES) \
 		--workload '$(WORKLOAD)' --nemesis '$(NEMESIS)' --mutant '$(MUTANT)' $(ARGS)
 
+STATES ?= 500
+test-power: build ## Cut the power of a node in QEMU, and check its writes (STATES=500, MUTANT=name)
+	@$(patsubst java,java -Xmx1g -XX:+UseG1GC -XX:TieredStopAtLevel=1 -Dringleader.audit=true,$(LAB)).faults.power.PowerCuts \
+		--states $(STATES) $(if $(MUTANT),--mutant '$(MUTANT)') $(ARGS)
+
 ##@ Measure
 
 ROUNDS ?= 5

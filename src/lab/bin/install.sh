@@ -16,6 +16,8 @@ for name; do
         php) php --ri memcached &>/dev/null || packages+=(php-cli php-memcached) ;;
         cc) { has cc && [[ -e /usr/include/stdio.h ]]; } || packages+=(gcc libc6-dev) ;;
         etcd) has etcd || packages+=(etcd-server) ;;
+        qemu) has qemu-system-x86_64 || packages+=(qemu-system-x86) ;;
+        e2fsprogs) has /sbin/debugfs || packages+=(e2fsprogs) ;;
         *) has "$name" || packages+=("$name") ;;
     esac
 done
