@@ -12,11 +12,22 @@ LAB_WITH_TESTS = java -cp target/test-classes:target/classes:$$(cat target/test.
 typed = '$(subst ','\'',$(value $1))'
 
 .DEFAULT_GOAL := help
-.PHONY: help always test-classes $(shell sed -n 's/^\([a-z-]*\):.*\#\# .*/\1/p' Makefile)
+.PHONY: help help-all always test-classes $(shell sed -n 's/^\([a-z-]*\):.*\#\# .*/\1/p' Makefile)
+
+# Prints the targets whose names match a regular expression, under their headings. Long lines are wrapped at 100 columns.
+list = awk -F ':.*\#\# ' '/^\#\#@ / { heading = gap substr($$0, 5) "\n"; gap = "\n" } \
+	NF > 1 && $$1 ~ /^($1)$$/ { \
+		printf "%s  make %-18s", heading, $$1; heading = ""; \
+		for (text = $$2; length(text) > 75; text = substr(text, RLENGTH + 1)) { \
+			match(substr(text, 1, 76), /.* /); printf "%s\n%25s", substr(text, 1, RLENGTH - 1), "" } \
+		print text }' $(MAKEFILE_LIST)
 
 help:
-	@awk -F ':.*## ' '/^##@ / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } \
-		/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@$(call list,run|build|clean|show|sim|exercise|project|test|one|test-long|format|package)
+	@printf '\n"make help-all" also lists the benchmarks, the larger tests and all other targets.\n'
+
+help-all:
+	@$(call list,[a-z-]+)
 
 test-classes:
 	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -DexcludeGroupIds=org.teavm -Dmdep.outputFile=target/test.classpath
@@ -34,7 +45,7 @@ target/ringleader.jsa: $(JAR)
 	@bin/ringleader prepare || true
 
 $(JAR): pom.xml $(shell find src/main src/lab/java src/lab/resources -type f)
-	@echo "Building $(JAR). This takes a minute, and longer if Maven has to download the libraries." >&2
+	@echo "Building $(JAR). The first build also downloads the libraries." >&2
 	@$(MVN) -Dmaven.test.skip=true package
 
 FILE ?= data/cluster.toml
@@ -65,22 +76,22 @@ target/play/repository: always
 	@echo '$(REPOSITORY)' | cmp -s - $@ || echo '$(REPOSITORY)' > $@
 
 SCRIPT ?= election
-show: build ## Run a narrated script of src/lab/course/lessons and make a page for a browser of it (SCRIPT=election, figure-7, lost-leader, ...)
+show: build ## Make a web page of a lesson in src/lab/course/lessons (SCRIPT=election)
 	@$(LAB).learn.ShowScript $(SCRIPT) target/show/$(SCRIPT).html
 
 SEED ?= 1
-sim: build ## Run one simulated cluster, with everything that goes wrong in it (SEED=1, ARGS="--html run.html")
+sim: build ## Simulate a cluster with random faults (SEED=1, ARGS="--html run.html")
 	@bin/ringleader simulate --seed $(SEED) $(ARGS)
 
 RULE ?=
 # Only the exercises of the database have drafts, and need the jar.
 HAS_DRAFT = $(if $(RULE),$(shell grep -ls '^draft: ' src/lab/course/exercises/??-$(call typed,RULE).txt))
-exercise: $(if $(HAS_DRAFT),build) ## Write a rule of Raft or of the database yourself, without it in a copy of the code (RULE=name; without a name, lists the exercises)
+exercise: $(if $(HAS_DRAFT),build) ## List the exercises, or begin one: write a rule yourself (RULE=vote)
 	@mkdir -p target/exercise
 	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/MakeExercise.java
 	@java -cp target/exercise io.ringleader.lab.learn.MakeExercise '$(RULE)'
 
-project: ## Write elections and replication from empty classes, with a judge (see docs/project.md)
+project: ## Write your own Raft, and let a judge test it (see docs/project.md)
 	@mkdir -p target
 	@java src/lab/java/io/ringleader/lab/learn/MakeProject.java
 
@@ -112,15 +123,15 @@ example: build ## Run a replicated counter on that jar as three processes, until
 
 ##@ Test
 
-test: ## Build, run the main tests, and check the format: four minutes
+test: ## Build, run the main tests, and check the format
 	@src/lab/bin/tests.sh $(MVN) -Dmaven.javadoc.skip=true verify
 
-one: $(if $(findstring IT,$(value TEST)),build) ## Compile only what has changed, and run some tests (TEST=RouterTest, TEST='ClusterTest#aSet*'; ARGS: flags for Java)
+one: $(if $(findstring IT,$(value TEST)),build) ## Compile the changes, and run some tests (TEST=RouterTest, ARGS=Java flags)
 	@TEST_OPTS=$(call typed,ARGS) src/lab/bin/one.sh $(call typed,TEST)
 
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
 # and with the Java options that need the least processor time.
-test-long: ## Run the tests that "make test" leaves out: more real nodes, client libraries, upgrades, browsers, large worlds
+test-long: ## Run the other tests: real nodes, client libraries, upgrades, browsers
 	@$(MVN) -DskipTests pre-integration-test
 	@bin/ringleader prepare || true
 	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test & \
@@ -149,7 +160,7 @@ put-back: build ## Put faults of the past back, and show how soon the simulator 
 	@$(LAB).mutants.PutBack --only=$(call typed,ONLY) --minutes $(MINUTES) $(ARGS)
 
 SECONDS_LONG ?= 300
-test-greedy: ## Press real nodes that have small heaps with greedy clients for longer (SECONDS_LONG=300)
+test-greedy: ## Overload real nodes that have small heaps with greedy clients (SECONDS_LONG=300)
 	$(MVN) -Dtest=NONE -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=GreedyClientsIT \
 		-Dringleader.greedy.seconds=$(SECONDS_LONG) -Dringleader.greedy.seed=$$(date +%s) verify
 
@@ -159,7 +170,7 @@ test-differential: ## Compare with memcached for longer (SECONDS_LONG=300, MEMCA
 		-Dringleader.differential.seconds=$(SECONDS_LONG) -Dringleader.differential.seed=$$(date +%s) verify
 
 ONLY ?=
-test-clients: build ## Let client libraries loose on a cluster, and kill, pause and cut off nodes under them (ARGS=--write: tables into docs, ONLY=regex: faults only, ONLY=locks: lock libraries, ONLY=caches, ONLY=hit-rate: eviction)
+test-clients: build ## Test client libraries while nodes are killed, paused and cut off (ARGS=--write: tables into docs, ONLY=regex: faults only, ONLY=locks: lock libraries, ONLY=caches, ONLY=hit-rate: eviction)
 	@ONLY='$(ONLY)' src/lab/clients/run.sh $(ARGS)
 
 test-container: package ## Build the image, and start it as people start memcached (ENGINE=docker, podman or buildah; ONLY=regex)
@@ -184,14 +195,14 @@ ROUNDS ?= 5
 MEASURE = $(LAB).compare
 # The load generator leaves the processors to the servers: it uses only Java's first compiler, and collects garbage between the turns.
 COMPARE = $(patsubst java,java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m,$(MEASURE))
-bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH for more than 90 minutes, or only some rows (ROWS=regex), or beside older builds (OLD=path,path); SECONDS=10, ROUNDS=5
+bench: build ## Measure beside the memcached, Valkey, Redis and etcd on the PATH, or only some rows (ROWS=regex), or beside older builds (OLD=path,path); SECONDS=10, ROUNDS=5
 	@$(COMPARE).Comparison --seconds $(or $(SECONDS),$(if $(filter undefined,$(origin OLD)),10,5)) --rounds $(ROUNDS) \
 		--rows=$(call typed,ROWS) $(if $(filter undefined,$(origin OLD)),,--old=$(call typed,OLD)) $(ARGS)
 
-bench-chart: build ## Draw latency against load for Ringleader and its peers into docs/images/latency.svg: four minutes
+bench-chart: build ## Draw latency against load for Ringleader and its peers into docs/images/latency.svg
 	@$(COMPARE).LatencyChart $(ARGS)
 
-bench-headline: build ## Compare throughput with other systems in ten minutes (ARGS=--write puts the table into docs/performance.md)
+bench-headline: build ## Compare throughput with other systems (ARGS=--write puts the table into docs/performance.md)
 	@$(COMPARE).Comparison --headline --seconds $(or $(SECONDS),3) --rounds $(if $(filter file,$(origin ROUNDS)),3,$(ROUNDS)) $(ARGS)
 
 bench-library: CLASSES = target/libraries:$$(cat target/libraries/classpath):target/classes
@@ -229,7 +240,7 @@ test-failover: build ## Measure what clients notice of faults, as root (ONLY=reg
 
 ##@ Release
 
-package: build ## Make a tarball and a Debian package with a Java of their own, in target/package
+package: build ## Make a tarball and a Debian package that include Java, in target/package
 	@deploy/package/make.sh
 
 release-files: build ## Keep what this release writes to disk, for the tests of later ones: once, at its commit
