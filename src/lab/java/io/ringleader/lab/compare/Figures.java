@@ -77,7 +77,9 @@ final class Figures {
                 ratios.add(ratio);
             }
         });
-        return spread(sorted(ratios), Figures::ratio);
+        boolean bothWinRounds =
+                ratios.stream().anyMatch(ratio -> ratio < 1) && ratios.stream().anyMatch(ratio -> ratio > 1);
+        return (bothWinRounds ? "within the noise: " : "") + spread(sorted(ratios), Figures::ratio);
     }
 
     private static List<Double> sorted(Collection<Double> some) {

@@ -90,6 +90,15 @@ class PageTest {
     }
 
     @Test
+    void aRatioIsWithinTheNoiseIfEachBuildWinsARound() {
+        figures.add(RATE, OLD.name, 1, 1000);
+        figures.add(RATE, NEW.name, 1, 900);
+        figures.add(RATE, OLD.name, 2, 1000);
+        figures.add(RATE, NEW.name, 2, 1300);
+        assertThat(figures.better(RATE, NEW.name, OLD.name)).isEqualTo("within the noise: 1.10 (0.90–1.30)");
+    }
+
+    @Test
     void theNewBuildIsComparedWithEachOldBuild() {
         Candidate first = CLUSTER.of("old 1", "old1/ringleader");
         Candidate second = CLUSTER.of("old 2", "old2/ringleader");
