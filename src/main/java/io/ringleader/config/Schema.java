@@ -39,6 +39,7 @@ public final class Schema {
     public static final Setting<Boolean> ANY_PEERS = flag("cluster.allow_unauthenticated_peers", NODE);
     public static final Setting<String> AUTH_FILE = declare(Setting.path("cluster.auth_file", SECRET));
     public static final Setting<Boolean> ANY_CLIENTS = flag("cluster.allow_unauthenticated_clients", NODE);
+    public static final Setting<Boolean> ALLOW_PROXIES = flag("cluster.allow_proxies", NODE);
     public static final Setting<String> READS = text("cluster.reads", CLUSTER, "index", Texts::readMode);
     public static final Setting<Boolean> SHUTDOWN_COMMAND = flag("cluster.allow_shutdown_command", NODE);
     public static final Setting<Boolean> REFUSED_SET_REMOVES = flag("cluster.refused_set_removes", CLUSTER);

@@ -83,6 +83,9 @@ public sealed interface Administration {
     /** {@code recover}: one step of {@code ringleader recover}, with the words after the first. */
     record Recover(List<String> words) implements Administration {}
 
+    /** {@code proxy}: turn this connection into the link of a proxy. The node reads no more commands from it. */
+    record Link(int version) implements Administration {}
+
     /** {@code shutdown}: stop the node. */
     record Shutdown(boolean hasValidMode) implements Administration {}
 
@@ -131,7 +134,8 @@ public sealed interface Administration {
             "commit",
             "rollback",
             "backup",
-            "recover");
+            "recover",
+            "proxy");
 
     /**
      * Whether these bytes are one of {@link #COMMANDS}. Allocates nothing, so that clients that send nonsense cost
@@ -186,6 +190,10 @@ public sealed interface Administration {
                                 : error();
                     case "shutdown" -> new Shutdown(arguments.isEmpty() || arguments.equals(List.of("graceful")));
                     case "watch" -> watch(arguments);
+                    case "proxy" ->
+                        arguments.size() == 1 && first.matches("\\d{1,9}")
+                                ? new Link(Integer.parseInt(first))
+                                : error();
                     case "begin" -> transact(Verb.BEGIN, arguments);
                     case "commit" -> transact(Verb.COMMIT, arguments);
                     case "rollback" -> transact(Verb.ROLLBACK, arguments);

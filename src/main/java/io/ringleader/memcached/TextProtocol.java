@@ -250,7 +250,7 @@ public final class TextProtocol implements Protocol {
             handler.reply(line.noreply ? Words.NO_BYTES : reply.line());
             return;
         }
-        if (line.administration instanceof Administration.Watch) {
+        if (line.administration instanceof Administration.Watch || line.administration instanceof Administration.Link) {
             state = State.CLOSED;
         }
         handler.administer(line.administration);

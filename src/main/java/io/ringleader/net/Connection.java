@@ -44,6 +44,14 @@ public interface Connection {
     /** Makes {@link #close} also drop the output that the kernel has taken. Otherwise the kernel keeps sending it. */
     default void resetOnClose() {}
 
+    /**
+     * Replaces the handler, unless the connection is closing. For the old handler, the connection closes. The new handler gets
+     * the unconsumed input, and the end of the input. This method calls both handlers, so no handler may call it directly.
+     */
+    default void handOver(ConnectionHandler next) {
+        throw new UnsupportedOperationException("This connection keeps its handler.");
+    }
+
     /** Returns the address of the other end, for messages. */
     String remoteAddress();
 }

@@ -35,4 +35,9 @@ public record BatchRequest(
     public static long firstId(long incarnation) {
         return new SplittableRandom(incarnation).nextLong() >>> 2;
     }
+
+    /** Returns this request with only its first writes, see {@link CommandBatch#cut}. */
+    public BatchRequest cutAfter(int count, int end) {
+        return new BatchRequest(from, id, partition, true, count, CommandBatch.cut(bytes, count, end));
+    }
 }

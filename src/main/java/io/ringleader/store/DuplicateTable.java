@@ -31,6 +31,9 @@ public final class DuplicateTable {
     /** By sender: the newest batch of all its channels. */
     private final Map<Integer, LastBatch> newest = new HashMap<>();
 
+    /** See {@link ProxyState#bytes}. */
+    private long freeableBytes;
+
     /** Returns the remembered results if this is the last batch of the channel; otherwise null. */
     byte[] resultsOf(int number, long incarnation, long sequence) {
         LastBatch last = byNumber.get(number);
@@ -55,6 +58,7 @@ public final class DuplicateTable {
                 last == null || lastBatch.incarnation() >= incarnationOf(lastBatch.channelId()),
                 "a restart ends all channels");
         newest.merge(ChannelIds.senderOf(lastBatch.channelId()), lastBatch, (a, b) -> isNewer(a, b) ? a : b);
+        freeableBytes += ProxyState.freeableBytes(lastBatch) - (last == null ? 0 : ProxyState.freeableBytes(last));
     }
 
     private static boolean isNewer(LastBatch a, LastBatch b) {
@@ -70,5 +74,17 @@ public final class DuplicateTable {
     /** In ascending order of the ids of their channels. */
     Collection<LastBatch> all() {
         return byNumber.values();
+    }
+
+    long freeableBytes() {
+        return freeableBytes;
+    }
+
+    /** Returns the lowest number after the last batch of a channel that is not stale. */
+    ProxyState.NextBatch next(LastBatch last) {
+        LastBatch ofSender = newest.get(ChannelIds.senderOf(last.channelId()));
+        long afterLast = last.incarnation() == ofSender.incarnation() ? last.sequence() + 1 : 0;
+        return new ProxyState.NextBatch(
+                last.channelId(), ofSender.incarnation(), Math.max(afterLast, ofSender.sequence() - FENCE + 1));
     }
 }

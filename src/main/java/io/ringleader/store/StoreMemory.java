@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.budget.Regions;
+import io.ringleader.store.command.ChannelIds;
 
 /** Tells how much heap the state of one partition takes. */
 public final class StoreMemory {
@@ -34,6 +35,7 @@ public final class StoreMemory {
         long bytes = 0;
         for (LastBatch lastBatch : duplicates.all()) {
             bytes += Regions.of(lastBatch.results().length);
+            bytes += ChannelIds.mayBeProxy(ChannelIds.nodeOf(lastBatch.channelId())) ? ProxyState.ENTRY_BYTES : 0;
         }
         return bytes;
     }
@@ -60,5 +62,9 @@ public final class StoreMemory {
     /** Closes some of the holes that have piled up during a slow capture. Returns whether more such work is left. */
     public boolean catchUpCompaction() {
         return items.catchUpCompaction();
+    }
+
+    public ProxyState ofProxies() {
+        return new ProxyState(duplicates, transactions);
     }
 }

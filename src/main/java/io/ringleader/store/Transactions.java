@@ -707,6 +707,17 @@ final class Transactions {
         return locks.size();
     }
 
+    long proxyBytes() {
+        return records.proxyBytes() + (long) ProxyState.ENTRY_BYTES * awaited.size();
+    }
+
+    List<Integer> holdersExpiredAt(long timeMillis) {
+        return awaited.headMap(0).entrySet().stream()
+                .filter(hold -> hold.getValue().untilMillis <= timeMillis)
+                .map(hold -> -hold.getKey())
+                .toList();
+    }
+
     // ---- assertions
 
     /** Asks the rule once for each part, at which {@link #parts} is then placed. */
@@ -745,6 +756,10 @@ final class Transactions {
             }
         }
         require(keys.size() == locks.size() && keys.stream().allMatch(locks::keeps), "the locks equal a recount");
+        require(
+                records.proxyBytes()
+                        == records.all().stream().mapToLong(ProxyState::bytesOf).sum(),
+                "the memory for proxies equals a recount");
         require(partsBytes == prepared.bytes(), "the memory of prepared transactions equals a recount");
         require(reservedBytes == items.reservedBytes(), "the reserved room equals a recount");
     }

@@ -300,6 +300,18 @@ final class VirtualConnection implements Connection, Keeper {
         read();
     }
 
+    @Override
+    public void handOver(ConnectionHandler next) {
+        if (!closed && !closing) {
+            handler.onClosed("another handler has taken over");
+            handler = next;
+            next.onOpen(this);
+            inputEnded = false;
+            setReading(true);
+            presentAgain();
+        }
+    }
+
     // ---- closing
 
     @Override

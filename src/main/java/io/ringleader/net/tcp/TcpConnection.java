@@ -49,7 +49,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
     private final TcpNetwork network;
     private final SelectorLoop loop;
     private final SocketChannel channel;
-    final ConnectionHandler handler;
+    private ConnectionHandler handler;
     private final boolean accepted;
     private final String remoteAddress;
     private final OutputQueue output;
@@ -334,6 +334,22 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         if (state == State.OPEN && input.unconsumed() != null) {
             present(input.unconsumed(), false);
             input.releaseSurplus();
+        }
+    }
+
+    @Override
+    public void handOver(ConnectionHandler next) {
+        if (state != State.OPEN) {
+            return;
+        }
+        callClosed(handler, "another handler has taken over");
+        handler = next;
+        notifyHandler(opened -> opened.onOpen(this));
+        setReading(true);
+        presentAgainDue = true;
+        presentAgain();
+        if (inputEnded && state == State.OPEN) {
+            endInput();
         }
     }
 

@@ -633,7 +633,7 @@ public final class StoreHost {
         loop.schedule(HOUSEKEEPING_NANOS, this::housekeeping);
     }
 
-    private List<PartitionStore> stores() {
+    public List<PartitionStore> stores() {
         return slots.values().stream().map(slot -> slot.store).toList();
     }
 

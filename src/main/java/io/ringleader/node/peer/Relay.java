@@ -84,8 +84,8 @@ public final class Relay implements Router.Sender {
         }
     }
 
-    /** Sends a request of another node to the target, or to another relay. */
-    void pass(int target, BatchRequest request) {
+    /** Sends a request of another node or of a proxy to the target, or to another relay. */
+    public void pass(int target, BatchRequest request) {
         boolean isFirst = request.id() >= 0;
         int origin = isFirst ? request.from() : (int) (request.id() >>> ORIGIN_SHIFT) & Ring.MAX_NODE_ID;
         long relays = 1 + (isFirst ? 0 : (request.id() >>> RELAYS_SHIFT) & RELAYS_MAX);

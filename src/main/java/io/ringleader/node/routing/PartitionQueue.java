@@ -47,9 +47,6 @@ final class PartitionQueue {
     /** A batch with more commands is sent alone, because a busy queue gains more from large batches. */
     private static final int JOINING_MAX_COMMANDS = 64;
 
-    /** Replicas remember larger results only for a moment, see {@link #freeLargeResults}. */
-    private static final int REMEMBERED_MAX_BYTES = 64 << 10;
-
     final int partition;
     final boolean write;
     /**
@@ -401,9 +398,7 @@ final class PartitionQueue {
      * without the empty batches, each replica would keep a copy of all these values.
      */
     void freeLargeResults(int resultBytes, Clock clock, RouterSettings settings) {
-        boolean areLarge = write
-                && resultBytes
-                        > Marks.size("bytes of results that a session keeps for long", 256, REMEMBERED_MAX_BYTES);
+        boolean areLarge = write && resultBytes > settings.rememberedBytes();
         if (areLarge && sealed.isEmpty() && !isGathering()) {
             gathering.replaceResults(clock.monotonicNanos() + settings.commandTimeoutNanos());
             sealed.add(seal());

@@ -169,6 +169,11 @@ public final class Readiness implements ClusterListener {
         return router.routes.ring().partitionsOf(router.self());
     }
 
+    /** Returns whether this node serves nothing, and reaches no other node. */
+    public boolean isCutOff() {
+        return reached(others()) == 0 && trouble().isPresent();
+    }
+
     private boolean reachesMajority() {
         List<Integer> nodes = router.routes.ring().nodes();
         return 2 * reached(nodes) > nodes.size();

@@ -42,6 +42,9 @@ public final class Routes {
     /** This node, and all nodes that it can reach directly: they are connected and not silent. */
     private final Set<Integer> connected = new TreeSet<>();
 
+    /** See {@link #searchAlsoAt}. */
+    private List<Integer> unconnected;
+
     private final Map<Integer, Detour> detours = new HashMap<>();
     /** By partition: how many nodes outside its replicas were asked for the leader, see {@link #nextCandidate}. */
     private final Map<Integer, Integer> searches = new HashMap<>();
@@ -57,6 +60,7 @@ public final class Routes {
         avoidNanos = settings.attemptNanos();
         detourNanos = settings.commandTimeoutNanos();
         connected.add(self);
+        unconnected = List.of(self);
         adopt(ring);
     }
 
@@ -76,6 +80,14 @@ public final class Routes {
                 sameZone.add(node);
             }
         });
+    }
+
+    /**
+     * Sets the nodes that may have replicas, apart from members and connected nodes. For a node, that is only the node itself. A
+     * proxy has no replica, and no links to former members.
+     */
+    public void searchAlsoAt(List<Integer> nodes) {
+        unconnected = nodes;
     }
 
     /** The ring in force, as far as this node knows. */
@@ -160,7 +172,8 @@ public final class Routes {
     /** Returns the next node to ask that the ring does not assign to the partition; {@code Servers.NO_NODE} if none. */
     private int outsider(int partition) {
         Set<Integer> all = new TreeSet<>(ring.nodes());
-        all.addAll(connected);
+        connected.stream().filter(node -> node != self).forEach(all::add);
+        all.addAll(unconnected);
         ring.replicas(partition).forEach(all::remove);
         int turn = searches.getOrDefault(partition, 0);
         return all.isEmpty() ? Servers.NO_NODE : List.copyOf(all).get(Math.floorMod(turn, all.size()));

@@ -27,6 +27,11 @@ public final class ClientEntrance {
             Listening.LocalSocket socket = listening.socket().get();
             network.listen(socket.path(), permissions(socket.mode()), () -> new ClientSession(services, queries));
         }
+        supervise(idleMillis, network, services);
+    }
+
+    /** Begins to close the connections that are idle or stalled, or whose commands are too old. */
+    public static void supervise(long idleMillis, Network network, ClientServices services) {
         services.stops().start(services.sessions());
         closeStalledWhileShort(services, services.memory().commands);
         closeStalledWhileShort(services, services.memory().answers);

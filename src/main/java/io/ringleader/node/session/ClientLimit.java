@@ -67,7 +67,7 @@ public final class ClientLimit {
         this.clientsMax = clientsMax;
     }
 
-    void enter(OpenSession session, boolean mustLogIn, long nowNanos) {
+    public void enter(OpenSession session, boolean mustLogIn, long nowNanos) {
         expect(clients <= clientsMax && anonymous.size() <= clients, "each client has one of the limited places");
         expect(guests.size() <= GUESTS_MAX + ofBackups.size(), "the number of guests is limited");
         audit(() -> guests.containsAll(ofBackups), "only guests have the places for backups");
@@ -99,7 +99,7 @@ public final class ClientLimit {
      * Called when a session receives a command with a key, or {@code flush_all}. If the session is a guest, it becomes
      * a client, or is refused if there are too many clients.
      */
-    void wantsData(OpenSession session, long nowNanos) {
+    public void wantsData(OpenSession session, long nowNanos) {
         if (guests.isEmpty() || !guests.contains(session)) {
             return;
         }
@@ -149,7 +149,7 @@ public final class ClientLimit {
      * Logs what happens to a connection, unless the same reason was logged recently, perhaps with other numbers.
      * Otherwise anybody who reaches the port could fill the log.
      */
-    void report(String action, OpenSession session, String reason, long nowNanos) {
+    public void report(String action, OpenSession session, String reason, long nowNanos) {
         if (logLimiter.mayLog(reason.replaceAll("\\d+", ""), nowNanos)) {
             log.info(
                     "{} {}: {} This is logged at most every {} s.",
@@ -174,7 +174,7 @@ public final class ClientLimit {
         }
     }
 
-    void leave(OpenSession session) {
+    public void leave(OpenSession session) {
         anonymous.remove(session);
         ofBackups.remove(session);
         if (!guests.remove(session) && !refused.remove(session)) {

@@ -13,9 +13,9 @@ import java.nio.ByteBuffer;
  * so the time decides: a script closes at once, and a client that gives up has waited for a reply. A client that
  * ends with {@code quit} has not given up: libmemcached ends its buffered writes in this way, and reports no error for them.
  */
-final class Departure {
+public final class Departure {
     /** Below the shortest usual timeout of client libraries, which is 500 ms. */
-    static final long WAIT_NANOS = 400 * Clock.NANOS_PER_MILLI;
+    public static final long WAIT_NANOS = 400 * Clock.NANOS_PER_MILLI;
     /** With so little unread input, a connection can read on without waiting for memory. */
     private static final int WATCHED_MAX_BYTES = 256;
 

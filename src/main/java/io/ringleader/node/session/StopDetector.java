@@ -70,7 +70,7 @@ public final class StopDetector {
      * connections. Must be called before the node reads commands from a connection, and before it begins commands that
      * have waited, because these commands may be too old.
      */
-    boolean wasStopped(long nowNanos) {
+    public boolean wasStopped(long nowNanos) {
         if (sessions == null) {
             return false;
         }

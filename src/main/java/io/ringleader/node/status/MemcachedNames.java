@@ -9,7 +9,7 @@ import java.util.Map;
  * so a node reports all of them. A name for which the node has no value describes a part that only memcached has, such
  * as its lists for evictions. Such a name has the value after its {@code =}, or 0.
  */
-enum MemcachedNames {
+public enum MemcachedNames {
     GENERAL("", """
             pid uptime time version libevent pointer_size rusage_user rusage_system max_connections
             curr_connections total_connections rejected_connections connection_structures
@@ -56,7 +56,7 @@ enum MemcachedNames {
     }
 
     /** Returns the reply with these values. Values whose names memcached lacks come last. */
-    byte[] reply(Map<String, ?> values, StatsWriter writer) {
+    public byte[] reply(Map<String, ?> values, StatsWriter writer) {
         Map<String, Object> all = new LinkedHashMap<>();
         for (String entry : names.split("\\s+", -1)) {
             String[] nameAndValue = entry.split("=", -1);

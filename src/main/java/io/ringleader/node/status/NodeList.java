@@ -5,13 +5,14 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /**
  * Writes the reply to {@code config get cluster}: a line with the version of the list, and a line that lists all
  * nodes, each as {@code host|address|port}. Clients of hosted memcached services know the address of one node, and ask
  * it for the other nodes in this way.
  */
-final class NodeList {
+public final class NodeList {
     /**
      * The versions of all lists are above this number. Clients keep the list with the highest version. Release 0.1.0
      * sent the Unix time in seconds as the version, so newer releases need higher numbers.
@@ -32,8 +33,21 @@ final class NodeList {
      * @param peers by node: the peer address of its newest process
      */
     static String of(RingRecord ring, RingRecord file, int self, Map<Integer, HostPort> peers) {
+        Map<Integer, HostPort> clients = clientAddresses(ring, file, self, peers);
         StringJoiner list = new StringJoiner(" ", "\n", "\n");
-        int moved = 0;
+        clients.values().forEach(client -> list.add(client.host() + "|" + client.host() + "|" + client.port()));
+        long moved = ring.nodes().stream()
+                .filter(member -> clients.containsKey(member.id())
+                        && !clients.get(member.id()).equals(client(member)))
+                .count();
+        long version = FIRST_VERSION + ring.version() * VERSIONS_PER_RING + Math.min(moved, VERSIONS_PER_RING - 1);
+        return version + list.toString();
+    }
+
+    /** Returns where clients reach each member, in the order of the ids. */
+    public static Map<Integer, HostPort> clientAddresses(
+            RingRecord ring, RingRecord file, int self, Map<Integer, HostPort> peers) {
+        Map<Integer, HostPort> clients = new TreeMap<>();
         boolean isElsewhere = file.isElsewhereThan(ring, self);
         for (Member member : ring.nodes()) {
             if (isElsewhere && member.id() != self && !peers.containsKey(member.id())) {
@@ -46,11 +60,9 @@ final class NodeList {
                     .map(NodeList::client)
                     .findFirst()
                     .orElseGet(() -> isAt(member, peer) ? client(member) : follow(member, peer));
-            moved += client.equals(client(member)) ? 0 : 1;
-            list.add(client.host() + "|" + client.host() + "|" + client.port());
+            clients.put(member.id(), client);
         }
-        long version = FIRST_VERSION + ring.version() * VERSIONS_PER_RING + Math.min(moved, VERSIONS_PER_RING - 1);
-        return version + list.toString();
+        return clients;
     }
 
     /** Compares the addresses and not their texts, because an IPv6 address can be written in several ways. */

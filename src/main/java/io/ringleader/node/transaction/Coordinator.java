@@ -10,7 +10,6 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.Environment;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.Ballot.Outcome;
@@ -102,7 +101,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     public record Settings(int self, long timeoutNanos, long voteWaitNanos, long entryMaxBytes, Budget.Size memory) {}
 
     public static final int UNFINISHED_MAX = 2_048;
-    private static final int HOLDERS = 1_000_000_000;
+    static final int HOLDERS = 1_000_000_000;
 
     private static final long TICK_NANOS = 10 * Clock.NANOS_PER_MILLI;
     private static final long LATER_NANOS = 50 * Clock.NANOS_PER_MILLI;
@@ -241,7 +240,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private long runs;
     private long cutRuns;
 
-    public static Coordinator of(ClusterConfig config, int self, Environment env, Router router) {
+    public static Coordinator of(
+            ClusterConfig config, int self, Loop loop, Clock clock, RandomGenerator random, Router router) {
         long timeoutMillis = config.timeouts().commandTimeoutMillis();
         // The coordinator waits for one election of a silent participant. But it must release the other keys before
         // plain commands for these keys fail, which they do after half of the timeout.
@@ -252,8 +252,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 voteWaitMillis * Clock.NANOS_PER_MILLI,
                 config.limits().batchMaxBytes(),
                 config.limits().budgets().commits());
-        RandomGenerator pauses = new SplittableRandom(env.random().nextLong());
-        return new Coordinator(settings, env.clientLoop(), env.clock(), pauses, router);
+        RandomGenerator pauses = new SplittableRandom(random.nextLong());
+        return new Coordinator(settings, loop, clock, pauses, router);
     }
 
     public Coordinator(Settings settings, Loop loop, Clock clock, RandomGenerator random, Router router) {

@@ -86,6 +86,11 @@ public final class TransactionHolds {
         }
     }
 
+    /** Returns whether a get or a {@code flush_all} could have sent this hold. A backup has a lower holder. */
+    public static boolean isOfSession(long holder, long millis) {
+        return holder >= Coordinator.HOLDERS && millis <= FLUSH_MILLIS;
+    }
+
     private void hold(int partition, int holder, int millis, ResultHandler handler) {
         router.askTransaction(
                 partition, out -> TransactionCommands.hold(out, holder, millis), COMMAND_BYTES, 0, handler, partition);

@@ -29,6 +29,11 @@ public final class TransactionResolver implements ClusterListener {
     private static final long ABOUT_BYTES = 64;
     private static final int UNDER_WAY_MAX = 1_024;
 
+    /** The proxies that have a link to this node. */
+    public interface Proxies {
+        boolean isHeard(int id, long incarnation);
+    }
+
     private final Router router;
     private final Coordinator coordinator;
     private final Clock clock;
@@ -41,6 +46,7 @@ public final class TransactionResolver implements ClusterListener {
     /** By partition: when this node first saw each of the {@linkplain Unsettled unsettled} transactions. */
     private final Map<Integer, Map<TransactionId, Long>> seenNanos = new HashMap<>();
 
+    private Proxies proxies = (id, incarnation) -> false;
     private long settled;
 
     /** @param timeoutMillis every client gets its reply within this time */
@@ -49,6 +55,11 @@ public final class TransactionResolver implements ClusterListener {
         this.coordinator = coordinator;
         this.clock = clock;
         this.timeoutMillis = timeoutMillis;
+    }
+
+    /** Called before the loops run. */
+    public void watch(Proxies linked) {
+        proxies = linked;
     }
 
     @Override
@@ -86,6 +97,11 @@ public final class TransactionResolver implements ClusterListener {
     private boolean isDue(Unsettled each, long ageMillis) {
         if (coordinator.coordinates(each.id())) {
             return false;
+        }
+        if (each.holdsKeys() && proxies.isHeard(each.id().node(), each.id().incarnation())) {
+            // A throttled proxy may still send pings. Its keys must be free before plain commands fail, after half of
+            // the timeout.
+            return ageMillis >= timeoutMillis * 2 / 5;
         }
         // If the transaction holds no keys, it is committed here, and only its record is left. Keep the record for a
         // while: the coordinator may only be slow, and it needs the records of the participants until its client has a

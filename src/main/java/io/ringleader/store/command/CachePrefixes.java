@@ -38,7 +38,7 @@ public final class CachePrefixes {
     private static List<String> shortest(Collection<String> all) {
         List<String> shortest = new ArrayList<>();
         for (String text : new TreeSet<>(all)) {
-            if (shortest.stream().noneMatch(text::startsWith)) {
+            if (shortest.isEmpty() || !text.startsWith(shortest.get(shortest.size() - 1))) {
                 shortest.add(text);
             }
         }

@@ -12,6 +12,11 @@ package io.ringleader.store.command;
 public final class ChannelIds {
     public static final int CHANNELS = 8;
 
+    /** Proxies borrow the highest ids of nodes. */
+    public static final int PROXIES = 1_024;
+
+    public static final int FIRST_PROXY = CommandBatch.MAX_NODE + 1 - PROXIES;
+
     private static final int CHANNEL_SHIFT = 17;
 
     private ChannelIds() {}
@@ -30,5 +35,13 @@ public final class ChannelIds {
 
     public static int senderOf(int number) {
         return number & ((1 << CHANNEL_SHIFT) - 1);
+    }
+
+    public static int nodeOf(int number) {
+        return number & CommandBatch.MAX_NODE;
+    }
+
+    public static boolean mayBeProxy(int node) {
+        return node >= FIRST_PROXY && node <= CommandBatch.MAX_NODE;
     }
 }

@@ -96,9 +96,14 @@ public final class CommandBatch {
 
     /** Returns an empty batch with the same channel and number. */
     public static byte[] withoutCommands(byte[] batch) {
-        byte[] header = Arrays.copyOf(batch, HEADER_BYTES);
-        ByteWriter.setInt(header, COUNT_AT, 0);
-        return header;
+        return cut(batch, 0, HEADER_BYTES);
+    }
+
+    /** Returns a batch with the same channel and number, and with the first commands, which end at this offset. */
+    public static byte[] cut(byte[] batch, int commandCount, int end) {
+        byte[] shorter = Arrays.copyOf(batch, end);
+        ByteWriter.setInt(shorter, COUNT_AT, commandCount);
+        return shorter;
     }
 
     /** Writes into a payload by which {@link #RULES} the replicas must execute it. */

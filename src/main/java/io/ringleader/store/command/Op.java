@@ -114,7 +114,7 @@ public final class Op {
     }
 
     /** Whether the operation is for one key, so that it can be part of a run. */
-    static boolean mayBeInRun(byte op) {
+    public static boolean mayBeInRun(byte op) {
         return (op >= GET && op <= TOUCH) || isGeneral(op);
     }
 }

@@ -1,0 +1,283 @@
+package io.ringleader.node.link;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.budget.Pace;
+import io.ringleader.config.ProxyTicket;
+import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Replies;
+import io.ringleader.net.Connection;
+import io.ringleader.net.ConnectionHandler;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.Servers;
+import io.ringleader.node.session.ClientServices;
+import io.ringleader.node.session.OpenSession;
+import io.ringleader.node.session.SessionState;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The node's end of one link. The link takes the place of one client, and its input and output count in the budgets for
+ * clients. Only the client loop uses this class.
+ */
+final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.Receiver, Budget.Waiter {
+    /** This much output needs no claim. Above it, the link reads no more requests. */
+    private static final int UNCLAIMED_BYTES = 4 << 10;
+
+    /** The most that a message needs in addition to its batch or its results. */
+    private static final int ENVELOPE_BYTES = 64;
+
+    private final ProxyLinks owner;
+    private final ClientServices services;
+    private final int number;
+    private final Budget.Claim output;
+    private final Pace inputPace = new Pace();
+    private final Pace outputPace = new Pace();
+
+    private Connection connection;
+    private LinkFrames frames;
+    private boolean isClosed;
+    private long lastInputNanos;
+
+    /** For the long message that is arriving; otherwise null. */
+    private Budget.Claim input;
+
+    /** Null until the first description is sent. */
+    private NodeDescription described;
+
+    /** Null until the proxy has identified itself. */
+    private ProxyTicket ticket;
+
+    private boolean hasBorrowed;
+
+    AcceptedLink(ProxyLinks owner, ClientServices services) {
+        this.owner = owner;
+        this.services = services;
+        number = services.sessionNumbers().getAsInt();
+        output = services.memory().answers.claim();
+    }
+
+    @Override
+    public void onOpen(Connection opened) {
+        connection = opened;
+        frames = new LinkFrames(opened, owner.scratch);
+        lastInputNanos = services.clock().monotonicNanos();
+        services.sessions().add(this);
+        services.admission().enter(this, false, lastInputNanos);
+        services.admission().wantsData(this, lastInputNanos);
+        if (!isClosed) {
+            opened.write(Replies.OK, 0, Replies.OK.length);
+            owner.add(this);
+        }
+    }
+
+    ProxyTicket ticket() {
+        return ticket;
+    }
+
+    // ---- input
+
+    @Override
+    public int onBytes(ByteBuffer in) {
+        lastInputNanos = services.clock().monotonicNanos();
+        if (services.stops().wasStopped(lastInputNanos)) {
+            return 0;
+        }
+        int neededBytes = frames.read(in, this);
+        owner.passRequests();
+        return neededBytes;
+    }
+
+    @Override
+    public boolean admit(int length) {
+        int maxBytes = ticket == null ? LinkFrames.SHORT_BYTES : owner.sizes.acceptedMaxBytes() + ENVELOPE_BYTES;
+        if (length < 0 || length > maxBytes) {
+            refuse("A frame has " + Integer.toUnsignedLong(length) + " bytes, but the limit is " + maxBytes + ".");
+        }
+        boolean hasRoom = !isClosed
+                && connection.pendingOutputBytes() <= output.bytes() + UNCLAIMED_BYTES
+                && (length <= LinkFrames.SHORT_BYTES || claimInput(length));
+        if (!hasRoom) {
+            connection.setReading(false);
+        }
+        return hasRoom;
+    }
+
+    private boolean claimInput(int length) {
+        if (input == null) {
+            input = owner.budgetFor(length).claim(this);
+            inputPace.reset();
+        }
+        return input.grow(length, Budget.ANY);
+    }
+
+    @Override
+    public void onGranted() {
+        connection.setReading(true);
+    }
+
+    @Override
+    public void onMessage(ByteBuffer bytes) {
+        if (input != null) {
+            owner.releaseWhenPassed(input);
+            input = null;
+        }
+        LinkMessage message;
+        try {
+            message = LinkCodec.readOfProxy(ticket == null ? Servers.NO_NODE : ticket.id(), bytes);
+        } catch (IllegalArgumentException | BufferUnderflowException e) {
+            refuse("A message is cut off, or of an unknown kind.");
+            return;
+        }
+        if (described == null || (message instanceof LinkMessage.Ask) != (ticket != null)) {
+            refuse("The messages are in the wrong order.");
+        } else if (message instanceof LinkMessage.Ask ask) {
+            owner.onAsk(this, ask);
+        } else if (message instanceof LinkMessage.Identify identify) {
+            owner.onIdentify(this, identify.ticket());
+        } else if (message instanceof LinkMessage.Borrow borrow && !hasBorrowed) {
+            LinkMessage reply = owner.lend(borrow.usedElsewhere());
+            hasBorrowed = reply instanceof LinkMessage.Lent;
+            frames.send(reply);
+        }
+    }
+
+    @Override
+    public void onDamage() {
+        refuse("A frame has a wrong checksum.");
+    }
+
+    // ---- output
+
+    /** Sends the description if it has changed. After a recovery, the link ends with this message. */
+    void describe(NodeDescription node) {
+        if (!node.equals(described)) {
+            frames.send(new LinkMessage.Described(node));
+        }
+        if (described == null) {
+            frames.send(owner.usedIds());
+        } else if (!described.origin().equals(node.origin())) {
+            end(true);
+        }
+        described = node;
+    }
+
+    void welcome(ProxyTicket accepted, List<Integer> led) {
+        ticket = accepted;
+        frames.send(new LinkMessage.Welcome(accepted));
+        led.forEach(this::announceLeader);
+    }
+
+    void announceLeader(int partition) {
+        frames.send(new LinkMessage.Leads(partition));
+    }
+
+    /** Sends the result if it has room, and otherwise lets the proxy ask again. {@code BUSY} would call a write not applied. */
+    void answer(BatchResult result, boolean isOfReads) {
+        long pendingBytes = connection.pendingOutputBytes();
+        long bytes = ENVELOPE_BYTES
+                + result.results().length
+                + (long) Long.BYTES * (result.changes().length + result.writers().length);
+        long totalBytes = pendingBytes + bytes;
+        output.shrink(pendingBytes);
+        boolean hasRoom = result.status() != BatchResult.Status.OK
+                || totalBytes <= UNCLAIMED_BYTES
+                || (pendingBytes < services.outputMaxBytes() && output.growNow(totalBytes, Budget.ANY));
+        if (hasRoom) {
+            frames.send(new LinkMessage.Answer(result));
+        } else {
+            Marks.reached("the result for a proxy has no room");
+            fail(result.requestId(), isOfReads ? BatchResult.Status.BUSY : BatchResult.Status.LOST);
+        }
+    }
+
+    void fail(long requestId, BatchResult.Status status) {
+        frames.send(new LinkMessage.Answer(BatchResult.failed(requestId, status)));
+    }
+
+    @Override
+    public void onOutputDrained() {
+        output.release();
+        outputPace.reset();
+        connection.setReading(true);
+    }
+
+    // ---- a proxy that has failed, or is slow
+
+    void tick(long nowNanos) {
+        frames.tick();
+        if (input != null && input.isWaiting()) {
+            frames.forgetSilence(); // this node does not read now
+        } else if (frames.isDead(owner.sizes.electionMaxMillis())) {
+            drop("the proxy is silent");
+        } else if (input != null && inputPace.hasStalled(frames.arrivedBytes(), nowNanos, services.memory().commands)) {
+            refuse("The proxy does not finish its batch.");
+        }
+    }
+
+    boolean isHeard() {
+        return !isClosed && !frames.isSilent(owner.sizes.electionMaxMillis());
+    }
+
+    @Override
+    public void yieldMemory(long nowNanos, Budget budget) {
+        if (output.bytes() > 0 && outputPace.hasStalled(frames.takenBytes(), nowNanos, services.memory().answers)) {
+            refuse("The proxy does not read its results, and other clients wait.");
+        } else {
+            connection.retryOutput();
+        }
+    }
+
+    // ---- the end
+
+    void report(String action, String reason) {
+        services.admission().report(action, this, reason, services.clock().monotonicNanos());
+    }
+
+    void refuse(String reason) {
+        report("Closing the link of the proxy", reason);
+        drop(reason);
+    }
+
+    void revoke(String reason) {
+        frames.send(new LinkMessage.Revoked(reason));
+        end(true);
+    }
+
+    /** Waits for no result, because the proxy repeats its batches at other nodes. */
+    @Override
+    public void end(boolean atOnce) {
+        isClosed = true;
+        connection.closeAfterOutput();
+    }
+
+    @Override
+    public void drop(String reason) {
+        isClosed = true;
+        connection.close(reason);
+    }
+
+    @Override
+    public void dismiss(byte[] reply) {
+        connection.write(reply, 0, reply.length);
+        end(true);
+    }
+
+    @Override
+    public void onClosed(String reason) {
+        isClosed = true;
+        output.release();
+        if (input != null) {
+            input.release();
+        }
+        services.sessions().remove(this);
+        services.admission().leave(this);
+        owner.remove(this);
+    }
+
+    /** An open link is never idle. */
+    @Override
+    public SessionState state() {
+        return new SessionState(number, connection.remoteAddress(), false, !isClosed, lastInputNanos);
+    }
+}

@@ -1,0 +1,166 @@
+package io.ringleader.node.link;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.SettingsInForce;
+import io.ringleader.node.peer.Outbox;
+import io.ringleader.node.peer.PeerDirectory;
+import io.ringleader.node.peer.Relay;
+import io.ringleader.node.replica.PartitionGroup;
+import io.ringleader.node.replica.RaftHost;
+import io.ringleader.node.routing.RecordProposal;
+import io.ringleader.node.status.NodeList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Connects the links with the replicas and the peers. Only the raft loop uses this class. Reports and results reach the client
+ * loop in order, so a proxy learns of new settings and of a recovery before it gets any later result.
+ */
+public final class LinkBridge implements Outbox.Proxies {
+    /**
+     * The state of this node.
+     *
+     * @param leadingTerm the term in which this node leads partition 0; otherwise 0
+     */
+    public record Report(NodeDescription node, List<Integer> led, long leadingTerm) {}
+
+    /** Called on the client loop. */
+    public interface Listener {
+        void onReport(Report report);
+
+        void onTick();
+
+        void onResult(int proxy, BatchResult result);
+
+        void onLeads(int partition);
+    }
+
+    private record Addressed(int proxy, BatchResult result) {}
+
+    private final int self;
+    private final ClusterConfig config;
+    private final ClusterEntry entry;
+    private final PeerDirectory directory;
+    private final Supplier<SettingsInForce> settings;
+    private final RaftHost replicas;
+    private final Relay relay;
+    private final LoopRef<? extends Listener> links;
+
+    private List<Addressed> results = new ArrayList<>();
+
+    // As in the last report; null before the first link
+    private SettingsInForce reportedSettings;
+    private Report reported;
+
+    public LinkBridge(
+            int self,
+            ClusterConfig config,
+            ClusterEntry entry,
+            PeerDirectory directory,
+            Supplier<SettingsInForce> settings,
+            RaftHost replicas,
+            Relay relay,
+            LoopRef<? extends Listener> links) {
+        this.self = self;
+        this.config = config;
+        this.entry = entry;
+        this.directory = directory;
+        this.settings = settings;
+        this.replicas = replicas;
+        this.relay = relay;
+        this.links = links;
+    }
+
+    /** @param origin the origin that the proxy knows. Requests from before a recovery are dropped */
+    void pass(List<LinkMessage.Ask> asks, NodeDescription.Origin origin) {
+        if (isPast(origin)) {
+            report();
+            return;
+        }
+        for (LinkMessage.Ask ask : asks) {
+            BatchRequest request = ask.request();
+            if (ask.target() == self) {
+                replicas.onRequest(request);
+            } else if (directory.peers.nodes().contains(ask.target())) {
+                relay.pass(ask.target(), request);
+            } else {
+                send(request.from(), BatchResult.failed(request.id(), BatchResult.Status.UNREACHABLE));
+            }
+        }
+    }
+
+    @Override
+    public void send(int proxy, BatchResult result) {
+        if (reported != null) {
+            results.add(new Addressed(proxy, result));
+        }
+    }
+
+    @Override
+    public void flush() {
+        if (results.isEmpty()) {
+            return;
+        }
+        if (!settings.get().equals(reportedSettings) || isPast(reported.node.origin())) {
+            report();
+        }
+        List<Addressed> collected = results;
+        results = new ArrayList<>();
+        links.run(own -> collected.forEach(each -> own.onResult(each.proxy, each.result)));
+    }
+
+    @Override
+    public void announceLeader(int partition) {
+        if (reported != null) {
+            if (partition == RecordProposal.PARTITION) {
+                report();
+            }
+            links.run(own -> own.onLeads(partition));
+        }
+    }
+
+    void tick() {
+        report();
+        links.run(Listener::onTick);
+    }
+
+    void report() {
+        PartitionGroup first = replicas.group(RecordProposal.PARTITION);
+        boolean leads = first != null && first.raft.isLeader();
+        RingRecord ring = entry.ring();
+        reportedSettings = settings.get();
+        NodeDescription node = new NodeDescription(
+                self,
+                origin(),
+                ring,
+                NodeList.clientAddresses(ring, config.ringRecord(), self, directory.addresses()),
+                directory.peers.nodes().stream()
+                        .filter(id -> !ring.has(id) && directory.peers.isReached(id))
+                        .sorted()
+                        .toList(),
+                NodeDescription.Rules.of(entry.settings().version(), leads, reportedSettings, config),
+                NodeDescription.Sizes.of(config));
+        // An unchanged description stays the same object, so that each link compares it cheaply.
+        boolean isSame = reported != null && reported.node.equals(node);
+        Report report =
+                new Report(isSame ? reported.node : node, List.copyOf(replicas.led()), leads ? first.raft.term() : 0);
+        reported = report;
+        links.run(own -> own.onReport(report));
+    }
+
+    private boolean isPast(NodeDescription.Origin origin) {
+        return origin.clusterId() != entry.clusterId()
+                || !origin.recovery().equals(entry.recovery().inForce());
+    }
+
+    private NodeDescription.Origin origin() {
+        return new NodeDescription.Origin(
+                entry.clusterId(), entry.recovery().inForce(), directory.identity.actsAsCopy());
+    }
+}

@@ -1,0 +1,79 @@
+package io.ringleader.node.link;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.store.command.ChannelIds;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Claims memory for the requests of all proxies until their results arrive. Replicas drop some requests without a result, so
+ * a claim also ends when the proxy's router would repeat the request.
+ */
+final class OpenRequests {
+    /** About how much heap a request takes, apart from its bytes. */
+    private static final int REQUEST_BYTES = 1 << 10;
+
+    /** A channel has one batch in flight. Its copies are limited, because each copy may get large remembered results. */
+    private static final int COPIES_MAX = 3;
+
+    private record Id(int proxy, long request) {}
+
+    /** All reads have the id 0. */
+    private record Channel(int proxy, int partition, int id) {}
+
+    private record Open(Channel channel, Budget.Claim claim, long sinceNanos) {}
+
+    private final Budget budget;
+    private final Map<Id, Open> oldestFirst = new LinkedHashMap<>();
+    private final Map<Channel, Integer> counts = new HashMap<>();
+
+    OpenRequests(Budget budget) {
+        this.budget = budget;
+    }
+
+    /** Returns false if the request has no room. */
+    boolean add(BatchCheck.Checked checked, long nowNanos) {
+        BatchRequest request = checked.request();
+        Id id = new Id(request.from(), request.id());
+        Channel channel = new Channel(request.from(), request.partition(), request.channelId());
+        int most = request.write() ? COPIES_MAX : COPIES_MAX * ChannelIds.CHANNELS;
+        // A long write has a claim of its own until it counts as an uncommitted entry.
+        int length = request.write() && request.bytes().length > LinkFrames.SHORT_BYTES ? 0 : request.bytes().length;
+        long bytes = REQUEST_BYTES + length + checked.resultBytes();
+        Budget.Claim claim = budget.claim();
+        if (oldestFirst.containsKey(id)
+                || counts.getOrDefault(channel, 0) == most
+                || !(claim.growNow(Math.min(bytes, budget.size().reserveBytes()), request.partition())
+                        || claim.growIfSpare(bytes))) {
+            return false;
+        }
+        oldestFirst.put(id, new Open(channel, claim, nowNanos));
+        counts.merge(channel, 1, Integer::sum);
+        return true;
+    }
+
+    /** Releases the memory of a request. Returns true if the request is known to be a read. */
+    boolean remove(int proxy, long requestId) {
+        Open open = oldestFirst.remove(new Id(proxy, requestId));
+        if (open == null) {
+            return false;
+        }
+        open.claim.release();
+        counts.compute(open.channel, (channel, count) -> count == 1 ? null : count - 1);
+        return open.channel.id == 0;
+    }
+
+    void removeOlderThan(long nanos) {
+        oldestFirst.entrySet().stream()
+                .takeWhile(each -> each.getValue().sinceNanos - nanos < 0)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(id -> remove(id.proxy, id.request));
+    }
+
+    boolean isEmpty() {
+        return oldestFirst.isEmpty();
+    }
+}

@@ -1,0 +1,261 @@
+package io.ringleader.node.link;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ProxyTicket;
+import io.ringleader.config.Schema;
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.net.Connection;
+import io.ringleader.net.peer.Feature;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.routing.Readiness;
+import io.ringleader.node.session.ClientServices;
+import io.ringleader.node.session.NodeCommands;
+import io.ringleader.node.transaction.TransactionResolver;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.MalformedBytesException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.random.RandomGenerator;
+
+/** Accepts the links of proxies, knows which link has which id, and passes on their requests and results. Runs on the client loop. */
+public final class ProxyLinks implements NodeCommands.Links, TransactionResolver.Proxies, LinkBridge.Listener {
+    /** After a start or an outage, running proxies get this long to name their ids before this node lends any. */
+    private static final long RECONNECT_NANOS = 1_500 * Clock.NANOS_PER_MILLI;
+
+    private static final String TAKEN =
+            "the cluster has not heard from this proxy for too long, and has given its id away";
+
+    final NodeDescription.Sizes sizes;
+    final ByteWriter scratch = ByteWriter.keeping(64 << 10);
+
+    private final ClusterConfig config;
+    private final ClientServices services;
+    private final ClusterEntry entry;
+    private final Readiness readiness;
+    private final Budget commits;
+    private final LoopRef<LinkBridge> bridge;
+    private final BatchCheck check;
+    private final IdPool ids;
+    private final OpenRequests open;
+
+    private final Set<AcceptedLink> links = new LinkedHashSet<>();
+    private final Map<Integer, AcceptedLink> byId = new TreeMap<>();
+
+    // Collected while a link reads its input
+    private List<LinkMessage.Ask> asks = new ArrayList<>();
+    private List<Budget.Claim> claims = new ArrayList<>();
+
+    /** Null before the first link. */
+    private LinkBridge.Report report;
+
+    private boolean isTicking;
+    private long lastOutageNanos;
+
+    /**
+     * @param commits the budget for transactions
+     * @param isOfNode whether a known node has this id
+     */
+    public ProxyLinks(
+            ClusterConfig config,
+            ClientServices services,
+            ClusterEntry entry,
+            Readiness readiness,
+            Budget commits,
+            LoopRef<LinkBridge> bridge,
+            IntPredicate isOfNode,
+            RandomGenerator random) {
+        this.config = config;
+        this.services = services;
+        this.entry = entry;
+        this.readiness = readiness;
+        this.commits = commits;
+        this.bridge = bridge;
+        sizes = NodeDescription.Sizes.of(config);
+        check = new BatchCheck(services.router(), sizes);
+        ids = new IdPool(isOfNode, random);
+        open = new OpenRequests(services.memory().answers);
+    }
+
+    /** Called when the node opens its ports. */
+    public void start() {
+        lastOutageNanos = services.clock().monotonicNanos();
+    }
+
+    // ---- new links
+
+    @Override
+    public void accept(Connection connection, int version, Consumer<String> refuse) {
+        if (!config.get(Schema.ALLOW_PROXIES)) {
+            refuse.accept(
+                    "this node accepts no proxies. Set cluster.allow_proxies = true on each node, and restart it");
+        } else if (version != LinkCodec.VERSION) {
+            refuse.accept("this node is older than the proxy. Upgrade the nodes first");
+        } else if (readiness.isCutOff() || entry.inForce().isEmpty()) {
+            lastOutageNanos = services.clock().monotonicNanos();
+            refuse.accept(readiness.trouble().orElse("this node does not belong to a cluster yet"));
+        } else if (!entry.version().allKnow(Feature.PROXIES)) {
+            refuse.accept("the cluster may have an older node. Proxies need release 0.8.0 or later on all nodes");
+        } else {
+            services.loop().execute(() -> connection.handOver(new AcceptedLink(this, services)));
+        }
+    }
+
+    void add(AcceptedLink link) {
+        links.add(link);
+        if (isTicking) {
+            bridge.run(LinkBridge::report);
+        } else {
+            isTicking = true;
+            bridge.run(LinkBridge::tick);
+        }
+    }
+
+    void remove(AcceptedLink link) {
+        links.remove(link);
+        if (link.ticket() != null) {
+            byId.remove(link.ticket().id(), link);
+        }
+    }
+
+    @Override
+    public void onReport(LinkBridge.Report newest) {
+        report = newest;
+        links.forEach(link -> link.describe(newest.node()));
+    }
+
+    /** Each tick passes through the raft loop, so the pings stop if that loop hangs. */
+    @Override
+    public void onTick() {
+        long nowNanos = services.clock().monotonicNanos();
+        if (readiness.isCutOff()) {
+            links.forEach(link -> link.end(true)); // another process may have replaced this node
+        }
+        links.forEach(link -> link.tick(nowNanos));
+        byId.forEach((id, link) -> {
+            if (!ids.isForProxies(id)) {
+                link.revoke("a new node has the id of this proxy");
+            }
+        });
+        ids.tick(byId.keySet());
+        open.removeOlderThan(nowNanos - sizes.electionMaxMillis() * Clock.NANOS_PER_MILLI);
+        isTicking = !links.isEmpty() || !open.isEmpty();
+        if (isTicking) {
+            services.loop().schedule(LinkFrames.TICK_NANOS, () -> bridge.run(LinkBridge::tick));
+        }
+    }
+
+    // ---- ids
+
+    LinkMessage usedIds() {
+        return new LinkMessage.UsedIds(ids.used());
+    }
+
+    LinkMessage lend(BitSet usedElsewhere) {
+        boolean mayLend =
+                report.leadingTerm() > 0 && services.clock().monotonicNanos() - lastOutageNanos >= RECONNECT_NANOS;
+        OptionalInt id = mayLend ? ids.take(usedElsewhere) : OptionalInt.empty();
+        return id.isEmpty()
+                ? usedIds()
+                : new LinkMessage.Lent(signed(id.getAsInt(), ids.nextIncarnation(report.leadingTerm())));
+    }
+
+    private ProxyTicket signed(int id, long incarnation) {
+        return ProxyTicket.signed(id, incarnation, report.node().origin().clusterId(), config);
+    }
+
+    void onIdentify(AcceptedLink link, ProxyTicket shown) {
+        ProxyTicket ticket = signed(shown.id(), shown.incarnation());
+        AcceptedLink holder = byId.get(ticket.id());
+        int order = holder == null
+                ? 1
+                : Long.compare(ticket.incarnation(), holder.ticket().incarnation());
+        if (!ids.isForProxies(ticket.id()) || !ticket.sharesProofWith(shown)) {
+            link.revoke("the id of this proxy is no longer valid, for example because cluster.peer_secret has changed");
+        } else if (order < 0) {
+            link.revoke(TAKEN);
+        } else if (order == 0 && holder.isHeard()) {
+            link.refuse("Another link has its id."); // the proxy may run on a copy of another proxy's memory
+        } else {
+            if (holder != null && order > 0) {
+                holder.revoke(TAKEN);
+            } else if (holder != null) {
+                holder.drop("the proxy has a new link");
+            }
+            byId.put(ticket.id(), link);
+            ids.onUse(ticket.id());
+            link.welcome(ticket, report.led());
+        }
+    }
+
+    @Override
+    public boolean isHeard(int id, long incarnation) {
+        AcceptedLink link = byId.get(id);
+        return link != null && link.isHeard() && link.ticket().incarnation() == incarnation;
+    }
+
+    // ---- requests and results
+
+    /** Only a transaction can be larger than the largest command. */
+    Budget budgetFor(int messageBytes) {
+        Budget commands = services.memory().commands;
+        return messageBytes <= commands.size().reserveBytes() ? commands : commits;
+    }
+
+    void onAsk(AcceptedLink link, LinkMessage.Ask ask) {
+        try {
+            BatchCheck.Checked checked = check.check(ask.request(), link.ticket());
+            if (open.add(checked, services.clock().monotonicNanos())) {
+                asks.add(new LinkMessage.Ask(ask.target(), checked.request()));
+            } else {
+                link.fail(ask.request().id(), BatchResult.Status.BUSY);
+            }
+        } catch (MalformedBytesException e) {
+            link.report("Refusing a batch of the proxy", e.getMessage());
+            link.fail(ask.request().id(), BatchResult.Status.REFUSED);
+        }
+    }
+
+    void releaseWhenPassed(Budget.Claim claim) {
+        claims.add(claim);
+    }
+
+    /** Passes the collected requests to the raft loop in one task. */
+    void passRequests() {
+        if (!asks.isEmpty()) {
+            List<LinkMessage.Ask> passed = asks;
+            asks = new ArrayList<>();
+            NodeDescription.Origin origin = report.node().origin();
+            bridge.run(own -> own.pass(passed, origin));
+        }
+        if (!claims.isEmpty()) {
+            List<Budget.Claim> passed = claims;
+            claims = new ArrayList<>();
+            bridge.run(own -> services.loop().execute(() -> passed.forEach(Budget.Claim::release)));
+        }
+    }
+
+    @Override
+    public void onResult(int proxy, BatchResult result) {
+        boolean isOfReads = open.remove(proxy, result.requestId());
+        AcceptedLink link = byId.get(proxy);
+        if (link != null) {
+            link.answer(result, isOfReads);
+        }
+    }
+
+    @Override
+    public void onLeads(int partition) {
+        byId.values().forEach(link -> link.announceLeader(partition));
+    }
+}

@@ -1,0 +1,65 @@
+package io.ringleader.store;
+
+import io.ringleader.budget.Regions;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.CommandBatch;
+import java.util.List;
+
+/** Tells what a partition remembers for proxies: results, records of transactions, and holds. */
+public final class ProxyState {
+    /** Results up to this size stay until the next batch of their channel. */
+    static final int KEPT_RESULT_BYTES = 64;
+
+    /** About how much heap the last batch of a channel takes without its results, or a hold. */
+    static final int ENTRY_BYTES = 128;
+
+    /**
+     * The lowest number that a channel can use next. An empty batch with this number frees the remembered results. If the
+     * proxy uses the same number later, it gets no results, and sends its commands again with a higher number.
+     */
+    public record NextBatch(int channelId, long incarnation, long sequence) {
+        public byte[] encode() {
+            ByteWriter batch = new ByteWriter();
+            CommandBatch.begin(batch);
+            CommandBatch.identify(batch.array(), channelId, incarnation, sequence, 0);
+            return batch.toByteArray();
+        }
+    }
+
+    private final DuplicateTable duplicates;
+    private final Transactions transactions;
+
+    ProxyState(DuplicateTable duplicates, Transactions transactions) {
+        this.duplicates = duplicates;
+        this.transactions = transactions;
+    }
+
+    static long freeableBytes(LastBatch batch) {
+        boolean isOfProxy = ChannelIds.mayBeProxy(ChannelIds.nodeOf(batch.channelId()));
+        return isOfProxy && batch.results().length > KEPT_RESULT_BYTES ? Regions.of(batch.results().length) : 0;
+    }
+
+    static long bytesOf(TransactionRecord record) {
+        return ChannelIds.mayBeProxy(record.id.node())
+                ? 2L * ENTRY_BYTES + (long) Integer.BYTES * record.participants.length
+                : 0;
+    }
+
+    /** Returns how much heap can become free. A hold does not name its sender, so the few holds of nodes count, too. */
+    public long bytes() {
+        return duplicates.freeableBytes() + transactions.proxyBytes();
+    }
+
+    /** Returns a batch for each channel whose results can become free. */
+    public List<NextBatch> freeingBatches() {
+        return duplicates.all().stream()
+                .filter(last -> freeableBytes(last) > 0)
+                .map(duplicates::next)
+                .toList();
+    }
+
+    public List<Integer> holdersExpiredAt(long timeMillis) {
+        return transactions.holdersExpiredAt(timeMillis);
+    }
+}
