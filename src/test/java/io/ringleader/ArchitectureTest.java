@@ -105,12 +105,25 @@ class ArchitectureTest {
         List<String> belowSession = and(belowReplica, "node.cluster", "node.replica", "node.transaction");
         arrows.put("node.session", belowSession);
         arrows.put("node.status", and(belowSession, "node.session"));
+        arrows.put("node.link", and(belowSession, "node.peer", "node.session", "node.status"));
         arrows.put("node", belowNode);
+        arrows.put("proxy", and(belowNode, "node"));
         arrows.put("backup", List.of("loop", "raft", "store", "storage", "net", "config", "node.persist"));
         arrows.put("page", List.of());
-        arrows.put("http", List.of("loop", "net", "config", "node", "page"));
+        arrows.put("http", List.of("loop", "net", "config", "node", "proxy", "page"));
         List<String> belowCli = List.of(
-                "loop", "budget", "ring", "store", "memcached", "storage", "net", "config", "node", "backup", "http");
+                "loop",
+                "budget",
+                "ring",
+                "store",
+                "memcached",
+                "storage",
+                "net",
+                "config",
+                "node",
+                "proxy",
+                "backup",
+                "http");
         arrows.put("cli.common", List.of("loop"));
         arrows.put("cli.client", and(belowCli, "cli.common"));
         arrows.put("cli.serve", and(belowCli, "cli.common"));

@@ -1,0 +1,98 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.config.HostPort;
+import io.ringleader.config.RingRecord;
+import io.ringleader.loop.Loop;
+import io.ringleader.net.ConnectionHandler;
+import io.ringleader.net.Network;
+import io.ringleader.proxy.Proxy;
+import io.ringleader.proxy.ProxyEnvironment;
+import io.ringleader.proxy.ProxyOptions;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** The process of a real {@link Proxy} on a host of its own, beside a {@link SimCluster}. */
+public final class SimProxy {
+    private static final int FIRST_PORT = 14_000;
+    private static final long THREAD_DELAY_NANOS = 50_000;
+    private static final long HEAP_BYTES = 96L << 20;
+
+    public final String host;
+    public final HostPort address;
+    public final VirtualProcess process;
+    public final Proxy proxy;
+
+    private final SimCluster cluster;
+    private Optional<String> exitReason = Optional.empty();
+
+    /** Starts a proxy that knows all members and the users of the cluster. The number decides its host and its address. */
+    public SimProxy(SimCluster cluster, int number) {
+        this(
+                cluster,
+                number,
+                cluster.ring().nodes().stream().map(RingRecord.Member::client).toList(),
+                cluster.options().passwords);
+    }
+
+    public SimProxy(SimCluster cluster, int number, List<HostPort> servers, Map<String, String> passwords) {
+        this.cluster = cluster;
+        host = "proxy" + number;
+        address = new HostPort("127.0.1.1", FIRST_PORT + number);
+        VirtualWorld world = cluster.world();
+        process = world.process(host);
+        process.onLoopFailure((name, cause) -> {
+            throw cluster.failure("The loop of " + host + " failed", cause);
+        });
+        Loop loop = process.loop("proxy", THREAD_DELAY_NANOS);
+        ProxyOptions options =
+                new ProxyOptions(servers, address, passwords, HEAP_BYTES, cluster.options().maxConnections);
+        Network network = process.network(loop, 2 * options.largestLimits().frameMaxBytes());
+        proxy = new Proxy(
+                options,
+                new ProxyEnvironment(
+                        world,
+                        new Random(world.random().nextLong()),
+                        loop,
+                        network,
+                        network,
+                        () -> new TreeMap<>(Map.of("version", "0.0.1")),
+                        this::onExit));
+        cluster.note("start " + host);
+        try {
+            proxy.start();
+        } catch (IOException e) {
+            throw cluster.failure(host + " cannot start", e);
+        }
+    }
+
+    private void onExit(String reason) {
+        cluster.note(host + ": " + reason);
+        exitReason = Optional.of(reason);
+        process.kill();
+    }
+
+    /** Returns why the proxy has ended by itself. */
+    public Optional<String> exitReason() {
+        return exitReason;
+    }
+
+    public SimProxy awaitReady() {
+        cluster.runUntil(() -> proxy.facts().trouble().isEmpty(), 20_000, host + " is ready");
+        return this;
+    }
+
+    /** Connects a client that does not log in, and whose answers only the caller judges. */
+    public TextClient client() {
+        TextClient client = new TextClient(cluster.world(), 20_000);
+        connect(client);
+        return client;
+    }
+
+    public void connect(ConnectionHandler handler) {
+        cluster.clientHost().connect(address.toSocketAddress(), handler);
+    }
+}

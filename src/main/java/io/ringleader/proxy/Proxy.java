@@ -1,0 +1,313 @@
+package io.ringleader.proxy;
+
+import io.ringleader.config.ProxyTicket;
+import io.ringleader.mark.Marks;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.Durations;
+import io.ringleader.node.Servers;
+import io.ringleader.node.link.LinkFrames;
+import io.ringleader.node.link.LinkMessage;
+import io.ringleader.node.link.NodeDescription;
+import io.ringleader.node.routing.ResultDispatcher;
+import io.ringleader.node.session.ClientStats;
+import io.ringleader.store.command.ChannelIds;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves memcached clients through links to all nodes. A proxy starts in three steps, during which its clients wait:
+ *
+ * <ol>
+ *   <li>The nodes describe their cluster.
+ *   <li>The leader of partition 0 lends an id, with which the proxy creates its {@link ProxyCore}.
+ *   <li>The proxy identifies itself on each link.
+ * </ol>
+ *
+ * <p>The proxy exits if it loses its id or its cluster, because all that its router and its sessions know is then wrong.
+ */
+public final class Proxy {
+    private static final Logger log = LoggerFactory.getLogger(Proxy.class);
+
+    /** A new proxy waits this long for silent nodes, because they may know of a recovery. */
+    private static final int SURVEY_TICKS = 4;
+
+    /** The proxy exits if only other clusters have answered for this long. */
+    private static final int STRANGERS_TICKS = 50;
+
+    private static final String STOPPING = "this proxy is stopping";
+
+    private final ProxyOptions options;
+    private final ProxyEnvironment env;
+    private final Dialler dialler;
+    private final ClientStats stats = new ClientStats();
+    private final Set<EarlyClient> early = new LinkedHashSet<>();
+    private Map<String, String> passwords;
+
+    // Each is null until its step is done.
+    private ClusterView view;
+    private ProxyTicket ticket;
+    private ProxyCore core;
+
+    private long ticksWithView;
+    private long ticksWithoutLinks;
+    private boolean isServing;
+    private boolean isStopping;
+    private boolean hasEnded;
+
+    public Proxy(ProxyOptions options, ProxyEnvironment env) {
+        this.options = options;
+        this.env = env;
+        passwords = options.passwords();
+        dialler = new Dialler(options, env, new Events());
+    }
+
+    /**
+     * Opens the port, and begins to dial. Called before the loop runs.
+     *
+     * @throws IOException if the port cannot be bound
+     */
+    public void start() throws IOException {
+        env.clientNetwork()
+                .listen(
+                        options.listen().toSocketAddress(),
+                        () -> isServing ? core.newSession() : new EarlyClient(env.clock(), early, stats));
+        env.loop().execute(this::tick);
+    }
+
+    private void tick() {
+        if (hasEnded) {
+            return;
+        }
+        dialler.tick();
+        Optional<String> login = passwords.entrySet().stream()
+                .min(Map.Entry.comparingByKey())
+                .map(user -> user.getKey() + " " + user.getValue());
+        dialler.dialMissing(Optional.ofNullable(view).map(ClusterView::withNewestRing), login);
+        ticksWithView = view == null ? 0 : ticksWithView + 1;
+        ticksWithoutLinks = dialler.links().isEmpty() ? ticksWithoutLinks + 1 : 0;
+        if (ticket == null && (!dialler.awaitsAnswers() || ticksWithView > SURVEY_TICKS)) {
+            BitSet used = new BitSet();
+            dialler.links().forEach(link -> used.or(link.usedIds()));
+            dialler.links().forEach(link -> link.send(new LinkMessage.Borrow(used)));
+        }
+        if (!isServing && !isStopping && core != null && core.trouble().isEmpty()) {
+            isServing = true;
+            log.info("This proxy has the id {}, and serves memcached clients at {}", ticket.id(), options.listen());
+            List.copyOf(early).forEach(client -> client.handOver(core.newSession()));
+        }
+        early.forEach(client -> client.refuseIfLate(this::reasonForWaiting));
+        env.loop().schedule(LinkFrames.TICK_NANOS, this::tick);
+    }
+
+    private String reasonForWaiting() {
+        if (isStopping) {
+            return STOPPING;
+        } else if (dialler.links().isEmpty()) {
+            return "this proxy reaches no node. " + dialler.failures();
+        }
+        return ticket == null
+                ? "this proxy waits for an id, which needs a link to the leader of partition 0 and fewer than "
+                        + ChannelIds.PROXIES + " other proxies"
+                : "no partition has answered this proxy yet";
+    }
+
+    // ---- the cluster
+
+    private void onDescribed(DialledLink link, NodeDescription node) {
+        if (view != null && node.origin().supersedes(view.origin)) {
+            if (ticket != null) {
+                exit("the cluster was recovered or moved, as node " + node.id() + " reports");
+                return;
+            }
+            dialler.links().stream()
+                    .filter(other -> other != link)
+                    .forEach(other -> other.close("it has missed a recovery"));
+            view = null;
+        }
+        view = view == null ? new ClusterView(node) : view;
+        boolean isNew = dialler.to(node.id()) != link;
+        if (!node.origin().equals(view.origin) || (isNew && view.mayBeReverted(node))) {
+            onStranger(link, node.origin().clusterId() == view.origin.clusterId());
+        } else if (!isNew || dialler.adopt(link)) {
+            view.adopt(node);
+            if (core != null) {
+                core.follow(dialler.links());
+            }
+            if (core != null && isNew) {
+                identify(link);
+            }
+        }
+    }
+
+    private void onStranger(DialledLink link, boolean isSameCluster) {
+        link.close(isSameCluster ? "it has an earlier state of the cluster" : "it belongs to another cluster");
+        boolean isNamed = options.servers().contains(link.address);
+        // Nodes that have missed a recovery must not win just because the recovered nodes are down.
+        boolean isSuperseded = isSameCluster
+                && view.origin.recovery().isAfter(link.node().origin().recovery());
+        if (isNamed && ticket == null && !isSameCluster) {
+            exit("--servers names nodes of two clusters. " + link.address + " does not belong with "
+                    + view.withNewestRing().addresses().values());
+        } else if (isNamed && !isSuperseded && ticksWithoutLinks > STRANGERS_TICKS) {
+            exit("its cluster does not answer, and " + link.address + " has other data now");
+        }
+    }
+
+    private void onLent(ProxyTicket lent, NodeDescription.Sizes sizes) {
+        if (sizes.itemMaxBytes() > options.largestLimits().itemMaxBytes()) {
+            long heapMiB = 2L * ProxyOptions.VALUES_PER_HEAP * sizes.itemMaxBytes() >> 20;
+            exit("its heap is too small for the nodes' values of " + sizes.itemMaxBytes()
+                    + " bytes. Give it more memory, or set RINGLEADER_JAVA_OPTS=-Xmx" + heapMiB + "m");
+            return;
+        }
+        ticket = lent;
+        core = new ProxyCore(options, env, view, lent, sizes, this::send, stats);
+        core.follow(dialler.links());
+        usePasswords(passwords);
+        dialler.links().forEach(this::identify);
+    }
+
+    private void identify(DialledLink link) {
+        link.send(new LinkMessage.Identify(ticket));
+        int itemMaxBytes = link.node().sizes().itemMaxBytes();
+        if (itemMaxBytes > core.sizes.itemMaxBytes()) {
+            log.warn(
+                    "Node {} accepts values of {} bytes, but this proxy only {}. Restart the proxy when all nodes have the new limit.",
+                    link.node().id(),
+                    itemMaxBytes,
+                    core.sizes.itemMaxBytes());
+        }
+    }
+
+    private void exit(String reason) {
+        hasEnded = true;
+        dialler.links().forEach(link -> link.close("this proxy ends"));
+        env.exit().accept("This proxy ends, because " + reason + ".");
+    }
+
+    // ---- between the router and the links
+
+    private void send(int target, int via, BatchRequest request) {
+        DialledLink link = dialler.to(via == Servers.NO_NODE ? target : via);
+        Optional<BatchResult.Status> refusal =
+                link == null ? Optional.of(BatchResult.Status.UNREACHABLE) : link.ask(target, request);
+        refusal.ifPresent(status -> core.router.onBatchResult(BatchResult.failed(request.id(), status)));
+    }
+
+    /** A node would take a higher incarnation. Two proxies that did so would fence each other off forever. */
+    private void onResult(BatchResult result) {
+        if (result.status() == BatchResult.Status.STALE && result.higherIncarnation() > ticket.incarnation()) {
+            Marks.reached("a partition has fenced off a proxy");
+            exit("another proxy has taken over its id");
+        } else {
+            core.router.onBatchResult(result);
+        }
+    }
+
+    private final class Events implements DialledLink.Listener {
+        @Override
+        public void onMessage(DialledLink link, LinkMessage message) {
+            if (hasEnded) {
+                return;
+            }
+            if (message instanceof LinkMessage.Answer answer) {
+                onResult(answer.result());
+            } else if (message instanceof LinkMessage.Leads leads) {
+                core.router.onLeads(leads.partition(), link.node().id());
+            } else if (message instanceof LinkMessage.Described described) {
+                onDescribed(link, described.node());
+            } else if (message instanceof LinkMessage.Lent lent && ticket == null) {
+                onLent(lent.ticket(), link.node().sizes());
+            } else if (message instanceof LinkMessage.Welcome welcome) {
+                ticket = ticket.withProofsOf(welcome.ticket());
+                core.router.status.forgetIndexes(); // the node may have restarted from an earlier copy of its disk
+            } else if (message instanceof LinkMessage.Revoked revoked) {
+                exit(revoked.reason());
+            }
+        }
+
+        @Override
+        public void onReach(DialledLink link) {
+            core.router.leaders.onReach(link.node().id(), link.isReached());
+        }
+
+        @Override
+        public void onClosed(DialledLink link, String reason) {
+            if (dialler.remove(link, reason) && core != null) {
+                core.router.leaders.onPeerDown(link.node().id());
+            }
+        }
+    }
+
+    // ---- for the process. Any thread may call these methods, and the callbacks run on the loop
+
+    /** Answers the commands that have arrived, and closes the connections of the clients. */
+    public void leave(Runnable done) {
+        env.loop().execute(() -> {
+            isStopping = true;
+            if (isServing) {
+                core.leave(done);
+            } else {
+                env.clientNetwork().stopListening();
+                early.forEach(client -> client.end(STOPPING));
+                env.loop().schedule(LinkFrames.TICK_NANOS, done);
+            }
+        });
+    }
+
+    /** Replaces the users that may log in. */
+    public void setUsers(Map<String, String> users) {
+        env.loop().execute(() -> usePasswords(users));
+    }
+
+    private void usePasswords(Map<String, String> users) {
+        passwords = users;
+        if (core != null) {
+            core.services.credentials().ifPresent(credentials -> credentials.set(users));
+        }
+    }
+
+    public void inspect(Consumer<ProxyFacts> onDone) {
+        env.loop().execute(() -> onDone.accept(facts()));
+    }
+
+    /** Called on the loop, or by a simulation. */
+    public ProxyFacts facts() {
+        Map<String, Long> counters = new TreeMap<>();
+        stats.report(counters::put);
+        Optional<String> trouble = isServing ? core.trouble() : Optional.of(reasonForWaiting());
+        if (core == null) {
+            return new ProxyFacts(
+                    trouble,
+                    0,
+                    0,
+                    Map.of(),
+                    stats.commands(),
+                    counters,
+                    new Durations().copy(),
+                    new Durations().copy());
+        }
+        Map<Integer, Boolean> nodes = new TreeMap<>();
+        view.ring().nodeIds().forEach(node -> nodes.put(node, core.router.routes.reaches(node)));
+        ResultDispatcher times = core.router.dispatcher;
+        return new ProxyFacts(
+                trouble,
+                ticket.id(),
+                ticket.incarnation(),
+                nodes,
+                stats.commands(),
+                counters,
+                times.reads.copy(),
+                times.writes.copy());
+    }
+}

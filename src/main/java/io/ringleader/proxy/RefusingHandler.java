@@ -1,0 +1,126 @@
+package io.ringleader.proxy;
+
+import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Protocol;
+import io.ringleader.memcached.ProtocolLimits;
+import io.ringleader.memcached.Reply;
+import io.ringleader.memcached.Request;
+import io.ringleader.memcached.RequestHandler;
+import io.ringleader.memcached.StatsWriter;
+import io.ringleader.memcached.TextProtocol;
+import io.ringleader.memcached.TextReplies;
+import io.ringleader.memcached.VersionWriter;
+import io.ringleader.net.Connection;
+import io.ringleader.node.session.ClientStats;
+import io.ringleader.node.session.NodeCommands;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandBatch;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** Answers each request of an {@link EarlyClient} with the same error, in the protocol of the client. */
+final class RefusingHandler implements RequestHandler {
+    private static final int OUTPUT_MAX_BYTES = 64 << 10;
+
+    private final String reason;
+    private final ClientStats stats;
+    private final ByteWriter out = new ByteWriter();
+
+    /** Whether the present get has its error, which answers all its keys. */
+    private boolean isInKeys;
+
+    /** Whether the client may not know that a request has failed. Then its later commands must not take effect. */
+    private boolean mustClose;
+
+    RefusingHandler(String reason, ClientStats stats) {
+        this.reason = reason;
+        this.stats = stats;
+    }
+
+    /** Consumes all input. Returns whether a new parser can continue with the connection. */
+    boolean answer(ByteBuffer in, Connection connection) {
+        ProtocolLimits limits = ProtocolLimits.ofItemMaxBytes(CommandBatch.MAX_ITEM_MAX_BYTES);
+        Protocol protocol = Protocol.of(in.get(in.position()), limits, Optional.empty());
+        if (protocol.consume(in, this) > 0 && protocol.refuseValue()) {
+            protocol.consume(in, this);
+            mustClose = true;
+        }
+        mustClose |= in.hasRemaining() || (protocol instanceof TextProtocol text && !text.isBetweenRequests());
+        in.position(in.limit());
+        connection.write(out.array(), 0, out.length());
+        return !mustClose;
+    }
+
+    @Override
+    public boolean begin(Request first, int commands) {
+        return beginLocal();
+    }
+
+    @Override
+    public boolean beginLocal() {
+        return !mustClose && out.length() < OUTPUT_MAX_BYTES;
+    }
+
+    @Override
+    public void command(Request request) {
+        Reply reply = request.reply();
+        if (!isInKeys) {
+            stats.onFailure(reply);
+            reply.writeFailure((request.isWrite() ? "not applied: " : "not read: ") + reason, out);
+        }
+        isInKeys = reply.isPart();
+        mustClose |= !reply.reportsFailures() || reply.isLastIfFailed();
+    }
+
+    @Override
+    public void endOfKeys() {
+        isInKeys = false;
+    }
+
+    /** After an error, the parser may be in the middle of a value. */
+    @Override
+    public void reply(byte[] bytes) {
+        write(bytes);
+        mustClose = true;
+    }
+
+    private void write(byte[] bytes) {
+        out.putBytes(bytes, 0, bytes.length);
+    }
+
+    @Override
+    public void login(boolean accepted, byte[] reply) {
+        mustClose = true;
+    }
+
+    @Override
+    public void stats(String argument, StatsWriter writer) {
+        writer.failure(reason, out);
+    }
+
+    @Override
+    public void version(VersionWriter writer) {
+        write(writer.failure(reason));
+    }
+
+    @Override
+    public void nodes(VersionWriter writer) {
+        version(writer);
+    }
+
+    @Override
+    public void administer(Administration command) {
+        TextReplies.serverError(command instanceof Administration.Link ? NodeCommands.NO_CHAINS : reason, out);
+        mustClose = true;
+    }
+
+    @Override
+    public void quit() {
+        mustClose = true;
+    }
+
+    @Override
+    public void close(String why) {
+        mustClose = true;
+    }
+}
