@@ -4,6 +4,7 @@ import io.ringleader.mark.Marks;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -17,6 +18,9 @@ public final class Invariant {
     private static final boolean IS_TESTED = Boolean.getBoolean("ringleader.audit");
 
     private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
+    /** Null except in {@link #withoutAudits}. It is not volatile, because only this thread needs to see it. */
+    private static Thread unaudited;
 
     private Invariant() {}
 
@@ -53,11 +57,25 @@ public final class Invariant {
 
     /** Returns whether costly rules are checked. Hot code asks this, because the lambda of an audit may allocate. */
     public static boolean isAudited() {
+        return isInTest() && Thread.currentThread() != unaudited;
+    }
+
+    /** Runs a task without audits, as in production. A test uses this to show that audits change nothing. */
+    public static synchronized <T> T withoutAudits(Supplier<T> task) {
+        unaudited = Thread.currentThread();
+        try {
+            return task.get();
+        } finally {
+            unaudited = null;
+        }
+    }
+
+    private static boolean isInTest() {
         return IS_TESTED || Marks.isSimulated();
     }
 
     private static void report(String rule) {
-        if (isAudited()) {
+        if (isInTest()) {
             throw new Violation(rule);
         }
         if (LOGGED.add(rule)) {

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The transactions in which one partition takes part, as a participant of two-phase commit.
@@ -420,7 +420,7 @@ final class Transactions {
             Item item = parts.has(Part.CONDITIONS) || !parts.changes() ? visible(parts) : null;
             if (isTaken(item)) {
                 vote = Vote.BUSY;
-            } else if (!holds(item)) {
+            } else if (!holds(parts, item)) {
                 refusedPart = part;
                 return Vote.NO;
             }
@@ -480,7 +480,7 @@ final class Transactions {
         return awaited.values().stream().anyMatch(each -> each.untilMillis > items.timeMillis());
     }
 
-    private boolean holds(Item item) {
+    private static boolean holds(PartReader parts, Item item) {
         if (item == null) {
             return !parts.has(Part.NEEDS_ITEM);
         }
@@ -720,23 +720,22 @@ final class Transactions {
 
     // ---- assertions
 
-    /** Asks the rule once for each part, at which {@link #parts} is then placed. */
-    private boolean isEach(byte[] buffer, int from, int end, BooleanSupplier rule) {
+    private static boolean isEach(byte[] buffer, int from, int end, Predicate<PartReader> rule) {
         boolean holds = true;
-        parts.reset(buffer, from, end - from);
-        while (parts.next()) {
-            holds &= rule.getAsBoolean();
+        PartReader part = new PartReader().reset(buffer, from, end - from);
+        while (part.next()) {
+            holds &= rule.test(part);
         }
         return holds;
     }
 
-    private boolean isFree() {
-        return !locks.hides(parts.hash(), true) && !(parts.changes() && locks.keeps(parts.hash()));
+    private boolean isFree(PartReader part) {
+        return !locks.hides(part.hash(), true) && !(part.changes() && locks.keeps(part.hash()));
     }
 
     /** A lock does not keep an item from expiring. */
-    private boolean holdsUnlessGone() {
-        return visible(parts) == null || holds(visible(parts));
+    private boolean holdsUnlessGone(PartReader part) {
+        return visible(part) == null || holds(part, visible(part));
     }
 
     /** Checks the locks and the memory against the records. See {@link StoreAudit}. */

@@ -18,6 +18,12 @@ class InvariantTest {
     }
 
     @Test
+    void auditsAreOffOnlyDuringTheGivenTask() {
+        assertThat(Invariant.withoutAudits(Invariant::isAudited)).isFalse();
+        assertThat(Invariant.isAudited()).isTrue();
+    }
+
+    @Test
     @Timeout(60)
     void inProductionOnlyARequiredRuleStopsTheProgram() throws Exception {
         Process program = new ProcessBuilder(JavaCommand.of(List.of("-ea"), Production.class))

@@ -44,14 +44,17 @@ final class Leadership {
     /** Asks the policy, and lets time pass in Raft. This is the only place where a replica begins an election by its timer. */
     Action tick(boolean mayProve, long nowNanos) {
         Decision decision = Decision.WAIT;
-        if (raft.isLeader() && keepsLeading(nowNanos)) {
-            audit(() -> decideAsLeader(true, nowNanos).action() == Action.WAIT, "a skipped decision is to wait");
+        if (raft.isLeader() && keepsLeading()) {
+            policy.onStored(raft.lastIndex(), nowNanos);
+            audit(
+                    () -> policy.wouldWait(commits(nowNanos), successors(nowNanos), nowNanos),
+                    "a skipped decision is to wait");
             if (isAloneAndDone()) {
                 audit(() -> groups.isTouched(group) || hasNothingDue(), "a skipped replica has nothing due");
                 return Action.WAIT;
             }
         } else if (raft.isLeader()) {
-            decision = decideAsLeader(mayProve, nowNanos);
+            decision = policy.decide(commits(nowNanos), successors(nowNanos), mayProve, nowNanos);
         } else if (raft.untilElectionNanos(nowNanos) <= 0) {
             decision = policy.decide(election(nowNanos), nowNanos);
         }
@@ -80,14 +83,10 @@ final class Leadership {
         return decision.action();
     }
 
-    private Decision decideAsLeader(boolean mayProve, long nowNanos) {
-        return policy.decide(commits(nowNanos), successors(nowNanos), mayProve, nowNanos);
-    }
-
-    private boolean keepsLeading(long nowNanos) {
+    private boolean keepsLeading() {
         return health.own().fitness(group.isBehind()) == Fitness.SOUND
                 && groups.preferredLeader(group.partition) == group.leader()
-                && policy.keepsLeading(storedIndex(), raft.lastIndex(), nowNanos);
+                && policy.keepsLeading(storedIndex());
     }
 
     /** Returns whether this leader has no follower that needs heartbeats, no lease to renew, and no entry to apply. */

@@ -119,15 +119,20 @@ public final class Replicas {
             if (raft.isVoter() ? lacksLeader : mayBeFilled(group, nowNanos)) {
                 others.announceReplica(group.partition, raft.status());
             }
-            if (raft.isLeader() && needsNoPlan(group, nowNanos)) {
+            if (!raft.isLeader()) {
+                continue;
+            }
+            Seen here = seenIn(group);
+            if (needsNoPlan(group, here, nowNanos)) {
                 audit(
-                        () -> plan(group, nowNanos)
+                        () -> plan(group, here, nowNanos)
                                 .voters()
                                 .equals(raft.configuration().voters()),
                         "no move is skipped");
-            } else if (raft.isLeader()) {
+            } else {
+                update(here, raft, nowNanos);
                 changes += raft.isChanging() ? 1 : 0;
-                moves.add(new Move(group, plan(group, nowNanos)));
+                moves.add(new Move(group, plan(group, here, nowNanos)));
             }
         }
         moves.sort(Comparator.comparing(move -> !move.step().repairs()));
@@ -219,33 +224,39 @@ public final class Replicas {
     }
 
     /** Returns whether all voters are in place and work, and no learner waits. */
-    private boolean needsNoPlan(PartitionGroup group, long nowNanos) {
+    private boolean needsNoPlan(PartitionGroup group, Seen here, long nowNanos) {
         for (long voter : group.raft.configuration().voters()) {
             if (!group.raft.storesEntries(voter, nowNanos)) {
                 return false;
             }
         }
-        Seen here = seenIn(group);
         return isInPlace(group)
                 && here.learners().isEmpty()
                 && here.silentSinceNanos().isEmpty()
                 && !group.statesDiffer();
     }
 
-    /** Tells the planner what this leader knows of the replicas of the group, and returns its result. */
-    private VoterChange plan(PartitionGroup group, long nowNanos) {
-        Raft raft = group.raft;
-        Seen here = seenIn(group);
+    /** Forgets the learners that are dead or have become voters, and notes since when each voter is silent. */
+    private static void update(Seen here, Raft raft, long nowNanos) {
         here.learners().values().removeIf(each -> nowNanos - each.announcedNanos() >= DEAD_NANOS);
         here.learners().values().removeIf(each -> raft.configuration().names(each.server()));
+        List<Long> servers = raft.configuration().lastVoters();
+        here.silentSinceNanos()
+                .keySet()
+                .removeIf(server -> !servers.contains(server) || raft.storesEntries(server, nowNanos));
+        servers.stream()
+                .filter(server -> !raft.storesEntries(server, nowNanos))
+                .forEach(server -> here.silentSinceNanos().putIfAbsent(server, nowNanos));
+    }
+
+    /** Tells the planner what this leader knows of the replicas of the group, and returns its result. */
+    private VoterChange plan(PartitionGroup group, Seen here, long nowNanos) {
+        Raft raft = group.raft;
         List<Learner> learners = here.learners().values().stream()
                 .map(each -> new Learner(
                         each.server(), raft.followers().stream().anyMatch(filled -> filled.server() == each.server())))
                 .toList();
         List<Long> servers = raft.configuration().lastVoters();
-        here.silentSinceNanos()
-                .keySet()
-                .removeIf(server -> !servers.contains(server) || raft.storesEntries(server, nowNanos));
         List<Long> trusted = group.digests.trusted(servers);
         List<Voter> voters = servers.stream()
                 .map(server -> new Voter(server, health(raft, server, here, nowNanos), !trusted.contains(server)))
@@ -261,7 +272,7 @@ public final class Replicas {
         if (raft.storesEntries(voter, nowNanos)) {
             return voter == raft.id() ? VoterState.LEADS : VoterState.STORES;
         }
-        long sinceNanos = here.silentSinceNanos().computeIfAbsent(voter, first -> nowNanos);
+        long sinceNanos = here.silentSinceNanos().getOrDefault(voter, nowNanos);
         return nowNanos - sinceNanos >= DEAD_NANOS ? VoterState.DEAD : VoterState.SILENT;
     }
 

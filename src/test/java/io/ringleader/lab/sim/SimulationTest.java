@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ringleader.invariant.Invariant;
 import io.ringleader.lab.sim.workload.MixedWorkload;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -43,12 +44,13 @@ class SimulationTest {
                 .isLessThan(sum.count(MixedWorkload.KEYS_JUDGED));
     }
 
+    /** This test fails if a run is not deterministic, or if an audit changes what a node does. */
     @Tag("long")
     @Test
-    void aSeedDoesTheSameEachTime() {
+    void aSeedGivesTheSameRunWithAndWithoutAudits() {
         LongStream.rangeClosed(1, SEEDS_RUN_TWICE).parallel().forEach(seed -> {
             Outcome first = Simulation.run(seed);
-            Outcome second = Simulation.run(seed);
+            Outcome second = Invariant.withoutAudits(() -> Simulation.run(seed));
             assertThat(second.eventHash()).as("the event hash of seed " + seed).isEqualTo(first.eventHash());
             assertThat(second.coverage()).hasToString(first.coverage().toString());
         });
