@@ -3,10 +3,13 @@ package io.ringleader.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DiskFile;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.disk.FileGoneException;
+import io.ringleader.storage.snapshot.SnapshotFiles;
+import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import io.ringleader.storage.wal.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,6 +49,18 @@ class WatchedDiskTest {
     void anEmptiedSegmentIsALoss() throws IOException {
         Files.writeString(root.resolve(segment(1)), "");
         assertThat(isLost()).isTrue();
+    }
+
+    @Test
+    void aDeletedSnapshotFromBeforeTheStartMustBeWrittenAgain() throws IOException {
+        SnapshotId id = new SnapshotId(0, new SnapshotPoint(7, 1));
+        String snapshot = SnapshotFiles.pathOf(NodeLoader.SNAPSHOT_DIRECTORY, id);
+        write(List.of(snapshot));
+        disk = new WatchedDisk(new FileDisk(root));
+        disk.watch();
+        assertThat(disk.check()).isEmpty();
+        Files.delete(root.resolve(snapshot));
+        assertThat(disk.check()).containsExactly(id);
     }
 
     @Test

@@ -2,9 +2,17 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult.Status;
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Entry;
+import io.ringleader.raft.EntryType;
+import io.ringleader.raft.HardState;
 import io.ringleader.raft.Message;
+import io.ringleader.raft.PersistentState;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,5 +83,31 @@ class ApplyQueueTest extends RaftHostHarness {
         group = addGroup(preferring1(1));
         becomeLeader();
         assertThat(writeAndCommit()).allMatch(write -> statusOf(write) == Status.OK);
+    }
+
+    @Test
+    void aPieceReleasesItsMemoryIfItsReplicaIsDeletedDuringTheRead() {
+        Budget unapplied = host.budgets().stream()
+                .filter(budget -> budget.size().name().equals("unapplied"))
+                .findFirst()
+                .orElseThrow();
+        group = addGroupWithAnEntryOnDisk(preferring1(1));
+        snapshotLoop.hold(); // this loop also reads the log
+        deliver("2>1 Heartbeat t1 commit 1 round 0");
+        assertThat(unapplied.usedBytes()).isPositive();
+
+        deliver("2>1 Removed t9 as of 200@8");
+        release(snapshotLoop);
+
+        assertThat(unapplied.usedBytes()).isZero();
+    }
+
+    private PartitionGroup addGroupWithAnEntryOnDisk(int partition) {
+        HardState term = new HardState(1, HardState.NOBODY);
+        Entry entry = new Entry(1, 1, EntryType.COMMANDS, new byte[VALUE_BYTES]);
+        List.of(new Created(1, VOTERS), term, entry).forEach(record -> wal.append(partition, record));
+        store.add(partition, new PartitionStore(partition), 0);
+        return host.add(
+                partition, new PersistentState(1, term, SnapshotPoint.NONE, VOTERS, List.of(entry.withoutPayload())));
     }
 }
