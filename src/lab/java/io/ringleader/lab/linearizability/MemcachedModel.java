@@ -68,6 +68,29 @@ public final class MemcachedModel implements Model<KeyState> {
     }
 
     /**
+     * Returns this model without the states whose value neither begins nor continues the given value. An order that is valid
+     * in the result is also valid in this model.
+     */
+    public Model<?> growingTo(String value) {
+        return new Model<KeyState>() {
+            @Override
+            public KeyState initial() {
+                return KeyState.EMPTY;
+            }
+
+            @Override
+            public Collection<KeyState> step(
+                    KeyState state, Operation operation, long earliestNanos, long latestNanos) {
+                return MemcachedModel.this.step(state, operation, earliestNanos, latestNanos).stream()
+                        .filter(next -> next.item() == null
+                                || value.startsWith(next.item().value())
+                                || next.item().value().startsWith(value))
+                        .toList();
+            }
+        };
+    }
+
+    /**
      * Returns the states that the operation can find. There are several if it is unknown whether the item has expired,
      * or was removed by a flush, before the operation took effect.
      */

@@ -10,6 +10,7 @@ import io.ringleader.lab.linearizability.Operation;
 import io.ringleader.lab.linearizability.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class LinearizableCheck {
 
     private static final int SHOWN_MAX = 20;
 
-    private final Checker checker;
+    private final MemcachedModel model;
     private final Duration limit;
     private final Map<String, History> invalid = new LinkedHashMap<>();
     private final StringBuilder explanation = new StringBuilder();
@@ -44,7 +45,7 @@ final class LinearizableCheck {
                 + faults.stream().mapToLong(Journal.FaultSpan::standstillNanos).sum();
         MemcachedModel.Settings settings =
                 new MemcachedModel.Settings(earlyNanos, lateNanos, 0, MemcachedModel.Settings.STANDARD.itemMaxBytes());
-        checker = new Checker(new MemcachedModel(settings), LIMITS);
+        model = new MemcachedModel(settings);
     }
 
     Finding check(History history) throws InterruptedException {
@@ -54,7 +55,7 @@ final class LinearizableCheck {
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
             Map<String, Future<Verdict>> verdicts = new LinkedHashMap<>();
-            parts.forEach((key, part) -> verdicts.put(key, workers.submit(() -> checker.check(part))));
+            parts.forEach((key, part) -> verdicts.put(key, workers.submit(() -> checkKey(part))));
             workers.shutdown();
             if (!workers.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 verdicts.values().forEach(verdict -> verdict.cancel(true));
@@ -77,6 +78,21 @@ final class LinearizableCheck {
             workers.shutdownNow();
         }
         return finding(parts, undecided);
+    }
+
+    /**
+     * First tries only the orders that lead to the longest value that a client has read. The answer to an append does not reveal
+     * its position, so the full search would try all orders of concurrent appends. If the value does not only grow, the first
+     * search fails, and the full search decides.
+     */
+    private Verdict checkKey(History history) {
+        return history.operations().stream()
+                .filter(o -> o.isCompleted() && o.answer().value() != null)
+                .map(o -> o.answer().value())
+                .max(Comparator.comparingInt(String::length))
+                .map(longest -> new Checker(model.growingTo(longest), LIMITS).check(history))
+                .filter(verdict -> verdict.result() == Verdict.Result.VALID)
+                .orElseGet(() -> new Checker(model, LIMITS).check(history));
     }
 
     private static Verdict verdict(Future<Verdict> future) throws InterruptedException {

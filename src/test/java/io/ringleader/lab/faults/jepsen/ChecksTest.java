@@ -259,19 +259,37 @@ class ChecksTest {
     }
 
     @Test
+    void manyAppendsWithUnknownOutcomesAreDecided() throws InterruptedException {
+        asked("k", Command.set("-"), Answer.stored());
+        "abcdefgh".chars().forEach(c -> unknown("k", Command.append(Character.toString(c))));
+        "123456".chars().forEach(c -> asked("k", Command.append(Character.toString(c)), Answer.stored()));
+        asked("k", Command.get(), Answer.hit("-hgfedcba123456"));
+        assertThat(linearizable()).isEqualTo(Validity.VALID);
+    }
+
+    @Test
+    void aValueMayBeReplacedAfterItHasGrown() throws InterruptedException {
+        asked("k", Command.set("a"), Answer.stored());
+        asked("k", Command.append("b"), Answer.stored());
+        asked("k", Command.get(), Answer.hit("ab"));
+        asked("k", Command.set("c"), Answer.stored());
+        assertThat(linearizable()).isEqualTo(Validity.VALID);
+    }
+
+    private Validity linearizable() throws InterruptedException {
+        return new LinearizableCheck(0, List.of(), Duration.ofSeconds(30))
+                .check(history())
+                .validity();
+    }
+
+    @Test
     void aFlushTakesPartInTheHistoryOfEveryKey() throws InterruptedException {
         asked("k", Command.set("a"), Answer.stored());
         asked(null, Command.flushAll(), Answer.ok());
         asked("k", Command.get(), Answer.miss());
-        assertThat(new LinearizableCheck(0, List.of(), Duration.ofSeconds(30))
-                        .check(history())
-                        .validity())
-                .isEqualTo(Validity.VALID);
+        assertThat(linearizable()).isEqualTo(Validity.VALID);
         asked("k", Command.get(), Answer.hit("a"));
-        assertThat(new LinearizableCheck(0, List.of(), Duration.ofSeconds(30))
-                        .check(history())
-                        .validity())
-                .isEqualTo(Validity.INVALID);
+        assertThat(linearizable()).isEqualTo(Validity.INVALID);
     }
 
     @Test
