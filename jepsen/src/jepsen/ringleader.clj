@@ -47,8 +47,8 @@
    :none   os/noop})
 
 (def crash
-  "The line in a node's log when one of its loops has failed."
-  #"(?i)OutOfMemoryError|InvariantViolation|loop .*failed|stops: ")
+  "The line in a node's log when one of its loops has failed, or when it has found a broken rule."
+  #"(?i)OutOfMemoryError|InvariantViolation|This rule is broken|loop .*failed|stops: ")
 
 (defn- generator [opts workload nemesis]
   (let [clients (if (:staggered? workload)

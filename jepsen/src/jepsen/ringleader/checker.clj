@@ -47,7 +47,8 @@
       (:kill :restart)               (says? :ended)
       :pause                         (says? :paused)
       :skew-clocks                   (some number? (vals off-by))
-      :change-ring                   (says? :in-force)
+      ; :settle-ring throws if an ordered ring never comes into force
+      :change-ring                   (or (says? :in-force) (says? :ordered))
       :empty-node                    (says? :emptied)
       false)))
 

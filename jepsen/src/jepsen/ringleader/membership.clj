@@ -39,8 +39,8 @@
           (cu/write-file! (db/toml test ring) next-file)
           (zero? (apply ringleader seconds (concat ["apply"] (when wait? ["--wait"]) [next-file])))))))
 
-(defn next-ring
-  "Other nodes from the list, and another number of replicas."
+(defn- random-ring
+  "Some nodes from the list, and sometimes another number of replicas."
   [nodes ring]
   (let [replicas (if (zero? (rand-int 4))
                    (if (= replicas (:replicas ring)) 5 replicas)
@@ -52,13 +52,22 @@
      :replicas replicas
      :nodes    (vec (sort-by #(.indexOf ^java.util.List nodes %) (take size (shuffle nodes))))}))
 
+(defn next-ring
+  "A ring with other nodes or another number of replicas. Nil if the list has too few nodes for another ring."
+  [nodes ring]
+  (let [placement (juxt :replicas (comp set :nodes))]
+    (->> (repeatedly 100 #(random-ring nodes ring))
+         (remove #(= (placement ring) (placement %)))
+         first)))
+
 (defn- change!
   "Gives the nodes the file of another ring, and puts this ring into force."
   [test rings]
-  (let [ring (next-ring (:nodes test) (:wanted @rings))]
-    (c/on-nodes test (:nodes ring) (fn [test _] (c/su (cu/write-file! (db/toml test ring) db/config))))
-    (swap! rings assoc :wanted ring)
-    [(if (apply! test ring 15 false) :in-force :ordered) ring]))
+  (if-let [ring (next-ring (:nodes test) (:wanted @rings))]
+    (do (c/on-nodes test (:nodes ring) (fn [test _] (c/su (cu/write-file! (db/toml test ring) db/config))))
+        (swap! rings assoc :wanted ring)
+        [(if (apply! test ring 15 false) :in-force :ordered) ring])
+    [:no-other-ring]))
 
 (defn- empty!
   "Kills a node, deletes all its data, and starts it again."
@@ -92,7 +101,7 @@
                       (let [versions (versions test)]
                         (when-not (= #{(:version ring)} (set (vals versions)))
                           (throw+ {:type ::another-ring, :ring ring, :versions versions}))
-                        (when (= 1 (:version ring))
+                        (when (and (= 1 (:version ring)) (next-ring (:nodes test) ring))
                           (throw+ {:type ::no-effect, :versions versions}))
                         [:in-place ring]))
 

@@ -6,6 +6,7 @@
                     [store :as store]]
             [jepsen.ringleader [checker :as rc]
                                [links :as links]
+                               [membership :as membership]
                                [model :as model]]
             [jepsen.ringleader.workload [expiry :as expiry]
                                         [items :as items]
@@ -114,12 +115,20 @@
                           (history [:nemesis :info f nil] [:nemesis :info f value]
                                    [:nemesis :info :recover nil] [:nemesis :info :recover {"n1" :already-running}])))]
     (is (true? (verdict :empty-node [:emptied "n1" :started])))
+    (is (true? (verdict :change-ring [:ordered {:version 2}])))
+    (is (= :unknown (verdict :change-ring [:no-other-ring])))
     (is (true? (verdict :pause {"n1" :paused})))
     (is (true? (verdict :restart {"n1" [:ended :started]})))
     (is (= :unknown (verdict :empty-node [:still-moving {}])))
     (is (= :unknown (verdict :restart {"n1" :paused})))
     (is (= :unknown (verdict :kill {"n1" :not-running})))
     (is (= :unknown (verdict :stop-partition :network-healed)))))
+
+(deftest a-new-ring-differs-from-the-old-ring
+  (let [nodes ["n1" "n2" "n3" "n4" "n5"]
+        ring  {:version 1, :replicas 3, :nodes nodes}]
+    (is (not-any? #(contains? #{nil (assoc ring :version 2)} %) (repeatedly 100 #(membership/next-ring nodes ring))))
+    (is (nil? (membership/next-ring (pop nodes) (update ring :nodes pop))))))
 
 (deftest a-torn-read-of-the-bank-reaches-the-checker
   (let [ask (fn [[verb]] (if (= :gets verb) {"account0" [1 "100"], "account1" [2 "5"]} :not-stored))
