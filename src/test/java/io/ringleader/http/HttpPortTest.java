@@ -67,12 +67,16 @@ class HttpPortTest {
     }
 
     private HttpPort open(NodeConfig node) throws IOException {
+        return open(node, 1_024);
+    }
+
+    private HttpPort open(NodeConfig node, int descriptors) throws IOException {
         HttpPort.Surroundings surroundings = CLUSTER.surroundings(
                 answer -> inspections.get(node.id()).accept(answer),
                 listener -> listenToRaft(node.id(), listener),
                 nodes);
         return new HttpPort(
-                node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), 1_024, threads::execute);
+                node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), descriptors, threads::execute);
     }
 
     private void listenToRaft(int node, BiConsumer<Long, String> listener) {
@@ -251,10 +255,14 @@ class HttpPortTest {
                 ""
             })
     void clientsMayLeaveAtAnyTime(String head) throws IOException {
+        int connectionsMax = 6;
+        ports.remove(1).close();
+        nodes.set(0, HttpCluster.withPort(nodes.get(0), Ports.free()));
+        ports.put(1, open(nodes.get(0), connectionsMax * Lobby.DESCRIPTORS_PER_CONNECTION));
         NodeFacts.Queue large = new NodeFacts.Queue("x".repeat(6 << 20), 1, 1);
         inspections.put(1, answer -> answer.accept(CLUSTER.facts(1).withQueues(List.of(large))));
         // On a busy machine, the port may refuse clients for a moment, until it has noticed that others have left.
-        for (int i = 0; i < 70; i++) {
+        for (int i = 0; i < 2 * connectionsMax; i++) {
             boolean resets = i % 2 == 0;
             Await.until("a client is let in", SOON, () -> {
                 try (Socket client = say(1, head)) {
