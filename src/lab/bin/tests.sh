@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command that runs tests with Maven. Prints its progress, and then how many tests passed and which were skipped, or
-# the command's output if it fails.
+# what has failed.
 #   src/lab/bin/tests.sh mvn -q verify
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit
@@ -28,8 +28,21 @@ report() {
 report &
 trap "kill $! 2>/dev/null" EXIT
 
+# Prints the failed tests without the stack frames of libraries. If no test has failed, prints the errors of Maven.
+failures() {
+    local reports
+    mapfile -t reports < <(grep -lsE '<<< (FAILURE|ERROR)!' target/*-reports/*.txt)
+    if ((${#reports[@]})); then
+        awk 'FNR > 3 && (!/^\tat / || /io\.ringleader/)' "${reports[@]}"
+        grep -E '^(seed = |\[ERROR\] (Tests run: .*Skipped: [0-9]+$|Failed to execute goal))' "$log" # jqwik only logs its seed
+    else
+        grep -E '^\[(ERROR|WARNING)\]' "$log" || tail -n 40 "$log"
+    fi
+    echo "$log has the whole output."
+}
+
 if ! "$@" >"$log" 2>&1; then
-    cat "$log"
+    failures
     exit 1
 fi
 cat target/*-reports/TEST-*.xml | awk -v seconds="$SECONDS" '
