@@ -32,7 +32,18 @@ class DeletedFilesTest {
     Path directory;
 
     private OneThreadCluster cluster;
-    private final StringWriter terminal = new StringWriter();
+    /** Runs after the command has decided to read the memory of the nodes. */
+    private Runnable beforeCopy = () -> {};
+
+    private final StringWriter terminal = new StringWriter() {
+        @Override
+        public void write(String text, int offset, int length) {
+            super.write(text, offset, length);
+            if (text.contains("reads the memory")) {
+                beforeCopy.run();
+            }
+        }
+    };
     private int acknowledged;
     private boolean isComplete;
 
@@ -127,6 +138,70 @@ class DeletedFilesTest {
         cluster.kill(2);
         assertThat(backUp()).hasSize(100);
         assertThat(terminal.toString()).contains("the last writes may be missing");
+        assertThat(isComplete).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aBackupHasWholeTransactionsIfTheClusterBecomesWritableDuringTheCopy(int seed) throws Exception {
+        start(seed, seed % 2 == 0 ? 1 : 3, 2);
+        cluster.runMillis(5_000);
+        cluster.nodes().forEach(node -> cluster.disk(node).faults().setDescriptorsGone(true));
+        cluster.nodes().forEach(node -> delete(node, ".*\\.snap"));
+        cluster.runMillis(1_000);
+        beforeCopy = () -> {
+            cluster.nodes().forEach(node -> cluster.disk(node).faults().clear());
+            cluster.runMillis(8_000);
+            transact(cluster.client(1));
+            cluster.runMillis(50);
+        };
+
+        Map<String, String> items = backUp();
+
+        assertThat(items).hasSize(102);
+        assertThat(items.get(cluster.keyOf(0, 1_000))).isEqualTo(items.get(cluster.keyOf(1, 1_000)));
+        assertThat(terminal.toString()).containsOnlyOnce("begins again").doesNotContain("WARNING");
+        assertThat(isComplete).isTrue();
+    }
+
+    @Test
+    void aBackupFromMemoryWarnsIfTheLogWasDeletedBeforeTheNodeHadAppliedIt() throws Exception {
+        start(1, 1, 1);
+        restartAfterALastWrite();
+        delete(1, LOGS);
+        requireWarningOfTheLastWrite();
+    }
+
+    @Test
+    void aBackupFromMemoryWarnsIfNoRestartedNodeKnowsWhatIsCommitted() throws Exception {
+        start(1, 3, 1);
+        restartAfterALastWrite();
+        cluster.nodes().forEach(cluster::isolate);
+        cluster.nodes().forEach(node -> delete(node, LOGS));
+        cluster.heal();
+        requireWarningOfTheLastWrite();
+    }
+
+    @Test
+    void aBackupFromMemoryIsKeptIfANodeDiesDuringTheCopy() throws Exception {
+        start(1, 3, 1);
+        cluster.nodes().forEach(node -> delete(node, LOGS));
+        beforeCopy = () -> cluster.kill(3);
+        assertThat(backUp()).hasSize(100);
+        assertThat(terminal.toString()).contains("not all nodes answer").doesNotContain("begins again");
+        assertThat(isComplete).isFalse();
+    }
+
+    private void restartAfterALastWrite() {
+        cluster.runMillis(5_000);
+        cluster.set(1, "last", "x");
+        cluster.nodes().forEach(cluster::kill);
+        cluster.start();
+    }
+
+    private void requireWarningOfTheLastWrite() throws Exception {
+        assertThat(backUp()).isNotEmpty().doesNotContainKey("last");
+        assertThat(terminal.toString()).contains("WARNING: writes or parts of transactions may be missing");
         assertThat(isComplete).isFalse();
     }
 

@@ -14,98 +14,108 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Makes a backup from the memory of running nodes whose files are gone. Such nodes cannot commit the hold of a usual
  * backup, nor the end of an acknowledged transaction. So this class copies the whole state of each partition from the
  * replica that has applied the most entries, and ends the transactions with {@link LastVotes}.
+ *
+ * <p>Nothing holds writes back meanwhile. So only reports from after the copy show whether the backup is complete: if
+ * no partition has acknowledged more than its copy has, all copies are states of the same moment.
  */
-record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<String> login, PrintWriter terminal) {
+final class MemoryBackup {
     /** @param aheadMillis how far the time of the partition is ahead of the Unix time */
     private record State(PartitionStore store, long aheadMillis) {}
 
-    boolean areFilesGone() {
-        return reports.stream().anyMatch(NodeReport::areFilesGone);
+    private final Members.Found cluster;
+    private final ReplicaReports before;
+    private final Optional<String> login;
+    private final PrintWriter terminal;
+    /** The applied index of each copied partition; the lower index if the partition was read twice. */
+    private final SortedMap<Integer, Long> copied = new TreeMap<>();
+
+    private boolean hasWarned;
+
+    MemoryBackup(Members.Found cluster, ReplicaReports before, Optional<String> login, PrintWriter terminal) {
+        this.cluster = cluster;
+        this.before = before;
+        this.login = login;
+        this.terminal = terminal;
     }
 
-    /** Returns the number of partitions that still have a majority of working disks. */
-    long writablePartitions() {
-        return IntStream.range(0, cluster.ring().partitions())
-                .filter(this::isWritable)
-                .count();
-    }
-
-    private boolean isWritable(int partition) {
-        long able = replicas(partition).stream().filter(NodeReport::canWrite).count();
-        return 2 * able
-                > Math.min(cluster.ring().replicas(), cluster.ring().nodes().size());
-    }
-
-    /** Returns the nodes with a replica, the most up-to-date first. */
-    private List<NodeReport> replicas(int partition) {
-        return reports.stream()
-                .filter(node -> node.number(partition, "applied_index", 0) > 0)
-                .sorted(Comparator.comparingLong(node -> -node.number(partition, "applied_index", 0)))
-                .toList();
-    }
-
-    /** Writes the backup, and returns how it may be incomplete. Only one partition at a time is in memory. */
-    List<String> write(BackupWriter backup, long wallMillis) throws IOException {
+    /** Writes the backup. Only one partition at a time is in memory. */
+    void write(BackupWriter backup, long wallMillis) throws IOException {
         terminal.println(
                 "Files of the nodes are gone, so the backup reads the memory of the nodes. It includes cached items.");
         backup.begin(cluster.name(), wallMillis);
-        List<String> warnings = new ArrayList<>();
         LastVotes votes = new LastVotes();
         List<Integer> undecided = new ArrayList<>();
-        List<Integer> missing = new ArrayList<>();
         for (int partition = 0; partition < cluster.ring().partitions(); partition++) {
-            Optional<State> state = load(partition, warnings);
-            if (state.isEmpty()) {
-                missing.add(partition);
-            } else if (votes.add(state.get().store)) {
+            Optional<State> state = load(partition);
+            if (state.isPresent() && votes.add(state.get().store)) {
                 undecided.add(partition);
-            } else {
+            } else if (state.isPresent()) {
                 write(state.get(), backup);
             }
         }
         for (int partition : undecided) {
-            State state = load(partition, warnings)
+            State state = load(partition)
                     .orElseThrow(() -> new IOException("partition " + partition + " cannot be read again"));
             votes.add(state.store); // a writable partition may have new transactions
             votes.decide(state.store);
             write(state, backup);
         }
-        if (missing.size() == cluster.ring().partitions()) {
+        if (copied.isEmpty()) {
             throw new IOException("no node has sent a partition");
         }
         backup.end();
-        warnOfGaps(missing, warnings);
-        return warnings;
     }
 
-    private void warn(List<String> warnings, String warning) {
-        terminal.println("WARNING: " + warning);
-        warnings.add(warning);
+    /**
+     * Returns whether a new backup would be better, because the cluster writes again. Returns false if a node was lost
+     * during the copy, because this backup may have the last copy of its items.
+     */
+    boolean isOutdated(ReplicaReports after) {
+        boolean hasHealed = after.areAllWritable() && !(before.areAllWritable() && after.areFilesGone());
+        // A node reports a working disk up to a second after its first write.
+        boolean hasResumed = copied.keySet().stream()
+                .anyMatch(each -> !before.isWritable(each) && after.appliedIndex(each) > copied.get(each));
+        return after.hasAllProcessesOf(before) && (hasHealed || hasResumed);
     }
 
-    private void warnOfGaps(List<Integer> missing, List<String> warnings) {
+    /** Warns of all that the backup may lack, and returns whether it is complete. */
+    boolean judge(ReplicaReports after) {
+        List<Integer> missing = after.partitions()
+                .filter(each -> !copied.containsKey(each))
+                .boxed()
+                .toList();
+        List<Integer> behind = copied.keySet().stream()
+                .filter(each -> copied.get(each) < after.acknowledgedIndex(each))
+                .toList();
         if (!missing.isEmpty()) {
-            warn(warnings, "all items are missing in partitions " + missing + ", because no node has sent them.");
+            warn("all items are missing in partitions " + missing + ", because no node has sent them.");
         }
-        if (reports.stream().filter(NodeReport::isUp).count()
-                < Math.max(reports.size(), cluster.ring().nodes().size())) {
-            warn(warnings, "the last writes may be missing, because not all nodes answer.");
+        if (!after.doAllAnswer() || !after.hasAllProcessesOf(before)) {
+            warn("the last writes may be missing, because not all nodes answer, or a node has restarted.");
         }
-        if (writablePartitions() > 0) {
-            warn(
-                    warnings,
-                    "some partitions may still accept writes. Unless the clients are stopped, the backup"
-                            + " may have only a part of a transaction.");
+        if (after.partitions().anyMatch(after::isWritable)) {
+            warn("some partitions may still accept writes. Unless the clients are stopped, the backup"
+                    + " may have only a part of a transaction.");
         }
+        if (!behind.isEmpty()) {
+            warn("writes or parts of transactions may be missing in partitions " + behind
+                    + ", because their logs have entries that the nodes had not applied at the time of the copy.");
+        }
+        return !hasWarned;
+    }
+
+    private void warn(String warning) {
+        terminal.println("WARNING: " + warning);
+        hasWarned = true;
     }
 
     private static void write(State state, BackupWriter backup) throws IOException {
@@ -114,19 +124,22 @@ record MemoryBackup(Members.Found cluster, List<NodeReport> reports, Optional<St
         backup.endPartition();
     }
 
-    private Optional<State> load(int partition, List<String> warnings) {
-        for (NodeReport replica : replicas(partition)) {
-            NodeTarget node = cluster.nodes().get(reports.indexOf(replica));
+    private Optional<State> load(int partition) {
+        for (NodeReport replica : before.sources(partition)) {
+            NodeTarget node = cluster.nodes().get(before.nodes().indexOf(replica));
+            // Free the previous partition, so that the heap grows only to the size of the largest partition. Otherwise
+            // the
+            // kernel might kill a node in the same container, and with it the last copy of the items.
+            node.outside().shrinkHeap();
             try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS)) {
                 long aheadMillis = numberAfter("STATE ", connection.ask("backup " + partition + " state"));
                 PartitionStore store =
                         StoreSnapshot.restore(partition, cluster.ring().partitions(), new Pieces(connection)::read);
+                copied.merge(partition, store.appliedIndex(), Math::min);
                 return Optional.of(new State(store, aheadMillis));
             } catch (IOException e) {
-                warn(
-                        warnings,
-                        "the last writes may be missing in partition " + partition + ", because it cannot be read from "
-                                + node.name() + ": " + Reason.of(e) + ".");
+                warn("the last writes may be missing in partition " + partition + ", because it cannot be read from "
+                        + node.name() + ": " + Reason.of(e) + ".");
             }
         }
         return Optional.empty();

@@ -182,13 +182,19 @@ public final class RunningCluster {
             try {
                 Members.Found cluster = members.find();
                 Optional<MemoryBackup> rescue = fixMoments(cluster, terminal);
-                if (rescue.isPresent()) {
-                    BackupWriter backup =
-                            new BackupWriter(new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20));
-                    isComplete = rescue.get().write(backup, wallMillis).isEmpty();
+                if (rescue.isEmpty()) {
+                    return write(cluster.name(), wallMillis, file, terminal);
+                }
+                BackupWriter backup =
+                        new BackupWriter(new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20));
+                rescue.get().write(backup, wallMillis);
+                ReplicaReports after = askReplicas(cluster);
+                if (attempt == BACKUPS || !rescue.get().isOutdated(after)) {
+                    isComplete = rescue.get().judge(after);
                     return backup.items();
                 }
-                return write(cluster.name(), wallMillis, file, terminal);
+                terminal.println("The backup begins again: the nodes have resumed their writes.");
+                file.truncate(0);
             } catch (NodeLostException e) {
                 if (attempt == BACKUPS) {
                     throw e;
@@ -201,6 +207,10 @@ public final class RunningCluster {
         }
     }
 
+    private ReplicaReports askReplicas(Members.Found cluster) throws InterruptedException {
+        return new ReplicaReports(cluster.ring(), NodeTarget.ask(cluster.nodes(), login, TIMEOUT_MILLIS));
+    }
+
     /**
      * Lets the replicas capture their items as they are now. If this fails, tries again.
      *
@@ -211,12 +221,11 @@ public final class RunningCluster {
         List<NodeTarget> nodes = cluster.nodes();
         int heldMillis = HELD_MILLIS;
         for (int attempt = 1; true; attempt++) {
-            List<NodeReport> reports = NodeTarget.ask(nodes, login, TIMEOUT_MILLIS);
-            MemoryBackup rescue = new MemoryBackup(cluster, reports, login, terminal);
-            boolean isStuck = attempt > SILENT_ATTEMPTS
-                    || rescue.writablePartitions() < cluster.ring().partitions();
-            if (isStuck && rescue.areFilesGone() && !job.request().equals("keys")) {
-                return Optional.of(rescue);
+            ReplicaReports before = askReplicas(cluster);
+            List<NodeReport> reports = before.nodes();
+            boolean isStuck = attempt > SILENT_ATTEMPTS || !before.areAllWritable();
+            if (isStuck && before.areFilesGone() && !job.request().equals("keys")) {
+                return Optional.of(new MemoryBackup(cluster, before, login, terminal));
             }
             List<NodeTarget> serving = new ArrayList<>(NodeTarget.serving(nodes, reports));
             try {

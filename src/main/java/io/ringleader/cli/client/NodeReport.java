@@ -114,7 +114,7 @@ public record NodeReport(
     }
 
     /** Returns the random id of the node's process; empty if the node is down, or runs a release before 0.6.0. */
-    Optional<String> processId() {
+    public Optional<String> processId() {
         return Optional.ofNullable(settings.get("process_id"));
     }
 

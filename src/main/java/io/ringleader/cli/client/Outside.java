@@ -31,6 +31,11 @@ public interface Outside extends Clock {
         }
 
         @Override
+        public void shrinkHeap() {
+            System.gc();
+        }
+
+        @Override
         public long monotonicNanos() {
             return System.nanoTime();
         }
@@ -50,4 +55,7 @@ public interface Outside extends Clock {
     void start(String name, Runnable task);
 
     RandomGenerator random();
+
+    /** Returns unused memory to the operating system. A simulated command has no heap of its own. */
+    default void shrinkHeap() {}
 }

@@ -168,7 +168,7 @@ final class Backups extends PausingClients<SimCluster> {
             } else {
                 running.backUp(file, new PrintWriter(warnings));
             }
-            if (warnings.toString().matches("(?s).*reads the memory.*WARNING.*")) {
+            if (!running.isComplete()) {
                 throw new IOException("it promises less: " + warnings);
             }
             return Files.readAllBytes(path);
