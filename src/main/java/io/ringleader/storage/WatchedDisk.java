@@ -7,10 +7,15 @@ import io.ringleader.storage.disk.DiskFile;
 import io.ringleader.storage.disk.FileGoneException;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import io.ringleader.storage.trash.Trash;
+import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +41,11 @@ public final class WatchedDisk implements Disk {
 
     private final Disk disk;
     private final NeededFiles needed;
-    /** The full path of the first lost file; null while the disk is not lost. */
+    /** What the node has seen of the first lost file; null while the disk is not lost. */
     private final AtomicReference<String> lost = new AtomicReference<>();
+
+    /** The device and inode of the data directory, and of the log's directory, which may have its own disk. */
+    private final Map<String, Object> directoryKeys = new ConcurrentSkipListMap<>();
 
     private volatile boolean isWatching;
 
@@ -49,6 +57,9 @@ public final class WatchedDisk implements Disk {
     /** Called after the node has loaded its data. The loader must get the original failures of the disk. */
     public void watch() {
         needed.onLoaded();
+        for (String directory : List.of("", WriteAheadLog.DIRECTORY)) {
+            keyOf(directory).ifPresent(key -> directoryKeys.put(directory, key));
+        }
         isWatching = true;
     }
 
@@ -68,12 +79,39 @@ public final class WatchedDisk implements Disk {
     }
 
     private void lose(String path) {
-        if (lost.compareAndSet(null, describe(path))) {
+        if (!isLost() && lost.compareAndSet(null, finding(path))) {
             log.error(
-                    "FILES OF THIS NODE ARE GONE. Another program has deleted or replaced {}, so this node acknowledges"
+                    "FILES OF THIS NODE ARE GONE. {} This node acknowledges"
                             + " no more writes. Its memory may have the last copy of the items: do not stop it before you"
                             + " have run \"ringleader backup\". See docs/disasters.md, \"Deleted files\".",
                     lost.get());
+        }
+    }
+
+    /** Says why the file counts as gone. */
+    private String finding(String path) {
+        for (Map.Entry<String, Object> opened : directoryKeys.entrySet()) {
+            if (keyOf(opened.getKey())
+                    .filter(key -> !key.equals(opened.getValue()))
+                    .isPresent()) {
+                return describe(opened.getKey())
+                        + " is no longer the directory that this node has opened. Perhaps a disk was mounted there.";
+            }
+        }
+        return isAbsent(path)
+                ? absence(isAbsent("") ? "" : path)
+                : "Another program has shortened or replaced " + describe(path) + ".";
+    }
+
+    private String absence(String path) {
+        return "Another program has deleted or moved " + describe(path) + ".";
+    }
+
+    private Optional<Object> keyOf(String directory) {
+        try {
+            return disk.stamp(directory).map(Stamp::key);
+        } catch (IOException unknown) {
+            return Optional.empty();
         }
     }
 
@@ -92,7 +130,7 @@ public final class WatchedDisk implements Disk {
                 check();
                 requireNotLost();
                 if (used != null && !used.startsWith(Trash.DIRECTORY) && isAbsent(used)) {
-                    throw new FileGoneException(describe(used));
+                    throw new FileGoneException(absence(used));
                 }
             }
             throw failure;
@@ -133,9 +171,18 @@ public final class WatchedDisk implements Disk {
         return call(null, () -> disk.list(directory));
     }
 
+    /**
+     * A cleaner may remove a directory during this call. Java then misses the parent, or finds that an existing name is
+     * no directory. Any other failure means a broken disk.
+     */
     @Override
     public void createDirectories(String directory) throws IOException {
-        change(null, () -> disk.createDirectories(directory));
+        try {
+            change(null, () -> disk.createDirectories(directory));
+        } catch (NoSuchFileException | FileAlreadyExistsException failure) {
+            boolean isRemoved = failure instanceof NoSuchFileException || isAbsent(directory);
+            throw isWatching && isRemoved ? new FileGoneException(absence(directory)) : failure;
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.CheckedText;
+import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.disk.FileGoneException;
@@ -12,8 +13,10 @@ import io.ringleader.storage.snapshot.SnapshotFiles;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import io.ringleader.storage.wal.Segment;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
@@ -23,6 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchedDiskTest {
     private static final List<String> UNNEEDED =
@@ -105,6 +110,59 @@ class WatchedDiskTest {
         Files.move(root, parent.resolve("elsewhere"));
         assertThatThrownBy(() -> CheckedText.replace(disk, "nodes", "")).isInstanceOf(FileGoneException.class);
         assertThat(disk.isLost()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "wal"})
+    void theAlarmNamesADirectoryThatIsAnotherOne(String directory) throws IOException {
+        Files.move(root.resolve(directory), parent.resolve("hidden"));
+        Files.createDirectory(root.resolve(directory));
+        requireAlarm(root.resolve(directory)
+                + " is no longer the directory that this node has opened. Perhaps a disk was mounted there.");
+    }
+
+    @Test
+    void theAlarmNamesAMissingFile() throws IOException {
+        Files.delete(root.resolve(segment(1)));
+        requireAlarm("Another program has deleted or moved " + root.resolve(segment(1)) + ".");
+    }
+
+    @Test
+    void theAlarmNamesAChangedFile() throws IOException {
+        Files.writeString(root.resolve("identity"), "");
+        requireAlarm("Another program has shortened or replaced " + root.resolve("identity") + ".");
+    }
+
+    private void requireAlarm(String message) {
+        disk.check();
+        assertThatThrownBy(() -> disk.list("")).hasMessage(message);
+    }
+
+    @Test
+    void aDirectoryThatDisappearsWhileItIsCreatedDoesNotStopTheNode() throws IOException {
+        failCreation(new NoSuchFileException("snapshots/1"));
+        assertThatThrownBy(() -> disk.createDirectories("snapshots/1")).isInstanceOf(FileGoneException.class);
+        assertThat(isLost()).isFalse();
+    }
+
+    @Test
+    void aBrokenDiskThatCreatesNoDirectoryStopsTheNode() throws IOException {
+        IOException broken = new IOException("Input/output error");
+        failCreation(broken);
+        assertThatThrownBy(() -> disk.createDirectories("snapshots/1")).isSameAs(broken);
+    }
+
+    /** A real cleaner hits the moment between two system calls too rarely for a test. */
+    private void failCreation(IOException failure) throws IOException {
+        Disk real = new FileDisk(root);
+        disk = new WatchedDisk((Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("createDirectories")) {
+                        throw failure;
+                    }
+                    return method.invoke(real, arguments);
+                }));
+        disk.watch();
     }
 
     @Test

@@ -317,7 +317,7 @@ public final class LogWriter implements Closeable {
 
     private void requireFiles() throws FileGoneException {
         if (disk.isLost()) {
-            throw new FileGoneException("files in " + disk.describe(""));
+            throw new FileGoneException("The node no longer finds its files in " + disk.describe("") + ".");
         }
     }
 

@@ -7,8 +7,9 @@ package io.ringleader.storage.disk;
 public final class FileGoneException extends NoDescriptorException {
     private static final long serialVersionUID = 1L;
 
-    public FileGoneException(String file) {
-        super("Another program has deleted or replaced " + file + ".");
+    /** @param finding what the node has seen, as a sentence */
+    public FileGoneException(String finding) {
+        super(finding);
     }
 
     @Override
