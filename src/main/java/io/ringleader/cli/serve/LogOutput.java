@@ -2,6 +2,7 @@ package io.ringleader.cli.serve;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -44,7 +45,8 @@ final class LogOutput extends OutputStream {
                         .warn(
                                 "{} log lines were dropped here, because nothing read the output of this process.",
                                 lines));
-        System.setOut(new PrintStream(installed));
+        boolean isJournal = JournalOutput.isJournal(Path.of("/proc/self/fd/1"), System.getenv("JOURNAL_STREAM"));
+        System.setOut(new PrintStream(isJournal ? new JournalOutput(installed) : installed));
     }
 
     /** Waits until all lines are written, but at most a second. Must be called before the process ends. */
