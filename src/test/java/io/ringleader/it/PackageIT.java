@@ -46,11 +46,11 @@ class PackageIT {
     }
 
     /** Runs dpkg without a terminal. It changes only this directory. */
-    private void dpkg(Path root, String action, String target) throws IOException {
+    private String dpkg(Path root, String action, String target) throws IOException {
         Files.createDirectories(root.resolve("var/lib/dpkg"));
         String line = "PATH=$PATH:/usr/sbin:/sbin exec dpkg --root=\"$0\" --log=/dev/null --force-script-chrootless"
                 + " --force-not-root --force-depends --force-unsafe-io \"$@\" </dev/null";
-        run("sh", "-c", line, root.toString(), action, target);
+        return run("sh", "-c", line, root.toString(), action, target);
     }
 
     /** The packages of 0.1.0 and 0.2.0 have the configuration as conffiles, each release with other comments. */
@@ -77,8 +77,19 @@ class PackageIT {
         dpkg(root, "--install", deb);
         assertThat(Files.getPosixFilePermissions(root.resolve(files.get(0)))).isEqualTo(chosen);
         assertThat(files).allSatisfy(file -> assertThat(root.resolve(file)).hasContent("edited"));
-        dpkg(root, "--purge", "ringleader");
+        requireEnabledUntilPurge(root);
         assertThat(files).allSatisfy(file -> assertThat(root.resolve(file)).doesNotExist());
+    }
+
+    private void requireEnabledUntilPurge(Path root) throws IOException {
+        Path wanted = Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
+        Path link = Files.createSymbolicLink(wanted.resolve("ringleader.service"), root.resolve(UNIT));
+        Path data = Files.createDirectories(root.resolve("var/lib/ringleader/data"));
+        dpkg(root, "--remove", "ringleader");
+        assertThat(link).isSymbolicLink();
+        assertThat(dpkg(root, "--purge", "ringleader")).contains("The data of Ringleader stays");
+        assertThat(wanted).isEmptyDirectory();
+        assertThat(data).exists();
     }
 
     /** The copyright file must name the package of each library in the jar. */
