@@ -17,12 +17,15 @@
 # A rollout waits only for the pods that it has replaced, so it may stop a second node while another node is down. Before
 # "kubectl rollout restart", or any change of the pods, this command must exit with 0 and say that all replicas are in step:
 #   kubectl exec ringleader-0 -- ringleader status --config /etc/ringleader/cluster.toml
-# To be safe even if a node fails during the rollout, give the StatefulSet "updateStrategy: { type: OnDelete }". Then delete one pod
-# after the other, and repeat the command before each pod.
+# To be safe even if a node fails during the rollout, change the updateStrategy below to "{ type: OnDelete }". Then delete one pod
+# after the other, and repeat the command before each pod. If the StatefulSet was created without an updateStrategy, first run:
+#   kubectl patch statefulset ringleader -p '{"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}'
 #
 # Before you apply a new image, ask the program in the NEW image, because only it knows how much heap it needs. Go on only if it exits
 # with 0.
 #   kubectl exec ringleader-0 -- cat /etc/ringleader/cluster.toml | kubectl run upgrade -i --rm --restart=Never --image=NEW \
+#     --override-type=strategic --overrides='{"spec": {"containers": [{"name": "upgrade", "securityContext": {"runAsNonRoot": true,
+#       "allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}, "seccompProfile": {"type": "RuntimeDefault"}}}]}}' \
 #     -- sh -c 'cat >/tmp/cluster.toml && ringleader status --upgrade --config /tmp/cluster.toml'
 #
 # A container that ends again and again with exit code 3 has a broken disk, a bug, or too little memory. The end of its log says which.
@@ -113,6 +116,7 @@ metadata:
 spec:
   serviceName: ringleader
   replicas: 3 # as many as there are in the configuration. To change it, see above
+  updateStrategy: { type: RollingUpdate } # without this line, Kubernetes adds fields that OnDelete does not allow
   podManagementPolicy: Parallel # a new cluster begins to serve when all nodes are there
   selector:
     matchLabels: { app: ringleader }
