@@ -38,7 +38,7 @@ final class EventStream {
      * @param past sends the {@link History} of the node. Called once, at the beginning. Receives the state that was
      *     just sent to the client, or an empty {@link Optional} if the node has not answered in time
      */
-    void run(SharedFacts node, Consumer<Optional<NodeFacts>> past) throws InterruptedException {
+    void run(SharedFacts<NodeFacts> node, Consumer<Optional<NodeFacts>> past) throws InterruptedException {
         LiveFeed feed = new LiveFeed();
         Optional<NodeFacts> now = node.await(TICK_MILLIS);
         now.map(feed::messages).ifPresent(messages -> messages.forEach(this::tell));

@@ -3,6 +3,7 @@ package io.ringleader.http;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.http.HttpPort.Surroundings;
+import io.ringleader.node.status.NodeFacts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +22,7 @@ final class Events {
 
     private final int self;
     private final Surroundings surroundings;
-    private final SharedFacts node;
+    private final SharedFacts<NodeFacts> node;
     private final History history;
     private final int threadsMax;
     private final Consumer<Runnable> threads;
@@ -31,7 +32,7 @@ final class Events {
     Events(
             int self,
             Surroundings surroundings,
-            SharedFacts node,
+            SharedFacts<NodeFacts> node,
             History history,
             int threadsMax,
             Consumer<Runnable> threads) {

@@ -22,13 +22,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port of one node, with the server of the JDK. Each request has a thread of its own. So a request that fails,
+ * The HTTP port of a node or a proxy, with the server of the JDK. Each request has a thread of its own. So a request that fails,
  * or a client that does not read, harms no other request and no loop of the node.
  */
 public final class HttpPort implements AutoCloseable {
@@ -78,8 +79,7 @@ public final class HttpPort implements AutoCloseable {
     private final Clock clock;
     private final int requestsMax;
     private final ArrivingRequests arriving;
-    private final Site site;
-    private final Events events;
+    private final Routes routes;
     private final HttpServer server;
     private final Lobby lobby;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -99,15 +99,38 @@ public final class HttpPort implements AutoCloseable {
             long descriptors,
             Consumer<Runnable> threads)
             throws IOException {
+        this(
+                requests -> new NodeRoutes(self, surroundings, clock, requests, threads),
+                address,
+                clock,
+                descriptors,
+                threads);
+    }
+
+    /** Opens the port of a proxy. */
+    public HttpPort(
+            HostPort address,
+            ProxySite.Surroundings surroundings,
+            Clock clock,
+            long descriptors,
+            Consumer<Runnable> threads)
+            throws IOException {
+        this(requests -> new ProxySite(surroundings, clock).routes(), address, clock, descriptors, threads);
+    }
+
+    private HttpPort(
+            IntFunction<Routes> routesForRequests,
+            HostPort address,
+            Clock clock,
+            long descriptors,
+            Consumer<Runnable> threads)
+            throws IOException {
         this.clock = clock;
         int connectionsMax = (int)
                 Math.max(CONNECTIONS_MIN, Math.min(CONNECTIONS_MAX, descriptors / Lobby.DESCRIPTORS_PER_CONNECTION));
         requestsMax = Math.min(REQUESTS_MAX, connectionsMax);
         arriving = new ArrivingRequests(Math.min(REQUESTS_MAX, connectionsMax - 1), threads);
-        SharedFacts node = new SharedFacts(surroundings.inspect(), clock);
-        site = new Site(surroundings, node);
-        History history = new History();
-        events = new Events(self, surroundings, node, history, requestsMax * 3 / 4, threads);
+        routes = routesForRequests.apply(requestsMax);
         server = server(connectionsMax);
         server.setExecutor(arriving::execute);
         server.createContext("/", this::handle);
@@ -121,7 +144,7 @@ public final class HttpPort implements AutoCloseable {
             throw new IOException("Cannot listen at " + address + ": " + Reason.of(e), e);
         }
         threads.accept(lobby);
-        threads.accept(() -> remember(node, history));
+        threads.accept(this::stepUntilClosed);
     }
 
     /** Creates the server at a free port of this machine. Clients reach it through the {@link Lobby}. */
@@ -136,13 +159,13 @@ public final class HttpPort implements AutoCloseable {
         return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), connectionsMax);
     }
 
-    /** At regular intervals, adds the state of the node to the history, and disconnects clients that do not read. */
-    private void remember(SharedFacts node, History history) {
+    /** At regular intervals, disconnects clients that do not read, and calls {@link Routes#onStep}. */
+    private void stepUntilClosed() {
         try {
             while (!closed.await(
                     History.STEP_MILLIS - clock.wallMillis() % History.STEP_MILLIS, TimeUnit.MILLISECONDS)) {
                 writers.forEach(ReplyWriter::closeIfStuck);
-                node.await(History.STEP_MILLIS).ifPresent(history::add);
+                routes.onStep();
             }
         } catch (InterruptedException e) {
             closed.countDown(); // the process ends
@@ -191,10 +214,9 @@ public final class HttpPort implements AutoCloseable {
             Optional<HttpReply> refusal = refusal(exchange, hasBody);
             if (refusal.isPresent()) {
                 writer.send(refusal.get());
-            } else if (path.equals(Events.OWN) || path.equals(Events.ALL)) {
-                events.tell(path, headers.getFirst("Origin"), writer);
             } else {
-                writer.send(site.reply(path, String.join(",", headers.getOrDefault("Accept", List.of()))));
+                String accept = String.join(",", headers.getOrDefault("Accept", List.of()));
+                routes.answer(path, accept, headers.getFirst("Origin"), writer);
             }
         } catch (RuntimeException | Error e) {
             log.error("The request {} {} failed.", exchange.getRequestMethod(), path, e);

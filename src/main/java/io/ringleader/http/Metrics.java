@@ -26,6 +26,7 @@ import io.ringleader.node.Durations.Histogram;
 import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.status.ReplicaFacts;
+import io.ringleader.proxy.ProxyFacts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Writes the state of a node in the text formats of Prometheus. Each request computes the metrics from counters that
+ * Writes the state of a node or a proxy in the text formats of Prometheus. Each request computes the metrics from counters that
  * the node has anyway. Any thread may use it.
  */
 final class Metrics {
@@ -66,14 +67,10 @@ final class Metrics {
             NodeFacts facts, NetStats clients, NetStats peers, Map<String, LongSupplier> loopDelays, String accept) {
         made = new ArrayList<>();
         node(facts);
-        commands(facts);
-        connections(facts, clients, peers);
-        gauges(
-                "loop_longest_delay_seconds",
-                "The longest time in the last one or two minutes for which a loop took no new work.",
-                loopDelays.entrySet(),
-                loop -> Labels.of("loop", loop.getKey()),
-                loop -> loop.getValue().getAsLong() / 1e9);
+        commands(facts.commands(), facts.cancelledWrites(), facts.reads(), facts.writes());
+        replication(facts);
+        connections("", facts.refusedClients(), clients, peers);
+        loops(loopDelays);
         storage(facts);
         transactions(facts.transactions());
         gauge(
@@ -85,6 +82,31 @@ final class Metrics {
                 "Size of these partitions: at most this much is still to be copied.",
                 facts.moves().leftBytes());
         replicas(facts.replicas());
+        return write(accept);
+    }
+
+    /** The alerts count nodes by some metrics. For a proxy, the names of these metrics begin with {@code proxy_}. */
+    synchronized HttpReply ofProxy(ProxyFacts facts, ProxySite.Surroundings proxy, String accept) {
+        made = new ArrayList<>();
+        release("proxy_build");
+        gauge("ready", "1 if clients may use this proxy.", facts.trouble().isEmpty() ? 1 : 0);
+        gauges(
+                "proxy_node_reached",
+                "1 if this proxy can reach the node.",
+                facts.nodes().entrySet(),
+                node -> Labels.of("node", text(node.getKey())),
+                node -> node.getValue() ? 1 : 0);
+        commands(facts.commands(), facts.counters().get("cancelled_writes"), facts.reads(), facts.writes());
+        connections(
+                "proxy_",
+                facts.counters().get("rejected_connections"),
+                proxy.clients().get(),
+                proxy.nodes().get());
+        loops(Map.of("proxy", proxy.loopDelayNanos()));
+        return write(accept);
+    }
+
+    private HttpReply write(String accept) {
         process.scrape().forEach(made::add);
         // Do not call findWriter() here. It could choose the format with protocol buffers, whose library is not part of
         // this program.
@@ -100,10 +122,21 @@ final class Metrics {
         return new HttpReply(200, writer.getContentType(), out.toByteArray());
     }
 
+    private void release(String name) {
+        made.add(new InfoSnapshot(metadata(name, "The release that runs."), List.of(new InfoDataPointSnapshot(build))));
+    }
+
+    private void loops(Map<String, LongSupplier> loopDelays) {
+        gauges(
+                "loop_longest_delay_seconds",
+                "The longest time in the last one or two minutes for which a loop took no new work.",
+                loopDelays.entrySet(),
+                loop -> Labels.of("loop", loop.getKey()),
+                loop -> loop.getValue().getAsLong() / 1e9);
+    }
+
     private void node(NodeFacts facts) {
-        made.add(new InfoSnapshot(
-                new MetricMetadata(PREFIX + "build", "The release that runs."),
-                List.of(new InfoDataPointSnapshot(build))));
+        release("build");
         gauge("ready", "1 if clients may use this node.", facts.trouble().isEmpty() ? 1 : 0);
         gauges(
                 "node_reached",
@@ -113,19 +146,21 @@ final class Metrics {
                 other -> other.reached() ? 1 : 0);
     }
 
-    private void commands(NodeFacts facts) {
+    private void commands(
+            List<ClientStats.Commands> commands, long cancelledWrites, Histogram reads, Histogram writes) {
         counters(
                 "commands",
                 "Commands of this node's clients that were answered.",
-                facts.commands(),
+                commands,
                 each -> Labels.of("command", each.command(), "outcome", each.outcome()),
                 ClientStats.Commands::count);
-        counter("writes_cancelled", "Unanswered writes of clients that had given up.", facts.cancelledWrites());
+        counter("writes_cancelled", "Unanswered writes of clients that had given up.", cancelledWrites);
         made.add(new HistogramSnapshot(
                 metadata("command_duration_seconds", "From reading a command to its result."),
-                List.of(
-                        histogram(facts.reads(), Labels.of("kind", "read")),
-                        histogram(facts.writes(), Labels.of("kind", "write")))));
+                List.of(histogram(reads, Labels.of("kind", "read")), histogram(writes, Labels.of("kind", "write")))));
+    }
+
+    private void replication(NodeFacts facts) {
         counter("reads_local", "Reads that needed no message, thanks to a read lease.", facts.localReads());
         made.add(new HistogramSnapshot(
                 metadata("quorum_duration_seconds", "From proposing a write at its leader, this node, to its commit."),
@@ -147,14 +182,14 @@ final class Metrics {
                 NodeFacts.Queue::limitBytes);
     }
 
-    private void connections(NodeFacts facts, NetStats clients, NetStats peers) {
-        gauge("client_connections", "Open connections of clients.", clients.connectionsCurrent());
-        gauge("client_connections_limit", "Above this limit, clients are refused.", clientsMax);
+    private void connections(String gaugePrefix, long refusedClients, NetStats clients, NetStats peers) {
+        gauge(gaugePrefix + "client_connections", "Open connections of clients.", clients.connectionsCurrent());
+        gauge(gaugePrefix + "client_connections_limit", "Above this limit, clients are refused.", clientsMax);
         counter("client_connections_accepted", "Connections of clients so far.", clients.connectionsTotal());
         counter(
                 "client_connections_refused",
                 "Connections of clients that were refused, because there were too many.",
-                clients.connectionsRejected() + facts.refusedClients());
+                clients.connectionsRejected() + refusedClients);
         record Link(String who, NetStats stats) {}
         List<Link> links = List.of(new Link("clients", clients), new Link("nodes", peers));
         Function<Link, Labels> labels = link -> Labels.of("with", link.who());

@@ -15,14 +15,14 @@ final class Site {
      * How long a request waits for the loops of the node. The liveness probe in {@code deploy} waits 5 s for a reply,
      * so this must be shorter.
      */
-    private static final long LOOPS_SECONDS = 4;
+    static final long LOOPS_SECONDS = 4;
 
     private final Surroundings surroundings;
-    private final SharedFacts node;
+    private final SharedFacts<NodeFacts> node;
     private final Metrics metrics;
     private final StatusPage page = new StatusPage();
 
-    Site(Surroundings surroundings, SharedFacts node) {
+    Site(Surroundings surroundings, SharedFacts<NodeFacts> node) {
         this.surroundings = surroundings;
         this.node = node;
         metrics = new Metrics(
@@ -75,7 +75,7 @@ final class Site {
         return facts.withQueues(queues);
     }
 
-    private static HttpReply unless(Optional<String> obstacle, String good) {
+    static HttpReply unless(Optional<String> obstacle, String good) {
         return obstacle.map(text -> HttpReply.text(503, text)).orElseGet(() -> HttpReply.text(200, good));
     }
 

@@ -285,6 +285,9 @@ public final class Proxy {
     public ProxyFacts facts() {
         Map<String, Long> counters = new TreeMap<>();
         stats.report(counters::put);
+        counters.put(
+                "rejected_connections",
+                core == null ? 0 : core.services.admission().refusals());
         Optional<String> trouble = isServing ? core.trouble() : Optional.of(reasonForWaiting());
         if (core == null) {
             return new ProxyFacts(

@@ -175,6 +175,10 @@ final class ProxyCore implements NodeQueries {
     private Map<String, Object> general() {
         Map<String, Object> values = new LinkedHashMap<>(env.process().get());
         services.stats().report(values::put);
+        values.computeIfPresent(
+                "rejected_connections",
+                (name, byNetwork) -> Long.parseLong(byNetwork.toString())
+                        + services.admission().refusals());
         values.put("version", version());
         values.put("max_connections", options.maxConnections());
         values.put("accepting_conns", trouble().isEmpty() ? 1 : 0);

@@ -30,7 +30,7 @@ final class HttpCluster extends OneThreadCluster {
                     .toList();
             HttpPort.Surroundings surroundings =
                     surroundings(answer -> answer.accept(facts(id)), listener -> {}, nodes);
-            sites.put(id, new Site(surroundings, new SharedFacts(surroundings.inspect(), world())));
+            sites.put(id, new Site(surroundings, new SharedFacts<>(surroundings.inspect(), world())));
         }
         awaitLeaders();
     }

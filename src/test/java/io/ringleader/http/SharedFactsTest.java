@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SharedFactsTest {
     private final VirtualWorld world = new VirtualWorld(1, 0);
     private final List<Consumer<NodeFacts>> questions = new ArrayList<>();
-    private final SharedFacts node = new SharedFacts(questions::add, world);
+    private final SharedFacts<NodeFacts> node = new SharedFacts<>(questions::add, world);
 
     @Test
     void aNodeThatHangsIsAskedOnlyOnce() throws InterruptedException {
