@@ -1,21 +1,16 @@
 package io.ringleader.cli.serve;
 
 import io.ringleader.budget.ItemHeap;
-import io.ringleader.cli.common.ProcessTimes;
 import io.ringleader.cli.common.Version;
-import io.ringleader.config.Budgets;
 import io.ringleader.config.ClusterConfig;
-import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.http.HttpPort;
-import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopFailureHandler;
 import io.ringleader.loop.Reason;
 import io.ringleader.loop.SystemClock;
 import io.ringleader.loop.ThreadLoop;
 import io.ringleader.net.tcp.NetLimits;
-import io.ringleader.net.tcp.NetStats;
 import io.ringleader.net.tcp.SelectorLoop;
 import io.ringleader.net.tcp.TcpNetwork;
 import io.ringleader.node.Environment;
@@ -26,8 +21,6 @@ import io.ringleader.storage.DataDirectory;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,12 +43,6 @@ public final class NodeProcess implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeProcess.class);
     /** The value that a second reader of snapshots copies may take 1 / READER_SHARE of the heap. */
     private static final int READER_SHARE = 512;
-    /**
-     * The reply to a client if the client port accepts no more connections. This is rare, because the port accepts a
-     * few more connections than the node may have clients. On such an additional connection, a client can ask for
-     * statistics, and gets the same reply if it sends a command for data.
-     */
-    private static final byte[] FULL = "SERVER_ERROR too many open connections\r\n".getBytes(StandardCharsets.US_ASCII);
     /**
      * Exit code if a loop fails because of a bug or a broken disk. Then the process ends at once, so that the node does
      * not acknowledge writes that are lost.
@@ -131,10 +118,11 @@ public final class NodeProcess implements AutoCloseable {
         Loop snapshotLoop = threadLoop("snapshot");
         Loop readLoop = threadLoop("read");
         Loop logLoop = threadLoop("log");
-        peerNetwork = new TcpNetwork(raftLoop, peerLimits(config), new byte[0]);
-        NetLimits forClients =
-                clientLimits(config, descriptors.connectionsBeyondClients() + descriptors.forBackup(config));
-        clientNetwork = new TcpNetwork(clientLoop, forClients, FULL, socketLoops(config));
+        long commandMillis = config.timeouts().commandTimeoutMillis();
+        peerNetwork = new TcpNetwork(raftLoop, NetworkLimits.forPeers(config.limits(), commandMillis), new byte[0]);
+        NetLimits forClients = NetworkLimits.forClients(
+                config.limits(), commandMillis, descriptors.connectionsBeyondClients() + descriptors.forBackup(config));
+        clientNetwork = new TcpNetwork(clientLoop, forClients, NetworkLimits.FULL, socketLoops(config));
         ExecutorService snapshotReaders =
                 Executors.newFixedThreadPool(snapshotReaders(config), task -> daemon("snapshot-reader", task));
         Environment environment = new Environment(
@@ -164,9 +152,7 @@ public final class NodeProcess implements AutoCloseable {
         } finally {
             snapshotReaders.shutdown();
         }
-        // The first call of facts() loads libraries, which needs file descriptors. So call it now, because later all
-        // descriptors may be in use.
-        facts();
+        facts(); // now, because later all descriptors may be in use
         try {
             listen(config, descriptors); // last, because clients wait from now on until the loops run
         } catch (IOException e) {
@@ -244,45 +230,6 @@ public final class NodeProcess implements AutoCloseable {
         return loop;
     }
 
-    /**
-     * Returns the limits for the connections of clients. The input buffer of a connection has room for the largest
-     * request. The output buffer has room for {@code connectionOutputMaxBytes} and one more value, because a reply
-     * may begin below this limit and end above it. The sessions keep all output within their budget, so the limit
-     * for all output buffers, which are outside the heap, is only a last defence.
-     */
-    private static NetLimits clientLimits(ClusterConfig config, int connectionsBeyondClients) {
-        Limits limits = config.limits();
-        Budgets budgets = limits.budgets();
-        int requestMaxBytes = io.ringleader.memcached.ProtocolLimits.ofItemMaxBytes((int) limits.itemMaxBytes())
-                .requestMaxBytes();
-        long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
-        return NetLimits.of(
-                (int) limits.maxConnections() + connectionsBeyondClients,
-                requestMaxBytes,
-                outputMaxBytes,
-                budgets.requests(),
-                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                Runtime.getRuntime().maxMemory() / 2,
-                budgets.pooledBytes());
-    }
-
-    /**
-     * Returns the limits for the connections of peers. Before the handshake, a connection accepts only short messages.
-     * Java allows as much memory outside the heap as inside, and the output for clients may take half of it.
-     */
-    private static NetLimits peerLimits(ClusterConfig config) {
-        Limits limits = config.limits();
-        int headroomBytes = 64 << 10;
-        return NetLimits.of(
-                1024,
-                (int) limits.frameMaxBytes() + headroomBytes,
-                limits.peerBacklogMaxBytes() + headroomBytes,
-                limits.budgets().frames(),
-                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI,
-                Runtime.getRuntime().maxMemory() * 2 / 5,
-                limits.budgets().pooledBytes());
-    }
-
     public void start() {
         threadLoops.forEach(ThreadLoop::start);
         selectorLoops.forEach(SelectorLoop::start);
@@ -322,29 +269,8 @@ public final class NodeProcess implements AutoCloseable {
         new Thread(() -> System.exit(0), "exit").start();
     }
 
-    /** Returns statistics about the process, under the names that memcached gives them in {@code stats}. */
     private SortedMap<String, String> facts() {
-        long uptimeMillis = ManagementFactory.getRuntimeMXBean().getUptime();
-        NetStats net = clientNetwork.stats();
-        SortedMap<String, String> facts = new TreeMap<>();
-        facts.put("pid", Long.toString(ProcessHandle.current().pid()));
-        facts.put("uptime", Long.toString(uptimeMillis / 1000));
-        facts.put("time", Long.toString(System.currentTimeMillis() / 1000));
-        facts.put("version", Version.forClients());
-        facts.put("commit", Version.commit());
-        facts.put("pointer_size", System.getProperty("sun.arch.data.model", "64"));
-        facts.put(
-                "threads", Integer.toString(ManagementFactory.getThreadMXBean().getThreadCount()));
-        ProcessTimes times = ProcessTimes.read();
-        facts.put("rusage_user", times.userSeconds());
-        facts.put("rusage_system", times.systemSeconds());
-        facts.put("curr_connections", Integer.toString(net.connectionsCurrent()));
-        facts.put("total_connections", Long.toString(net.connectionsTotal()));
-        facts.put("rejected_connections", Long.toString(net.connectionsRejected()));
-        facts.put("listen_disabled_num", Long.toString(net.acceptPauses()));
-        facts.put("conn_yields", Long.toString(net.readsCutShort()));
-        facts.put("bytes_read", Long.toString(net.bytesIn()));
-        facts.put("bytes_written", Long.toString(net.bytesOut()));
+        SortedMap<String, String> facts = ProcessFacts.read(clientNetwork.stats());
         facts.put("peer_writes", Long.toString(peerNetwork.stats().writes()));
         facts.put("log_syncs", Long.toString(node.logSyncs()));
         return facts;

@@ -25,16 +25,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -54,12 +49,10 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         mixinStandardHelpOptions = true)
 public final class ServeCommand extends Subcommand {
-    /** After a signal, the exit code is this plus the number of the signal, as in shells. */
-    private static final int EXIT_BY_SIGNAL = 128;
-
     private static final long NOTE_SECONDS = 5;
 
-    private static final Set<String> WITH_A_FILE = Set.of("--config", "--node", "--exit-with-parent");
+    private static final Set<String> WITH_A_FILE =
+            Set.of("--config", "--node", "--allow-proxies", "--exit-with-parent");
 
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
@@ -72,10 +65,6 @@ public final class ServeCommand extends Subcommand {
 
     @Option(names = "--exit-with-parent", hidden = true, description = "Exit when standard input ends.")
     private boolean exitWithParent;
-
-    private final CompletableFuture<NodeProcess> node = new CompletableFuture<>();
-    /** The signal that ends the process; null if there was none. */
-    private final AtomicReference<String> endedBy = new AtomicReference<>();
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
@@ -104,7 +93,7 @@ public final class ServeCommand extends Subcommand {
                 warnings.add(name + " is set, but clients need no password, because " + file + " has no auth_file.");
             }
         }
-        return serve(config, self, warnings);
+        return serve(single.allowsProxies ? config.with(Schema.ALLOW_PROXIES, true) : config, self, warnings);
     }
 
     private static boolean hasUsers(ClusterConfig config) {
@@ -142,10 +131,9 @@ public final class ServeCommand extends Subcommand {
     }
 
     private int serve(ClusterConfig config, NodeConfig self, List<String> warnings) throws InterruptedException {
-        LogOutput.install();
-        handleSignals(config.settings().find(Schema.AUTH_FILE).map(Path::of));
+        Lifetime lifetime =
+                Lifetime.begin("node", config.settings().find(Schema.AUTH_FILE).map(Path::of));
         log().info("Node {} of cluster {} starts: {}", self.id(), config.name(), Version.text());
-        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "shutdown"));
         warnings.forEach(warning -> log().warn("{}", warning));
         if (config.get(Schema.CACHE_PREFIXES).isEmpty()) {
             log().info(
@@ -168,18 +156,13 @@ public final class ServeCommand extends Subcommand {
                     (loop, cause) -> stopAtOnce(config, self, loop, cause));
             noteHeap(config, self, noted, opened);
             opened.start();
-            node.complete(opened);
+            lifetime.onServing(opened::setUsers, opened::stop);
             single.daemon.onServing();
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
             throw new CommandFailedException("Node " + self.id() + " cannot start. " + Reason.of(e) + advice(e));
         }
-        if (exitWithParent) {
-            Thread watcher = new Thread(ServeCommand::exitAtEndOfInput, "parent-watch");
-            watcher.setDaemon(true);
-            watcher.start();
-        }
-        new CountDownLatch(1).await();
+        lifetime.awaitEnd(exitWithParent);
         return ExitCode.OK;
     }
 
@@ -230,43 +213,13 @@ public final class ServeCommand extends Subcommand {
     private static void stopAtOnce(ClusterConfig config, NodeConfig self, String loop, Throwable cause) {
         if (cause instanceof ItemHeap.TooSmall tooSmall) {
             log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
-            LogOutput.finish();
-            Runtime.getRuntime().halt(1);
+            Lifetime.halt(1);
         }
         log().error(
                         "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
                         loop,
                         cause);
-        LogOutput.finish();
-        Runtime.getRuntime().halt(NodeProcess.EXIT_LOOP_FAILED);
-    }
-
-    /**
-     * Ends the process on the same signals as memcached. These signals would end the process even without a handler,
-     * but then the log could not say which signal it was. On SIGHUP, reads the users again.
-     */
-    private void handleSignals(Optional<Path> authFile) {
-        Map.of("INT", 2, "USR1", 10, "TERM", 15)
-                .forEach((name, number) -> Signals.on(name, () -> {
-                    endedBy.compareAndSet(null, "SIG" + name);
-                    System.exit(EXIT_BY_SIGNAL + number);
-                }));
-        Signals.on("HUP", () -> node.thenAccept(running -> readUsers(running, authFile)));
-    }
-
-    /** Reads the {@code auth_file} again. If the file has a mistake, the node keeps the users that it had before. */
-    private static void readUsers(NodeProcess running, Optional<Path> authFile) {
-        if (authFile.isEmpty()) {
-            log().info("Received SIGHUP. It makes a node read its auth_file again, and this node has none.");
-            return;
-        }
-        try {
-            Map<String, String> passwords = ConfigFile.loadUsers(authFile.get(), warning -> log().warn("{}", warning));
-            running.setUsers(passwords);
-            log().info("Received SIGHUP. The {} users of {} may log in now.", passwords.size(), authFile.get());
-        } catch (ConfigException e) {
-            log().error("Received SIGHUP, but the users stay as they were. {}", e.getMessage());
-        }
+        Lifetime.halt(NodeProcess.EXIT_LOOP_FAILED);
     }
 
     /**
@@ -294,34 +247,6 @@ public final class ServeCommand extends Subcommand {
                 + self.data() + ". This release can bring the items into a new cluster. Stop all nodes. " + copies
                 + "\n\n    ringleader backup --data " + directories + " --out " + config.name() + ".backup\n\n"
                 + "Go on as docs/upgrading.md says in \"From 6e06ac9\". The old directories stay as they are.");
-    }
-
-    private static void exitAtEndOfInput() {
-        try {
-            while (System.in.read() >= 0) {
-                // Ignore the input. Only its end matters: it shows that the process that started this node is gone.
-            }
-        } catch (IOException e) {
-            log().debug("Standard input failed", e);
-        }
-        log().info("The process that started this node is gone.");
-        System.exit(ExitCode.OK);
-    }
-
-    private void stop() {
-        try {
-            if (node.isDone()) {
-                log().info("Stopping.");
-                node.join().stop();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            if (endedBy.get() != null) {
-                log().info("Stopped by {}.", endedBy);
-            }
-            LogOutput.finish();
-        }
     }
 
     /**

@@ -109,6 +109,11 @@ final class SingleNode {
     private boolean allowsShutdown;
 
     @Option(
+            names = "--allow-proxies",
+            description = "Accept \"ringleader proxy\". This option also works with --config.")
+    boolean allowsProxies;
+
+    @Option(
             names = {"-Y", "--auth-file"},
             paramLabel = "FILE",
             description = "Clients must log in. Each line of the file has user:password.")
@@ -208,6 +213,7 @@ final class SingleNode {
         return (flushesOnlyCaches ? "flush_only_caches = true\n" : "")
                 + (refusesFlushAll ? "refuse_flush_all = true\n" : "")
                 + (allowsShutdown ? "allow_shutdown_command = true\n" : "")
+                + (allowsProxies ? "allow_proxies = true\n" : "")
                 + (authFile == null
                         ? ""
                         : "auth_file = "

@@ -1,0 +1,118 @@
+package io.ringleader.cli.serve;
+
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.ConfigFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How the process of a node or a proxy reacts to signals, and how it ends. */
+final class Lifetime {
+    private static final Logger log = LoggerFactory.getLogger(Lifetime.class);
+
+    /** After a signal, the exit code is this plus the number of the signal, as in shells. */
+    private static final int EXIT_BY_SIGNAL = 128;
+
+    /** Finishes the commands of the clients. */
+    interface Stop {
+        void run() throws InterruptedException;
+    }
+
+    private record Server(Consumer<Map<String, String>> setUsers, Stop stop) {}
+
+    private final String kind;
+    private final CompletableFuture<Server> server = new CompletableFuture<>();
+    /** The signal that ends the process; null if there was none. */
+    private final AtomicReference<String> endedBy = new AtomicReference<>();
+
+    private Lifetime(String kind) {
+        this.kind = kind;
+    }
+
+    /**
+     * From now on, ends the process on the same signals as memcached. These signals would end the process even without a
+     * handler, but then the log could not say which signal it was. On SIGHUP, reads the users again.
+     *
+     * @param kind "node" or "proxy", for the log
+     */
+    static Lifetime begin(String kind, Optional<Path> authFile) {
+        LogOutput.install();
+        Lifetime lifetime = new Lifetime(kind);
+        Map.of("INT", 2, "USR1", 10, "TERM", 15)
+                .forEach((name, number) -> Signals.on(name, () -> {
+                    lifetime.endedBy.compareAndSet(null, "SIG" + name);
+                    System.exit(EXIT_BY_SIGNAL + number);
+                }));
+        Signals.on("HUP", () -> lifetime.server.thenAccept(running -> lifetime.readUsers(running, authFile)));
+        Runtime.getRuntime().addShutdownHook(new Thread(lifetime::stop, "shutdown"));
+        return lifetime;
+    }
+
+    void onServing(Consumer<Map<String, String>> setUsers, Stop stop) {
+        server.complete(new Server(setUsers, stop));
+    }
+
+    /** Blocks until the process ends. With {@code exitsWithParent}, the end of standard input ends the process. */
+    void awaitEnd(boolean exitsWithParent) throws InterruptedException {
+        if (exitsWithParent) {
+            NodeProcess.daemon("parent-watch", this::exitAtEndOfInput).start();
+        }
+        new CountDownLatch(1).await();
+    }
+
+    /** Writes the rest of the log, and ends the process without finishing any command. */
+    static void halt(int exitCode) {
+        LogOutput.finish();
+        Runtime.getRuntime().halt(exitCode);
+    }
+
+    /** Reads the {@code auth_file} again. If the file has a mistake, the users stay as they were. */
+    private void readUsers(Server running, Optional<Path> authFile) {
+        if (authFile.isEmpty()) {
+            log.info("Received SIGHUP. It makes a {} read its auth_file again, and this {} has none.", kind, kind);
+            return;
+        }
+        try {
+            Map<String, String> passwords = ConfigFile.loadUsers(authFile.get(), log::warn);
+            running.setUsers.accept(passwords);
+            log.info("Received SIGHUP. The {} users of {} may log in now.", passwords.size(), authFile.get());
+        } catch (ConfigException e) {
+            log.error("Received SIGHUP, but the users stay as they were. {}", e.getMessage());
+        }
+    }
+
+    private void exitAtEndOfInput() {
+        try {
+            while (System.in.read() >= 0) {
+                // Ignore the input. Only its end matters: it shows that the parent is gone.
+            }
+        } catch (IOException e) {
+            log.debug("Standard input failed", e);
+        }
+        log.info("The process that started this {} is gone.", kind);
+        System.exit(0);
+    }
+
+    private void stop() {
+        try {
+            if (server.isDone()) {
+                log.info("Stopping.");
+                server.join().stop.run();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (endedBy.get() != null) {
+                log.info("Stopped by {}.", endedBy);
+            }
+            LogOutput.finish();
+        }
+    }
+}
