@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Starts clusters of three nodes, and calls there what each client library offers. Prints a table.
-# Then kills, pauses and cuts off nodes while the libraries work, with their defaults and with the settings of docs/clients.md. Prints
-# another table, and a third for lock libraries.
+# Then restarts, kills, pauses and cuts off nodes while the libraries work. Prints a table for each round, and one for lock libraries.
+#   --rounds=regex   only these rounds of failover/rounds.py
 #   --write    also puts the verdicts under faults into docs/clients.md
 # ONLY=regex: only the faults, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
@@ -44,13 +44,14 @@ need "$python -c 'import cachalot'" python3-django-cachalot
 need '[[ -d /usr/share/php/Symfony/Component/Cache ]]' php-symfony-cache
 need '[[ -d /usr/share/php/Symfony/Component/Lock ]]' php-symfony-lock
 need 'command -v memcached' memcached
+need '[[ -d /usr/share/php/Symfony/Component/HttpFoundation ]]' php-symfony-http-foundation
+for part in Cache Config Container Session; do
+    need "[[ -d /usr/share/php/Illuminate/$part ]]" "php-illuminate-${part,}"
+done
+need 'ruby -e "require %q(action_dispatch); require %q(dalli)"' 'ruby ruby-actionpack ruby-dalli'
 if [[ ${ONLY:-} == caches ]]; then
     need '[[ -d /usr/share/php/Symfony/Component/RateLimiter ]]' php-symfony-rate-limiter
-    need '[[ -d /usr/share/php/Symfony/Component/HttpFoundation ]]' php-symfony-http-foundation
-    for part in Cache Config Container Session; do
-        need "[[ -d /usr/share/php/Illuminate/$part ]]" "php-illuminate-${part,}"
-    done
-    need 'ruby -e "require %q(action_dispatch); require %q(dalli); require %q(rack/attack)"' 'ruby ruby-actionpack ruby-dalli ruby-rack-attack'
+    need 'ruby -e "require %q(rack/attack)"' ruby-rack-attack
 fi
 if [[ ${ONLY:-} == caches || ${ONLY:-} == hit-rate ]]; then
     install_missing
@@ -58,13 +59,10 @@ if [[ ${ONLY:-} == caches || ${ONLY:-} == hit-rate ]]; then
     PORT=$((port + 20)) exec $python $scripts/caches/$program
 fi
 need 'command -v memccapable' libmemcached-tools
-need 'ruby -e "require %q(dalli)"' 'ruby ruby-dalli'
 need 'command -v npm' npm
 need 'php -r "exit(class_exists(\"Memcache\") ? 0 : 1);"' php-memcache
-need '[[ -f /usr/share/php/Illuminate/Cache/autoload.php ]]' php-illuminate-cache
 need "$python -c 'import memcache'" python3-memcache
 need "$python -c 'import pylibmc'" python3-pylibmc
-need 'ruby -e "require %q(active_support)"' ruby-activesupport
 need 'perl -MCache::Memcached -e 1' libcache-memcached-perl
 need 'perl -MCache::Memcached::Fast -e 1' libcache-memcached-fast-perl
 need '[[ -d /usr/share/gocode/src/github.com/bradfitz/gomemcache ]]' 'golang-go golang-github-bradfitz-gomemcache-dev'

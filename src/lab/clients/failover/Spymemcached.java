@@ -6,7 +6,11 @@ import net.spy.memcached.MemcachedClient;
 final class Spymemcached {
     static MemcachedClient client(String settings) throws IOException {
         if (settings.equals("defaults")) {
-            return new MemcachedClient(AddrUtil.getAddresses("10.0.0.1:11211 10.0.0.2:11211 10.0.0.3:11211"));
+            return new MemcachedClient(AddrUtil.getAddresses("127.0.0.1:11211"));
+        }
+        if (settings.equals("timeout")) {
+            return new MemcachedClient(
+                    new ConnectionFactoryBuilder().setOpTimeout(6000).build(), AddrUtil.getAddresses("127.0.0.1:11211"));
         }
         // page: begin
         MemcachedClient cache = new MemcachedClient(

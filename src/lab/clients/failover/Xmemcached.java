@@ -5,9 +5,12 @@ import net.rubyeye.xmemcached.utils.AddrUtil;
 
 final class Xmemcached {
     static MemcachedClient client(String settings) throws IOException {
-        if (settings.equals("defaults")) {
-            return new XMemcachedClientBuilder(
-                    AddrUtil.getAddresses("10.0.0.1:11211 10.0.0.2:11211 10.0.0.3:11211")).build();
+        if (!settings.equals("recipe")) {
+            MemcachedClient cache = new XMemcachedClientBuilder(AddrUtil.getAddresses("127.0.0.1:11211")).build();
+            if (settings.equals("timeout")) {
+                cache.setOpTimeout(6000);
+            }
+            return cache;
         }
         // page: begin
         XMemcachedClientBuilder builder = new XMemcachedClientBuilder(

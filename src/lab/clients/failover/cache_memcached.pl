@@ -5,7 +5,9 @@ use trial;
 
 my $cache;
 if ($ARGV[0] eq 'defaults') {
-    $cache = Cache::Memcached->new({ servers => ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'] });
+    $cache = Cache::Memcached->new({ servers => ['127.0.0.1:11211'] });
+} elsif ($ARGV[0] eq 'timeout') {
+    $cache = Cache::Memcached->new({ servers => ['127.0.0.1:11211'], select_timeout => 6 });
 } else {
     # page: begin
     $cache = Cache::Memcached->new({

@@ -5,7 +5,7 @@ use trial;
 
 my $cache;
 if ($ARGV[0] eq 'defaults') {
-    $cache = Cache::Memcached::Fast->new({ servers => ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'] });
+    $cache = Cache::Memcached::Fast->new({ servers => ['127.0.0.1:11211'] });
 } else {
     # page: begin
     $cache = Cache::Memcached::Fast->new({ servers => ['127.0.0.1:11211'], io_timeout => 6 });    # HAProxy: the client has no failover

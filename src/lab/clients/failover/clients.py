@@ -1,4 +1,4 @@
-"""The client libraries that are tried, how each is made ready and started, and which of its lines docs/clients.md shows."""
+"""The client libraries that are tried, what is known to go wrong with them, and how each is started."""
 import os
 import shutil
 import subprocess
@@ -12,7 +12,8 @@ WORK = ROOT / "target/clients/failover"
 SCRIPTS = WORK / "scripts"
 PYTHON = "/usr/bin/python3"  # the one that Debian installs packages for
 JARS = "../../java/*"
-USES = ("sessions", "locks", "counters")
+USES = ("sessions", "sets", "locks", "counters")
+IDLE_SECONDS = 10  # in place of the hour after which HAProxy closes an idle connection
 
 
 @dataclass
@@ -22,9 +23,10 @@ class Client:
     version: str  # a command that prints it, and fails if the client is not there
     settings: str = ""  # the file that has them, if that is not the script
     prefix: str | None = ""  # what the client puts before a key; None if only the client knows
-    uses: tuple[str, ...] = USES
-    # For each use, what goes wrong with any settings. The table shows it even if a run was lucky, and the test tolerates it.
+    uses: tuple[str, ...] = USES[1:]
+    # For each use, what goes wrong with the recipe. The table shows it even if a run was lucky, and the test tolerates it.
     flaws: dict[str, set[str]] = field(default_factory=dict)
+    silent_flaws: dict[str, set[str]] = field(default_factory=dict)  # the same, but only if a node hangs or is cut off
 
     def file_name(self) -> str:
         return (self.settings or self.script).rpartition(".")[0]
@@ -93,14 +95,14 @@ def perl(module: str) -> str:
     return f"perl -M{module} -e 'print {module}->VERSION'"
 
 
-SESSIONS = ("sessions",)
-LOSES_SESSIONS = {"sessions": {"lost", "undone"}}
+SESSIONS, SETS = ("sessions",), ("sets",)
+LOSES_SESSIONS = {"sessions": {"lost", "undone"}}  # a failed read looks like a miss, and a failed write like a success
 HIDES_ERRORS = {"locks": {"refused"}}  # add returns the same for an error as for a key that exists
 CLIENTS = [
-    Client("Django", "django_client.py", python("django, pymemcache", "django.__version__"), prefix=":1:"),
+    Client("Django", "django_client.py", python("django, pymemcache", "django.__version__"), prefix=":1:", uses=USES, flaws=LOSES_SESSIONS),
     Client("Flask-Caching", "flask_caching_client.py", debian("python3-flask-caching"), prefix="flask_cache_"),
-    Client("Laravel", "laravel_client.php", debian("php-illuminate-cache"), flaws=HIDES_ERRORS),
-    Client("OpenStack oslo.cache", "oslo_cache_client.py", debian("python3-oslo.cache"), uses=SESSIONS),
+    Client("Laravel", "laravel_client.php", debian("php-illuminate-cache"), uses=USES, flaws=HIDES_ERRORS | LOSES_SESSIONS),
+    Client("OpenStack oslo.cache", "oslo_cache_client.py", debian("python3-oslo.cache"), uses=SETS),
     Client(
         "PHP sessions",
         "php_sessions.php",
@@ -118,8 +120,16 @@ CLIENTS = [
         uses=SESSIONS,
         flaws=LOSES_SESSIONS,
     ),
-    Client("Rails", "rails_client.rb", ruby("active_support", "ActiveSupport.version"), flaws=HIDES_ERRORS),
-    Client("Symfony Cache", "symfony_cache.php", debian("php-symfony-cache"), prefix=None, uses=SESSIONS, flaws=LOSES_SESSIONS),
+    Client(
+        "Rails",
+        "rails_client.rb",
+        ruby("action_pack", "ActionPack.version"),
+        uses=USES,
+        flaws=HIDES_ERRORS,
+        silent_flaws=LOSES_SESSIONS,
+    ),
+    Client("Symfony sessions", "symfony_sessions.php", debian("php-symfony-http-foundation"), uses=SESSIONS, flaws=LOSES_SESSIONS),
+    Client("Symfony Cache", "symfony_cache.php", debian("php-symfony-cache"), prefix=None, uses=SETS, flaws={"sets": {"lost", "undone"}}),
     Client("php-memcached", "php_memcached_client.php", php("memcached")),
     Client("PECL memcache", "php_memcache_client.php", php("memcache"), flaws=HIDES_ERRORS),
     Client("pymemcache", "pymemcache_client.py", python("pymemcache", "pymemcache.__version__")),
@@ -152,9 +162,11 @@ def copy(files: Iterable[Path], scripts: Path, port: int) -> None:
 def prepare(scripts: Path, port: int) -> None:
     """Copies the scripts and compiles them."""
     copy([*SOURCE.iterdir(), ROOT / "deploy/haproxy.cfg"], scripts, port)
+    haproxy = scripts / "haproxy.cfg"
+    haproxy.write_text(haproxy.read_text().replace(" 1h", f" {IDLE_SECONDS}s"))
     for client in CLIENTS:
         if client.settings:
-            for mode, suffix in (("defaults", "_defaults"), ("right", "")):
+            for mode, suffix in (("defaults", "_defaults"), ("timeout", "_timeout"), ("recipe", "")):
                 directory = scripts / f"{client.file_name()}-{mode}"
                 directory.mkdir()
                 shutil.copy(scripts / f"{client.file_name()}{suffix}.ini", directory / "sessions.ini")

@@ -3,7 +3,9 @@ require_relative 'trial'
 
 Dalli.logger.level = Logger::FATAL
 if ARGV[0] == 'defaults'
-  client = Dalli::Client.new(['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'])
+  client = Dalli::Client.new('127.0.0.1:11211')
+elsif ARGV[0] == 'timeout'
+  client = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6)
 else
   # page: begin
   client = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6, socket_max_failures: 1, down_retry_delay: 0.5) # HAProxy

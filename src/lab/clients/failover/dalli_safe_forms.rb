@@ -22,7 +22,7 @@ end
 
 Dalli.logger.level = Logger::FATAL
 client = if ARGV[0] == 'defaults'
-           Dalli::Client.new(['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'])
+           Dalli::Client.new('127.0.0.1:11211')
          else
            Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6)
          end

@@ -1,4 +1,4 @@
-"""Kills, pauses and cuts off nodes. Packets are dropped only inside a network namespace that this process has made."""
+"""Restarts, kills, pauses and cuts off nodes. Packets are dropped only inside a network namespace that this process has made."""
 import contextlib
 import ctypes
 import os
@@ -41,19 +41,24 @@ class Faults:
         self.cluster = cluster
         self.has_own_network = has_own_network
 
-    def inject_all(self) -> None:
+    def inject(self, names: tuple[str, ...]) -> None:
         """Gives each node each fault. The nodes take turns, so that clients have returned to a node before its next fault."""
-        kill, pause, cut = self.kill, self.pause, self.cut
         time.sleep(HEALTHY_SECONDS)
-        for faults in ((cut, kill, pause), (kill, cut, kill), (pause, pause, cut)):
-            for node, fault in enumerate(faults, 1):
-                if fault != cut or self.has_own_network:
-                    print(f"{time.strftime('%X')} {fault.__name__} node {node}", flush=True)
-                    fault(node)
+        for turn in range(len(names)):
+            for node in (1, 2, 3):
+                name = names[(turn + node) % len(names)]
+                if self.has_own_network or not name.startswith("cut"):
+                    print(f"{time.strftime('%X')} node {node}: {name}", flush=True)
+                    getattr(self, name)(node)
                     self.cluster.await_node(node)
                     time.sleep(HEALTHY_SECONDS)
 
-    def kill(self, node: int) -> None:
+    def restart(self, node: int) -> None:
+        self.cluster.nodes[node].terminate()
+        self.cluster.nodes[node].wait()
+        self.cluster.start(node)
+
+    def kill_deaf(self, node: int) -> None:
         """Kills the node while many of its writes have taken effect, but have no answer: first the node stops hearing its peers."""
         with self.dropping([f"ip daddr 127.0.1.{node} tcp dport {PEER_PORT}"]):
             time.sleep(DEAF_SECONDS)

@@ -1,15 +1,10 @@
-import sys
-
 from flask import Flask
 from flask_caching import Cache
 from trial import serve
 
 CACHE_TYPE = "MemcachedCache"
 CACHE_DEFAULT_TIMEOUT = 0  # no value may expire during the test
-if sys.argv[1] == "defaults":
-    CACHE_MEMCACHED_SERVERS = ["10.0.0.1:11211", "10.0.0.2:11211", "10.0.0.3:11211"]
-else:
-    CACHE_MEMCACHED_SERVERS = ["127.0.0.1:11211"]
+CACHE_MEMCACHED_SERVERS = ["127.0.0.1:11211"]
 
 app = Flask(__name__)
 app.config.from_object(__name__)

@@ -12,7 +12,7 @@ import (
 
 func client(settings string) *memcache.Client {
 	if settings == "defaults" {
-		return memcache.New("10.0.0.1:11211", "10.0.0.2:11211", "10.0.0.3:11211")
+		return memcache.New("127.0.0.1:11211")
 	}
 	// page: begin
 	cache := memcache.New("127.0.0.1:11211") // HAProxy: the client has no failover

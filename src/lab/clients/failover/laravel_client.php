@@ -1,42 +1,44 @@
 <?php
 require __DIR__ . '/trial.php';
-require '/usr/share/php/Illuminate/Cache/autoload.php';
+foreach (['Cache', 'Session', 'Config', 'Container'] as $part) {
+    require_once "/usr/share/php/Illuminate/$part/autoload.php";
+}
 
-function store($settings)
+// Each request has a new application, and so a new connection.
+function application($settings)
 {
-    if ($settings === 'defaults') {
-        return [
-            'driver' => 'memcached',
-            'servers' => [
-                ['host' => '10.0.0.1', 'port' => 11211, 'weight' => 100],
-                ['host' => '10.0.0.2', 'port' => 11211, 'weight' => 100],
-                ['host' => '10.0.0.3', 'port' => 11211, 'weight' => 100],
-            ],
-        ];
+    $store = ['driver' => 'memcached', 'servers' => [['host' => '127.0.0.1', 'port' => 11211, 'weight' => 100]]];
+    if ($settings !== 'defaults') {
+        $store += ['options' => [Memcached::OPT_POLL_TIMEOUT => 6000]];
     }
-    return [
-        'driver' => 'memcached',
-        'servers' => [['host' => '127.0.0.1', 'port' => 11211, 'weight' => 100]],
-        'options' => [Memcached::OPT_POLL_TIMEOUT => 6000],
-    ];
+    gc_collect_cycles(); // closes the connection of the last request
+    $app = new Illuminate\Container\Container();
+    $app['config'] = new Illuminate\Config\Repository([
+        'cache' => ['default' => 'memcached', 'stores' => ['memcached' => $store]],
+        'session' => ['driver' => 'memcached', 'lifetime' => 120, 'cookie' => 'session'],
+    ]);
+    (new Illuminate\Cache\CacheServiceProvider($app))->register();
+    return $app;
 }
 
-function cache($settings)
+// The calls of the middleware StartSession, around a page that counts.
+function visit($app, $cookie)
 {
-    $config = store($settings);
-    // as Illuminate\Cache\CacheManager does it for each request
-    $memcached = (new Illuminate\Cache\MemcachedConnector())->connect(
-        $config['servers'],
-        $config['persistent_id'] ?? null,
-        $config['options'] ?? [],
-        array_filter($config['sasl'] ?? [])
-    );
-    return new Illuminate\Cache\Repository(new Illuminate\Cache\MemcachedStore($memcached, ''));
+    $session = (new Illuminate\Session\SessionManager($app))->driver();
+    $session->setId($cookie);
+    $session->start();
+    $visits = $session->increment('visits');
+    $session->save();
+    return "{$session->getId()} $visits";
 }
 
-serve(fn($command, $key, $value) => match ($command) {
-    'set' => cache($argv[1])->forever($key, $value),
-    'add' => cache($argv[1])->lock($key, 3600, $value)->get(),
-    'incr' => cache($argv[1])->increment($key),
-    'get' => cache($argv[1])->get($key),
+serve(function ($command, $key, $value) use ($argv) {
+    $app = application($argv[1]);
+    return match ($command) {
+        'set' => $app['cache']->forever($key, $value),
+        'add' => $app['cache']->lock($key, 3600, $value)->get(),
+        'incr' => $app['cache']->increment($key),
+        'get' => $app['cache']->get($key),
+        'visit' => visit($app, $key),
+    };
 });

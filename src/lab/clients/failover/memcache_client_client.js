@@ -3,8 +3,10 @@ const { MemcacheClient } = require('memcache-client');
 
 function client(settings) {
   if (settings === 'defaults') {
-    const servers = ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'].map((server) => ({ server, maxConnections: 2 }));
-    return new MemcacheClient({ server: { servers } });
+    return new MemcacheClient({ server: '127.0.0.1:11211' });
+  }
+  if (settings === 'timeout') {
+    return new MemcacheClient({ server: '127.0.0.1:11211', cmdTimeout: 6000 });
   }
   // page: begin
   const servers = ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'].map((server) => ({ server, maxConnections: 2 }));

@@ -6,7 +6,7 @@ from oslo_config import cfg
 from trial import serve
 
 DEFAULTS = """
-memcache_servers = 10.0.0.1:11211,10.0.0.2:11211,10.0.0.3:11211
+memcache_servers = 127.0.0.1:11211
 """
 RIGHT = """
 memcache_servers = 127.0.0.1:11211

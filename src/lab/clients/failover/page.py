@@ -21,18 +21,13 @@ def write_settings() -> None:
         page.write_text(block.sub(lambda found: f"{found[1]}{settings(found[2])}\n```", page.read_text()))
 
 
-def write_row(row: str) -> None:
-    """Puts a row of the table in the place of the one for the same client, or at the end."""
+def write_cell(client: str, column: str, text: str) -> None:
+    """Replaces one cell of the table, which must have a row for the client."""
     before, begin, rest = PAGE.read_text().partition("<!-- failover: begin -->\n")
     table, end, after = rest.partition("<!-- failover: end -->")
-    rows = table.splitlines()
-    client = row.split(" | ")[0] + " |"
-    places = [place for place, other in enumerate(rows) if other.startswith(client)]
-    if places:
-        rows[places[0]] = row
-    else:
-        rows.append(row)
-    PAGE.write_text(before + begin + "\n".join(rows) + "\n" + end + after)
+    rows = [line[2:-2].split(" | ") for line in table.splitlines()]
+    {row[0]: row for row in rows}[client][rows[0].index(column)] = text
+    PAGE.write_text(before + begin + "".join(f"| {' | '.join(row)} |\n" for row in rows) + end + after)
 
 
 if __name__ == "__main__":

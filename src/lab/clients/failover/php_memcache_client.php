@@ -3,11 +3,9 @@ require __DIR__ . '/trial.php';
 
 function client($settings)
 {
-    if ($settings === 'defaults') {
+    if ($settings !== 'recipe') {
         $cache = new Memcache();
-        $cache->addServer('10.0.0.1', 11211);
-        $cache->addServer('10.0.0.2', 11211);
-        $cache->addServer('10.0.0.3', 11211);
+        $settings === 'timeout' ? $cache->addServer('127.0.0.1', 11211, true, 1, 6) : $cache->addServer('127.0.0.1', 11211);
         return $cache;
     }
     // page: begin

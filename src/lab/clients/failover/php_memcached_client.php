@@ -3,9 +3,10 @@ require __DIR__ . '/trial.php';
 
 function client($settings)
 {
-    if ($settings === 'defaults') {
+    if ($settings !== 'recipe') {
         $cache = new Memcached();
-        $cache->addServers([['10.0.0.1', 11211], ['10.0.0.2', 11211], ['10.0.0.3', 11211]]);
+        $cache->setOptions($settings === 'timeout' ? [Memcached::OPT_POLL_TIMEOUT => 6000] : []);
+        $cache->addServer('127.0.0.1', 11211);
         return $cache;
     }
     // page: begin

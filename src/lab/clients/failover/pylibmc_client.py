@@ -4,7 +4,9 @@ import pylibmc
 from trial import serve
 
 if sys.argv[1] == "defaults":
-    client = pylibmc.Client(["10.0.0.1:11211", "10.0.0.2:11211", "10.0.0.3:11211"])
+    client = pylibmc.Client(["127.0.0.1:11211"])
+elif sys.argv[1] == "timeout":
+    client = pylibmc.Client(["127.0.0.1:11211"], behaviors={"_poll_timeout": 6000})
 else:
     # page: begin
     client = pylibmc.Client(

@@ -4,7 +4,9 @@ from pymemcache.client.hash import HashClient
 from trial import serve
 
 if sys.argv[1] == "defaults":
-    client = HashClient(["10.0.0.1:11211", "10.0.0.2:11211", "10.0.0.3:11211"])
+    client = HashClient(["127.0.0.1:11211"])
+elif sys.argv[1] == "timeout":
+    client = HashClient(["127.0.0.1:11211"], timeout=6, default_noreply=False)
 else:
     # page: begin
     client = HashClient(

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""Kills, pauses and cuts off each of three nodes while client libraries set, add and increment, and counts the wrong results.
+"""Disturbs each of three nodes while client libraries and frameworks work, and counts the wrong results.
 
-All libraries work at the same time: first with their defaults, then with the recipes of docs/clients.md. The exit code is 1 if a
-recipe has a wrong result that the page does not admit, or hardly works.
+All clients work at the same time, in each round of rounds.py. The exit code is 1 if a client has a wrong result that
+docs/clients.md does not admit, or hardly works.
 
 PORT: clients' port of the nodes (21431); their peers have the next one.
 """
@@ -20,38 +20,39 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
 import page  # noqa: E402
-from clients import CLIENTS, SCRIPTS, USES, WORK, Client, prepare  # noqa: E402
-from cluster import PORT, Cluster, LoadBalancer, create_counters, read_all  # noqa: E402
+from clients import CLIENTS, IDLE_SECONDS, SCRIPTS, USES, WORK, Client, prepare  # noqa: E402
+from cluster import PORT, Cluster, create_counters, read_all  # noqa: E402
 from faults import Faults, enter_own_network  # noqa: E402
 from process import Process  # noqa: E402
-from users import WRONG_RESULTS, Incrementer, Locker, Setter, User, Visitor, number  # noqa: E402
+from rounds import ROUNDS, Round  # noqa: E402
+from users import SESSIONS_OF_BROWSER, WRONG_RESULTS, Browser, Incrementer, Locker, Setter, User, Visitor, number  # noqa: E402
 
 THREADS = 4
 LONGEST_PAUSE_SECONDS = 0.3
-REST_SECONDS = 13  # two timeouts of the recipes: a library may send an old command when it has been idle for one
+REST_SECONDS = IDLE_SECONDS + 3  # also two timeouts: a library may send an old command when it has been idle for one
 LEAST_KEYS_OF_USER = 10
 PARTITIONS = 64  # a node has only a few batches in flight for each partition
-PAGE_COLUMNS = 5  # the page shows the verdicts, but not the counts
-HEADER = "| client | version | sessions | locks | counters | failed | longest wait, s | wrong with the recipe | wrong with the defaults |"
+HEADER = "| client | version | sessions | sets | locks | counters | failed | longest wait, s | wrong |"
 
 
 class Trial:
-    """One client with one kind of settings. As in a web server, any free process of the client executes the next command."""
+    """One client in one round. As in a web server, any free process of the client executes the next command."""
 
-    def __init__(self, client: Client, settings: str) -> None:
+    def __init__(self, client: Client, setup: Round) -> None:
+        self.setup = setup
         self.client = client
         self.name = f"t{CLIENTS.index(client)}"
-        self.log = open(WORK / f"{client.file_name()}-{settings}.log", "w")
-        self.processes = [Process(client, settings, self.log) for _ in range(THREADS)]
+        self.log = open(WORK / f"{client.file_name()}-{setup.name}.log", "w")
+        self.processes = [Process(client, setup.settings, self.log) for _ in range(THREADS)]
         self.free: queue.Queue[Process] = queue.Queue()
         self.lock = threading.Lock()
         self.operations = self.failed = 0
         self.longest_seconds = 0.0
-        kinds: list[type[User]] = [Setter, Setter, Locker, Incrementer]
+        kinds: list[type[User]] = [kind for kind in (Browser, Browser, Setter, Setter, Locker, Incrementer) if kind.use in client.uses]
         if client.settings:
             kinds = [Visitor, Visitor]
-        elif client.uses != USES:
-            kinds = [Setter] * THREADS
+        elif len(client.uses) == 1:
+            kinds = kinds[:1] * THREADS
         self.users = [kind(f"{self.name}u{index}", self.ask) for index, kind in enumerate(kinds)]
 
     def ask(self, command: str, expected: str = "ok") -> str:
@@ -74,9 +75,10 @@ class Trial:
         for user in self.users:
             if type(user) is Incrementer:
                 create_counters([f"{self.client.prefix}{key}" for key in user.counters])
+        first = f"incr {self.name}" if self.client.settings else f"set {self.name} v0" if "sets" in self.client.uses else "visit none"
         for process in self.processes:
             for _ in range(20):
-                if process.ask(f"incr {self.name}" if self.client.settings else f"set {self.name} v0") == "ok":
+                if process.ask(first).startswith(("ok", "value")):
                     break
                 time.sleep(0.25)
             self.free.put(process)
@@ -84,6 +86,12 @@ class Trial:
     def work(self, thread: int, ends: threading.Event) -> None:
         while not ends.wait(random.uniform(0, LONGEST_PAUSE_SECONDS)):
             self.users[thread % len(self.users)].step()
+
+    def resume(self) -> None:
+        """Uses each idle connection again, and visits each session twice."""
+        for user in self.users:
+            for _ in range(2 * SESSIONS_OF_BROWSER):
+                user.step()
 
     def stored(self, keys: list[str]) -> list[str]:
         if self.client.prefix is not None:
@@ -97,7 +105,7 @@ class Trial:
 
     def judge(self) -> None:
         for user in self.users:
-            keys = list(user.acknowledged)
+            keys = [] if isinstance(user, Browser) else list(user.acknowledged)
             for key, value in zip(keys, self.stored(keys)):
                 user.judge(key, number(value))
 
@@ -121,37 +129,45 @@ class Trial:
         return all(sum(map(bool, user.acknowledged.values())) >= LEAST_KEYS_OF_USER for user in self.users if user.use == use)
 
     def passes(self) -> bool:
-        return all(self.has_worked(use) and set(self.wrong(use)) <= self.client.flaws.get(use, set()) for use in USES)
+        return all(self.has_worked(use) and set(self.wrong(use)) <= self.setup.admitted(self.client).get(use, set()) for use in USES)
 
     def verdict(self, use: str) -> str:
         if use not in self.client.uses:
             return "-"
-        flaws = set(self.wrong(use)) | self.client.flaws.get(use, set())
+        flaws = set(self.wrong(use)) | self.setup.admitted(self.client).get(use, set())
         if flaws - {"refused"} or not self.has_worked(use):
             return "**no**"
         return "token" if flaws else "yes"
+
+    def page_verdict(self) -> str:
+        """Names the uses that are not safe."""
+        verdicts = {use: self.verdict(use) for use in self.client.uses}
+        if set(verdicts.values()) == {"**no**"}:
+            return "**no**"
+        return ", ".join(each if each == "token" else f"**no {use}**" for use, each in verdicts.items() if each != "yes") or "yes"
 
     def summary(self) -> str:
         wrong = self.wrong(*USES)
         return ", ".join(f"{wrong[result]} {result}" for result in WRONG_RESULTS if wrong[result]) or "0"
 
 
-def try_together(clients: list[Client], settings: str, has_own_network: bool) -> list[Trial]:
+def try_together(clients: list[Client], setup: Round, has_own_network: bool) -> list[Trial]:
     with contextlib.ExitStack() as running:
         cluster = Cluster(partitions=PARTITIONS)
         running.callback(cluster.stop)
         for node in (2, 3):
             cluster.await_node(node)
-        running.callback(LoadBalancer().stop)
+        running.callback(setup.front().stop)
         trials = []
         for client in clients:
-            trials.append(running.enter_context(contextlib.closing(Trial(client, settings))))
+            trials.append(running.enter_context(contextlib.closing(Trial(client, setup))))
             trials[-1].warm_up()
         ends = threading.Event()
-        with ThreadPoolExecutor(THREADS * len(trials)) as threads:
-            workers = [threads.submit(trial.work, thread, ends) for trial in trials for thread in range(THREADS)]
+        jobs = [(trial, thread) for trial in trials for thread in range(max(THREADS, len(trial.users)))]
+        with ThreadPoolExecutor(len(jobs)) as threads:
+            workers = [threads.submit(trial.work, thread, ends) for trial, thread in jobs]
             try:
-                Faults(cluster, has_own_network).inject_all()
+                Faults(cluster, has_own_network).inject(setup.faults)
             finally:
                 ends.set()
         for worker in workers:
@@ -160,23 +176,30 @@ def try_together(clients: list[Client], settings: str, has_own_network: bool) ->
             time.sleep(rest_seconds)
             for trial in trials:
                 trial.judge()
+        for trial in trials:
+            trial.resume()
+            trial.judge()
     return trials
 
 
-def row(version: str, recipe: Trial, defaults: Trial) -> str:
-    cells = [recipe.client.name, version.partition("+")[0], *map(recipe.verdict, USES)]
-    cells += [f"{recipe.failed} of {recipe.operations}", f"{recipe.longest_seconds:.0f}", recipe.summary(), defaults.summary()]
+def row(version: str, trial: Trial) -> str:
+    cells = [trial.client.name, version, *map(trial.verdict, USES)]
+    cells += [f"{trial.failed} of {trial.operations}", f"{trial.longest_seconds:.1f}", trial.summary()]
     return f"| {' | '.join(cells)} |"
 
 
 def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     arguments.add_argument("--only", default="", metavar="REGEX", help="clients whose names have this in them")
+    arguments.add_argument("--rounds", default="", metavar="REGEX", help=f"some of: {', '.join(each.name for each in ROUNDS)}")
     arguments.add_argument("--write", action="store_true", help="put the settings and the verdicts into docs/clients.md")
     options = arguments.parse_args()
+    rounds = [each for each in ROUNDS if re.search(options.rounds, each.name)]
+    if not rounds:
+        arguments.error(f"No round matches '{options.rounds}'. The rounds are: {', '.join(each.name for each in ROUNDS)}.")
     os.environ["PATH"] += ":/usr/sbin"  # for nft and haproxy
     prepare(SCRIPTS, PORT)
-    versions = {client.name: client.find_version(SCRIPTS) for client in CLIENTS if re.search(options.only, client.name)}
+    versions = {client.name: client.find_version(SCRIPTS).partition("+")[0] for client in CLIENTS if re.search(options.only, client.name)}
     for name, version in versions.items():
         if not version:
             print(f"{name} is left out, because it is not installed. As root, this command tries to install it.")
@@ -186,19 +209,19 @@ def main() -> None:
     has_own_network = enter_own_network()
     if not has_own_network:
         print("No node is cut off, and kills hit fewer writes: the full test needs nftables, iproute2 and a network namespace.")
-    print("With the defaults:", flush=True)
-    defaults = try_together(clients, "defaults", has_own_network)
-    print("With the recipes:", flush=True)
-    recipes = try_together(clients, "right", has_own_network)
-    rows = [row(versions[client.name], recipe, default) for client, recipe, default in zip(clients, recipes, defaults)]
-    print("", HEADER, re.sub(r"[^|]+", " --- ", HEADER), *rows, sep="\n")
-    if options.write:
-        page.write_settings()
-        for each in rows:
-            page.write_row(" | ".join(each.split(" | ")[:PAGE_COLUMNS]) + " |")
-    failures = [trial.client.name for trial in recipes if not trial.passes()]
+    failures = []
+    for setup in rounds:
+        print(f"\nRound {setup.name}, with the clients' {setup.settings}:", flush=True)
+        trials = try_together(clients, setup, has_own_network)
+        print("", HEADER, re.sub(r"[^|]+", " --- ", HEADER), *(row(versions[each.client.name], each) for each in trials), sep="\n")
+        failures += [f"{trial.client.name} in {setup.name}" for trial in trials if not trial.passes()]
+        if options.write:
+            page.write_settings()
+            for trial in trials:
+                page.write_cell(trial.client.name, "version", versions[trial.client.name])
+                page.write_cell(trial.client.name, setup.column, trial.page_verdict())
     if failures:
-        sys.exit(f"These recipes have wrong results, or hardly work: {', '.join(failures)}. See their logs in {WORK}.")
+        sys.exit(f"These clients have wrong results, or hardly work: {', '.join(failures)}. See their logs in {WORK}.")
 
 
 if __name__ == "__main__":

@@ -7,8 +7,8 @@ use Symfony\Component\Cache\Adapter\MemcachedAdapter;
 function cache($settings)
 {
     $provider = match ($settings) {
-        'defaults' => ['memcached://10.0.0.1:11211', 'memcached://10.0.0.2:11211', 'memcached://10.0.0.3:11211'],
-        'right' => 'memcached://127.0.0.1:11211?poll_timeout=6000',
+        'defaults' => 'memcached://127.0.0.1:11211',
+        'timeout', 'recipe' => 'memcached://127.0.0.1:11211?poll_timeout=6000',
         'inspector' => 'memcached://10.0.0.2:11211?poll_timeout=6000',
     };
     return new MemcachedAdapter(MemcachedAdapter::createConnection($provider));

@@ -7,7 +7,7 @@ function serve(callable $execute)
         [$command, $key, $value] = explode(' ', trim($line)) + [2 => null];
         try {
             $result = $execute($command, $key, $value);
-            $answer = $command === 'get' ? ($result ? "value $result" : 'miss') : ($result ? 'ok' : 'refused');
+            $answer = in_array($command, ['get', 'visit']) ? ($result ? "value $result" : 'miss') : ($result ? 'ok' : 'refused');
         } catch (Exception $e) {
             $answer = 'error ' . $e->getMessage();
         }

@@ -2,7 +2,7 @@
 import sys
 
 
-def serve(put, get, add=None, incr=None):
+def serve(put, get, add=None, incr=None, visit=None):
     writes = {"set": put, "add": add, "incr": lambda key: incr(key, 1)}
     for line in sys.stdin:
         command, key, *value = line.split()
@@ -10,7 +10,7 @@ def serve(put, get, add=None, incr=None):
             if command in writes:
                 answer = "ok" if writes[command](key, *value) else "refused"
             else:
-                found = get(key)
+                found = get(key) if command == "get" else visit(key)
                 answer = "miss" if found is None else "value " + (found.decode() if isinstance(found, bytes) else found)
         except Exception as e:
             answer = f"error {type(e).__name__} {e}".replace("\n", " ")

@@ -1,9 +1,10 @@
 """The users of an application: what each user sends through a library, and what the database must have afterwards.
 
 The program of a library reads the lines "set KEY VALUE", "add KEY VALUE", "incr KEY" and "get KEY". It answers "ok", "refused",
-"value VALUE", "miss" or "error ...". A write without "ok" may take effect or not, but at most once. These results are wrong:
+"value VALUE", "miss" or "error ...". A write without "ok" may take effect or not, but at most once. The program of a
+framework also reads "visit COOKIE": it counts in this session, and answers "value COOKIE COUNT". These results are wrong:
 
-    lost      an acknowledged write is missing
+    lost      an acknowledged write is missing, or a user is logged out
     undone    an older set has replaced an acknowledged set
     doubled   one incr has counted twice
     refused   the add of a new key was refused without an error
@@ -21,6 +22,7 @@ WRONG_RESULTS = ("lost", "undone", "doubled", "refused")
 UNDISTURBED_SECONDS = 0.25
 COUNTERS = 1000
 LOCKS_PER_RIVAL = 8
+SESSIONS_OF_BROWSER = 12
 
 
 def number(value: str) -> int:
@@ -51,7 +53,7 @@ class User(abc.ABC):
 class Setter(User):
     """Sets a key to growing values, and leaves the key once an undisturbed set has replaced an earlier set."""
 
-    use = "sessions"
+    use = "sets"
     keys = 0
     value = 0
 
@@ -119,6 +121,29 @@ class Incrementer(User):
             self.wrong["lost", key] = self.acknowledged[key] - found
         elif found > self.sent[key]:
             self.wrong["doubled", key] = found - self.sent[key]
+
+
+class Browser(User):
+    """Visits a framework's page with several sessions in turn. Each visit judges the last visit, so nobody reads the keys directly."""
+
+    use = "sessions"
+
+    def __init__(self, name: str, ask: Callable[..., str]) -> None:
+        super().__init__(name, ask)
+        self.cookies: dict[str, str] = {}
+
+    def step(self) -> None:
+        self.steps += 1
+        key = f"{self.name}x{self.steps % SESSIONS_OF_BROWSER}"
+        answer = self.ask(f"visit {self.cookies.get(key, 'none')}", "value")
+        if answer.startswith("value"):
+            _, self.cookies[key], visits = answer.split()
+            self.judge(key, int(visits) - 1)
+            self.acknowledged[key] = int(visits)
+
+    def judge(self, key: str, found: int) -> None:
+        if found < self.acknowledged[key]:
+            self.wrong["undone" if found else "lost", f"{key} at {time.strftime('%X')}"] = 1
 
 
 class Visitor(Incrementer):
