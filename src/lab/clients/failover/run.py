@@ -88,10 +88,11 @@ class Trial:
             self.users[thread % len(self.users)].step()
 
     def resume(self) -> None:
-        """Uses each idle connection again, and visits each session twice."""
+        """Uses each idle connection again, visits each session twice, and judges again."""
         for user in self.users:
             for _ in range(2 * SESSIONS_OF_BROWSER):
                 user.step()
+        self.judge()
 
     def stored(self, keys: list[str]) -> list[str]:
         if self.client.prefix is not None:
@@ -176,9 +177,8 @@ def try_together(clients: list[Client], setup: Round, has_own_network: bool) -> 
             time.sleep(rest_seconds)
             for trial in trials:
                 trial.judge()
-        for trial in trials:
-            trial.resume()
-            trial.judge()
+        with ThreadPoolExecutor(THREADS) as threads:
+            list(threads.map(Trial.resume, trials))
     return trials
 
 
