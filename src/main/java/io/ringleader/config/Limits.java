@@ -155,6 +155,11 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         return chosen.containsKey(Size.TRANSACTION_QUEUE);
     }
 
+    /** The results, records of transactions and holds that all partitions of a node remember for proxies. */
+    public long proxyStateMaxBytes() {
+        return Math.max(memoryBytes() / 16, 4 * batchMaxBytes());
+    }
+
     // ---- replication
 
     /** The commands in one Raft entry. A batch may be large even if all items are small, because that makes writes cheap. */

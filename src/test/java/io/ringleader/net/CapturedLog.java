@@ -16,10 +16,15 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     private final Level levelBefore;
 
     public CapturedLog(Class<?> source) {
+        this(source.getName(), Level.WARN);
+    }
+
+    /** Collects the messages of a whole package from this level on. */
+    public CapturedLog(String source, Level level) {
         logger = (Logger) LoggerFactory.getLogger(source);
         // other tests may have silenced the loggers above it
         levelBefore = logger.getLevel();
-        logger.setLevel(Level.WARN);
+        logger.setLevel(level);
         logger.setAdditive(false);
         logger.addAppender(this);
         start();
@@ -27,7 +32,7 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+        if (event.getLevel().isGreaterOrEqual(logger.getLevel())) {
             lines.add(event.getFormattedMessage());
         }
     }

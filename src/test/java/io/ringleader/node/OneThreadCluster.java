@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimCluster;
@@ -53,6 +54,12 @@ public class OneThreadCluster extends SimCluster {
 
     public static OneThreadCluster running(long seed) {
         return running(seed, options -> {});
+    }
+
+    /** Returns a running cluster whose nodes accept proxies. */
+    public static OneThreadCluster forProxies(long seed, Consumer<ClusterOptions> choices) {
+        return running(
+                seed, choices.andThen(options -> options.settings = options.settings.with(Schema.ALLOW_PROXIES, true)));
     }
 
     /** Returns three nodes with one partition, which has a leader. */

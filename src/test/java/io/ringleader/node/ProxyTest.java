@@ -1,19 +1,29 @@
 package io.ringleader.node;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.FileSettings;
 import io.ringleader.config.ReadPolicy;
+import io.ringleader.config.RingOrder;
 import io.ringleader.config.Schema;
+import io.ringleader.config.SettingsOrder;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.loop.Clock;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,10 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the clients of a proxy see. */
 class ProxyTest {
     static OneThreadCluster allowing(long seed, Consumer<ClusterOptions> choices) {
-        return OneThreadCluster.running(seed, options -> {
-            options.settings = options.settings.with(Schema.ALLOW_PROXIES, true);
-            choices.accept(options);
-        });
+        return OneThreadCluster.forProxies(seed, choices);
     }
 
     static OneThreadCluster allowing(long seed) {
@@ -305,6 +312,72 @@ class ProxyTest {
         assertThat(rememberedBytes(cluster)).isLessThan(before - 900);
         assertThat(client.ask(TextClient.store("append", "k", 0, "!"))).isEqualTo("STORED");
         assertThat(client.value("k")).hasSize(901);
+    }
+
+    @Test
+    void aFlushObeysSettingsThatWereAppliedWhileTheProxyWasCutOff() {
+        OneThreadCluster cluster = allowing(21);
+        SimProxy proxy = new SimProxy(cluster, 1);
+        TextClient client = proxy.client();
+        client.ask(TextClient.set("session", 0, "v"));
+        client.ask(TextClient.set("page", 0, "v"));
+        cluster.nodes().forEach(node -> cluster.world().cutBetween(proxy.host, SimCluster.host(node)));
+        ClusterConfig file =
+                cluster.config().with(Schema.CACHE_PREFIXES, List.of("page")).with(Schema.FLUSH_ONLY_CACHES, true);
+        byte[] order = new SettingsOrder(cluster.node(1).settings().version(), FileSettings.wantedBy(file.settings()))
+                .encode(file.name(), file.peerSecret());
+        assertThat(cluster.client(1).ask(TextClient.store("append", RingOrder.KEY, 0, new String(order, ISO_8859_1))))
+                .isEqualTo("STORED");
+        cluster.world().after(5, cluster::heal);
+
+        assertThat(client.ask("flush_all")).isEqualTo("OK");
+        assertThat(TextClient.items(client.ask("get session page")))
+                .map(TextClient.Item::key)
+                .containsExactly("session");
+    }
+
+    /** Three proxies run at a time, and each is killed with an {@code incr} in flight. */
+    @Test
+    @Tag("long")
+    void threeHundredProxiesComeAndGoWithRightCountsAndABoundedHeap() {
+        OneThreadCluster cluster = allowing(22, options -> options.partitions = 2);
+        TextClient steady = new SimProxy(cluster, 4).client();
+        steady.ask(TextClient.set("n", 0, "0"));
+        Set<Long> counts = new HashSet<>();
+        Set<Integer> ids = new HashSet<>();
+        List<Long> heaps = new ArrayList<>();
+        for (int round = 1; round <= 100; round++) {
+            long before = Long.parseLong(steady.value("n"));
+            int acknowledgedBefore = counts.size();
+            List<SimProxy> proxies = Stream.of(1, 2, 3)
+                    .map(number -> new SimProxy(cluster, number))
+                    .toList();
+            proxies.forEach(proxy -> ids.add(proxy.awaitReady().proxy.facts().id()));
+            proxies.forEach(proxy -> countUntilLost(proxy.client(), counts));
+            cluster.runMillis(30 + round % 7);
+            proxies.forEach(proxy -> proxy.process.kill());
+            cluster.runMillis(2_000);
+            long acknowledged = counts.size() - acknowledgedBefore;
+            assertThat(acknowledged).isPositive();
+            assertThat(Long.parseLong(steady.value("n")) - before).isBetween(acknowledged, acknowledged + 3);
+            if (round % 50 == 0) {
+                heaps.add(cluster.heap(2).bytes());
+            }
+        }
+        assertThat(ids).hasSizeLessThan(100);
+        assertThat(heaps.get(1)).isLessThan(heaps.get(0) + (100 << 10));
+        cluster.requireNothingLeftBehind();
+    }
+
+    private static void countUntilLost(TextClient client, Set<Long> counts) {
+        client.send("incr n 1", answer -> {
+            if (!answer.equals(TextClient.LOST)) {
+                assertThat(counts.add(Long.parseLong(answer)))
+                        .as("%s is a new count", answer)
+                        .isTrue();
+                countUntilLost(client, counts);
+            }
+        });
     }
 
     private static long rememberedBytes(OneThreadCluster cluster) {

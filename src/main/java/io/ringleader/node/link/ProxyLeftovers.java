@@ -28,10 +28,9 @@ import java.util.function.IntPredicate;
  * <p>A proxy that has vanished frees nothing. So leaders also free all results that are older than the command timeout.
  */
 public final class ProxyLeftovers {
-    /** The limit is 1 / SHARE of the memory for items, and at least {@link #BATCHES_MIN} batches. */
-    private static final int SHARE = 16;
 
-    private static final int BATCHES_MIN = 4;
+    /** Above the limit, this class measures at this interval. Otherwise it measures after batches of proxies. */
+    private static final long FULL_NANOS = 5 * Clock.NANOS_PER_MILLI;
 
     /** No router uses this id, so a proxy ignores the result. */
     private static final long NO_REQUEST = -1;
@@ -64,9 +63,7 @@ public final class ProxyLeftovers {
         this.replicas = replicas;
         this.router = router;
         this.isOfNode = isOfNode;
-        limitBytes = Math.max(
-                config.limits().memoryBytes() / SHARE,
-                BATCHES_MIN * config.limits().batchMaxBytes());
+        limitBytes = config.limits().proxyStateMaxBytes();
         timeoutMillis = config.timeouts().commandTimeoutMillis();
     }
 
@@ -89,12 +86,15 @@ public final class ProxyLeftovers {
     }
 
     private void measure() {
-        isMeasuring = false;
         long bytes = 0;
         for (PartitionStore store : stores.stores()) {
             bytes += store.memory().ofProxies().bytes();
         }
         isFull = bytes > limitBytes;
+        isMeasuring = isFull;
+        if (isFull) {
+            env.storeLoop().schedule(FULL_NANOS, this::measure);
+        }
         if (found == null) {
             found = Set.of();
             sweep();

@@ -2,6 +2,7 @@ package io.ringleader.node.status;
 
 import io.ringleader.budget.Ledger;
 import io.ringleader.config.Limits;
+import io.ringleader.config.Schema;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.RouterSettings;
 import java.util.List;
@@ -28,7 +29,8 @@ final class MemoryTable {
                 new NodeFacts.Queue(
                         "results",
                         stores.rememberedBytes(),
-                        channels * RouterSettings.of(parts.config()).resultMaxBytes()));
+                        channels * RouterSettings.of(parts.config()).resultMaxBytes()
+                                + (parts.config().get(Schema.ALLOW_PROXIES) ? limits.proxyStateMaxBytes() : 0)));
         Stream<NodeFacts.Queue> ofBudgets = ledger.budgets().stream()
                 .map(budget -> new NodeFacts.Queue(budget.size().name(), budget.usedBytes(), budget.limitBytes()));
         return Stream.concat(ofStores, ofBudgets).toList();

@@ -8,6 +8,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RecoveryOrder;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
@@ -377,5 +378,32 @@ class RecoveryTest {
         assertThat(cluster.stats(3, "stats recovery"))
                 .containsKey("former_member_2")
                 .doesNotContainKey("former_member_1");
+    }
+
+    @Test
+    void aProxyFromBeforeARecoveryEndsWithoutServingTheRecoveredCluster() throws InterruptedException {
+        cluster = OneThreadCluster.forProxies(1, options -> {});
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        lose(1, 2);
+        recover();
+        assertThat(proxy.client().ask("get k")).isEqualTo(TextClient.LOST);
+        assertThat(proxy.exitReason().orElseThrow()).contains("recovered");
+    }
+
+    @Test
+    void aNewProxyIgnoresAMajorityThatHasMissedTheRecovery() throws InterruptedException {
+        cluster = OneThreadCluster.forProxies(1, options -> {});
+        cluster.awaitVoters();
+        lose(1, 2);
+        recover();
+        setKeys(cluster.client(3), KEYS, i -> "recovered");
+        cluster.isolate(3);
+        cluster.start().runMillis(5_000);
+        TextClient client = new SimProxy(cluster, 1).client();
+        assertThat(IntStream.range(0, KEYS).mapToObj(i -> client.value("key" + i)))
+                .containsOnly("recovered");
+        cluster.kill(3);
+        cluster.runMillis(10_000);
+        assertThat(client.ask("get key0")).startsWith("SERVER_ERROR");
     }
 }

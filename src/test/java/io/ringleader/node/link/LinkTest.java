@@ -1,0 +1,203 @@
+package io.ringleader.node.link;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.config.ProxyTicket;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.BatchResult;
+import io.ringleader.node.OneThreadCluster;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Part;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node accepts from a proxy, and what it keeps for a proxy. */
+class LinkTest {
+    private static final int VALUE_BYTES = 16_000;
+
+    private final OneThreadCluster cluster = ManualLink.cluster(1, options -> options.memoryBytes = 4 << 20);
+    private final ManualLink link = ManualLink.identified(cluster);
+    private final String name = cluster.keyOf(0, 0);
+    private final byte[] key = name.getBytes(US_ASCII);
+    private final Encodable gat = out -> CommandWriter.withNumber(out, Op.GAT, key, 0, key.length, 0);
+
+    private BatchResult write(Encodable command) {
+        return link.ask(link.writes(0, 0, List.of(command)));
+    }
+
+    private Encodable prepare(TransactionId id, int... participants) {
+        ByteWriter parts = new ByteWriter();
+        new Part().begin(key, 0, key.length).store(0, 0, key, 0, key.length).writeTo(parts);
+        return out -> TransactionCommands.prepare(out, id, 1, 1_500, participants, parts);
+    }
+
+    private long memory(String row) {
+        return Long.parseLong(cluster.stats(1, "stats memory").get(row));
+    }
+
+    @Test
+    void aProxyCanDoOnlyWhatAClientCan() {
+        byte[] foreign = cluster.keyOf(1, 0).getBytes(US_ASCII);
+        TransactionId ofNode = new TransactionId(1, 1, 1);
+        List<Encodable> forbidden = List.of(
+                out -> CommandWriter.ring(out, 0, key),
+                CommandWriter::beginDigests,
+                out -> TransactionCommands.raiseCas(out, Long.MAX_VALUE),
+                out -> TransactionCommands.about(out, Op.SETTLE, link.transaction(1)),
+                out -> TransactionCommands.about(out, Op.ABORT, ofNode),
+                out -> TransactionCommands.hold(out, 7, 0),
+                out -> TransactionCommands.hold(out, Integer.MAX_VALUE, Integer.MAX_VALUE),
+                out -> CommandWriter.withNumber(out, Op.EVICT, key, 0, key.length, 1),
+                out -> CommandWriter.withNumber(out, Op.TOUCH, key, 0, key.length, Long.MAX_VALUE),
+                out -> CommandWriter.delete(out, foreign, 0, foreign.length),
+                prepare(ofNode, 0, 1),
+                prepare(link.transaction(1), 0, 2),
+                prepare(link.transaction(1), 0, 0),
+                prepare(link.transaction(1), 1));
+        assertThat(forbidden).map(command -> write(command).status()).containsOnly(BatchResult.Status.REFUSED);
+        assertThat(write(prepare(link.transaction(1), 0)).status()).isEqualTo(BatchResult.Status.OK);
+    }
+
+    @Test
+    void aBatchMustHaveTheIdAndTheIncarnationOfItsLink() {
+        ProxyTicket own = link.ticket;
+        link.ticket = new ProxyTicket(2, own.incarnation(), List.of());
+        assertThat(write(gat).status()).isEqualTo(BatchResult.Status.REFUSED);
+        link.ticket = new ProxyTicket(own.id(), own.incarnation() + 1, List.of());
+        assertThat(write(gat).status()).isEqualTo(BatchResult.Status.REFUSED);
+    }
+
+    @Test
+    void aForgedTicketTakesNoId() {
+        ManualLink forger = new ManualLink(cluster, 1);
+        forger.send(new LinkMessage.Identify(new ProxyTicket(link.ticket.id(), Long.MAX_VALUE, link.ticket.proofs())));
+        forger.await(LinkMessage.Revoked.class);
+        assertThat(write(gat).status()).isEqualTo(BatchResult.Status.OK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSecondLinkWithTheSameTicketIsAcceptedOnlyIfTheFirstIsSilent(boolean isSilent) {
+        link.isSilent = isSilent;
+        cluster.runMillis(700);
+        ManualLink second = new ManualLink(cluster, 1);
+        second.send(new LinkMessage.Identify(link.ticket));
+        cluster.runMillis(50);
+        assertThat(List.of(link.isClosed, second.isClosed)).containsExactly(isSilent, !isSilent);
+    }
+
+    @Test
+    void aProxyEndsWhenAPartitionHasSeenTheNextHolderOfItsId() {
+        SimProxy old = new SimProxy(cluster, 1).awaitReady();
+        cluster.world().cutBetween(old.host, SimCluster.host(1)); // so node 1 cannot tell the proxy
+        ManualLink heir = new ManualLink(cluster, 1);
+        heir.ticket = ProxyTicket.signed(
+                old.proxy.facts().id(),
+                old.proxy.facts().incarnation() + 1,
+                heir.described.origin().clusterId(),
+                cluster.config());
+        heir.send(new LinkMessage.Identify(heir.ticket));
+        heir.ask(heir.writes(0, 0, List.of(gat)));
+
+        assertThat(old.client().ask(TextClient.set(name, 0, "v"))).isEqualTo(TextClient.LOST);
+        assertThat(old.exitReason().orElseThrow()).contains("taken over its id");
+        assertThat(cluster.client(1).value(name)).isNull();
+    }
+
+    // ---- locks
+
+    @Test
+    void aProxyThatOnlyPingsHoldsAKeyForLessThanAClientWaits() {
+        write(prepare(link.transaction(1), 0, 1));
+        long beganMillis = cluster.nowMillis();
+        cluster.set(2, name, "v");
+        assertThat(cluster.nowMillis() - beganMillis).isBetween(1_000L, 1_500L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 150", "false, 650"})
+    void aDeadOrFrozenProxyHoldsAKeyOnlyBriefly(boolean isDead, long maxMillis) {
+        write(prepare(link.transaction(1), 0, 1));
+        link.isSilent = true;
+        if (isDead) {
+            link.connection.close("killed");
+        }
+        long beganMillis = cluster.nowMillis();
+        cluster.set(2, name, "v");
+        assertThat(cluster.nowMillis() - beganMillis).isLessThan(maxMillis);
+    }
+
+    // ---- memory
+
+    @Test
+    void aBatchIsCutBeforeItsResultsBecomeTooLarge() {
+        cluster.set(1, name, "v".repeat(VALUE_BYTES));
+        BatchResult result = link.ask(link.writes(0, 0, Collections.nCopies(1_000, gat)));
+        assertThat(result.answered()).isPositive();
+        assertThat(result.results())
+                .hasSizeLessThanOrEqualTo(link.described.sizes().resultMaxBytes());
+    }
+
+    @Test
+    void theResultsOfVanishedProxiesAreLimitedAndThenFreed() {
+        cluster.set(1, name, "v".repeat(VALUE_BYTES));
+        for (int proxy = 0; proxy < 10; proxy++) {
+            ManualLink each = ManualLink.identified(cluster);
+            for (int channel = 0; channel < ChannelIds.CHANNELS; channel++) {
+                each.ask(each.writes(0, channel, List.of(gat)));
+            }
+            each.connection.close("killed");
+        }
+        long limitBytes = cluster.config().limits().proxyStateMaxBytes();
+        assertThat(memory("results_bytes")).isBetween(limitBytes, limitBytes + 3 * VALUE_BYTES);
+
+        cluster.runMillis(2 * cluster.options().commandTimeoutMillis + 100);
+        assertThat(memory("results_bytes")).isLessThan(VALUE_BYTES);
+        assertThat(write(gat).answered()).isEqualTo(1);
+    }
+
+    @Test
+    void proxiesThatReadNothingStayWithinTheBudgetAndAreClosed() {
+        cluster.set(1, name, "v".repeat(VALUE_BYTES));
+        List<ManualLink> deaf =
+                Stream.generate(() -> ManualLink.identified(cluster)).limit(20).toList();
+        deaf.forEach(each -> each.connection.setReading(false));
+        for (int round = 0; round < 200; round++) {
+            deaf.forEach(each -> each.send(each.read(0, key)));
+            cluster.runMillis(5);
+        }
+        assertThat(cluster.client(1).value(name)).hasSize(VALUE_BYTES);
+        assertThat(cluster.probe(1).ledger().budgets()).allMatch(budget -> budget.peakBytes() <= budget.limitBytes());
+        cluster.runMillis(3_000);
+        assertThat(memory("answers_bytes")).isZero();
+    }
+
+    @Test
+    void anAppliedWriteWhoseResultHasNoRoomIsNeverCalledBusy() {
+        cluster.set(1, name, "v".repeat(VALUE_BYTES));
+        link.connection.setReading(false);
+        for (int round = 0; round < 40; round++) {
+            link.send(link.writes(0, 0, List.of(gat)));
+            cluster.runMillis(20);
+        }
+        link.connection.setReading(true);
+        assertThat(Stream.generate(() ->
+                                link.await(LinkMessage.Answer.class).result().status())
+                        .limit(40))
+                .containsOnly(BatchResult.Status.OK, BatchResult.Status.LOST);
+    }
+}
