@@ -32,7 +32,7 @@ final class LocalCluster {
     static final int DEFAULT_NODES = 3;
     static final int DEFAULT_BASE_PORT = 11_211;
     static final int MAX_NODES = 99;
-    private static final int MAX_PORT = 65_535;
+    static final int MAX_PORT = 65_535;
 
     /** Difference between the peer port and the client port of a node. */
     static final int PEER_PORT_OFFSET = 1_000;
@@ -142,7 +142,7 @@ final class LocalCluster {
                 .count();
     }
 
-    private static int basePort(ClusterConfig config) {
+    static int basePort(ClusterConfig config) {
         NodeConfig first = config.nodes().get(0);
         return first.client().port() - first.id() + 1;
     }
@@ -362,7 +362,8 @@ final class LocalCluster {
         }
     }
 
-    private void requireFree(HostPort address, String what) {
+    /** Throws an exception if the address is in use. */
+    static void bindBriefly(HostPort address) throws IOException {
         // Bind without listening. Otherwise a script that waits for the port could connect to this socket.
         try (Socket socket = new Socket()) {
             // like the nodes, ignore old connections that are still closing
@@ -371,6 +372,12 @@ final class LocalCluster {
                     ? new InetSocketAddress(address.port())
                     : new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
             socket.bind(target);
+        }
+    }
+
+    private void requireFree(HostPort address, String what) {
+        try {
+            bindBriefly(address);
         } catch (IOException e) {
             throw new CommandFailedException("cannot listen on " + address + ", the " + what + ": " + Reason.of(e)
                     + ". Stop what uses port " + address.port() + ", or choose other ports with --base-port"

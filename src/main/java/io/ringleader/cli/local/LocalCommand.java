@@ -65,6 +65,11 @@ public final class LocalCommand implements Callable<Integer> {
             description = "Start a node again when it dies, but not after code 3: a broken disk or a bug.")
     private boolean restart;
 
+    @Option(
+            names = "--proxy",
+            description = "Also run a proxy, at the base port plus 3000. Its clients stay connected when a node dies.")
+    private boolean hasProxy;
+
     @Override
     public Integer call() throws InterruptedException {
         LocalCluster.Flags flags = new LocalCluster.Flags(nodes, basePort, partitions, replicas, zones);
@@ -73,29 +78,44 @@ public final class LocalCommand implements Callable<Integer> {
         cluster.save();
         boolean terminal = System.console() != null && System.getenv("NO_COLOR") == null;
         MergedLog log = new MergedLog(System.out, terminal);
+        Supervisor.Timing timing =
+                Supervisor.Timing.usual(cluster.config().timeouts().stopMillis());
+        Optional<LocalProxy> proxy =
+                hasProxy ? Optional.of(new LocalProxy(cluster.config(), log, timing)) : Optional.empty();
+        String[] options = hasProxy ? new String[] {"--allow-proxies"} : new String[0];
         Supervisor supervisor = new Supervisor(
                 cluster.nodes(),
-                node -> NodeCommand.of(cluster.fileOf(node), cluster.share(), node.id()),
-                node -> NodeCommand.byHand(cluster.fileOf(node), cluster.share(), node.id()),
+                node -> NodeCommand.of(cluster.fileOf(node), cluster.share(), node.id(), options),
+                node -> NodeCommand.byHand(cluster.fileOf(node), cluster.share(), node.id(), options),
                 log,
                 restart,
-                Supervisor.Timing.usual(cluster.config().timeouts().stopMillis()),
-                started -> serves(cluster, started) ? Optional.of(banner(started, data)) : Optional.empty());
+                timing,
+                started -> serves(cluster, started)
+                        ? startProxy(proxy).map(line -> banner(started, line, data))
+                        : Optional.empty());
         if (cluster.isChanging()) {
             Thread change = new Thread(new LocalChange(cluster, supervisor, log)::run, "change");
             change.setDaemon(true);
             change.start();
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopAtExit(supervisor), "stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopAtExit(supervisor, proxy), "stop"));
         return supervisor.run() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    /** Stops all nodes. Called when the virtual machine stops, for example because of Ctrl-C or SIGTERM. */
-    private static void stopAtExit(Supervisor supervisor) {
-        if (supervisor.isFinished()) {
+    /** Returns the proxy's part of the banner; empty while the proxy starts. */
+    private static Optional<String> startProxy(Optional<LocalProxy> proxy) {
+        proxy.ifPresent(LocalProxy::start);
+        return proxy.isPresent() ? proxy.get().bannerLine() : Optional.of("");
+    }
+
+    /** Stops all processes. Called when the virtual machine stops, for example because of Ctrl-C or SIGTERM. */
+    private static void stopAtExit(Supervisor supervisor, Optional<LocalProxy> proxy) {
+        boolean wasFinished = supervisor.isFinished();
+        supervisor.stop();
+        proxy.ifPresent(LocalProxy::stop);
+        if (wasFinished) {
             return;
         }
-        supervisor.stop();
         try {
             supervisor.awaitFinished();
         } catch (InterruptedException e) {
@@ -134,13 +154,14 @@ public final class LocalCommand implements Callable<Integer> {
                                         || IntStream.range(0, partitions).noneMatch(report::hasReplica)));
     }
 
-    private static String banner(List<SupervisedNode> nodes, Path data) {
+    private static String banner(List<SupervisedNode> nodes, String proxyLine, Path data) {
         StringBuilder text = new StringBuilder("\nThe cluster is ready. Ctrl-C stops it; the data stays.\n\n");
         for (SupervisedNode node : nodes) {
             NodeConfig config = node.config;
             String pid = node.isRunning() ? "pid " + node.process.pid() : "not running";
             text.append(String.format(Locale.ROOT, "  node %-3d %-22s %s%n", config.id(), config.client(), pid));
         }
+        text.append(proxyLine);
         List<NodeConfig> running = nodes.stream()
                 .filter(SupervisedNode::isRunning)
                 .map(node -> node.config)

@@ -14,6 +14,9 @@ final class MergedLog {
     /** Longer lines are split, so that a process that never ends its line cannot fill the memory. */
     static final int LINE_MAX_BYTES = 16 * 1024;
 
+    /** Stands for the proxy in place of the id of a node. */
+    static final int PROXY = 0;
+
     private static final int[] COLOURS = {36, 33, 35, 32, 34, 96, 93, 95, 92, 94};
     private static final byte[] RESET = "\u001B[0m".getBytes(StandardCharsets.US_ASCII);
 
@@ -56,7 +59,7 @@ final class MergedLog {
         } catch (IOException e) {
             // If the process was killed, reading may fail instead of reaching the end of the stream. In both cases, all
             // output of the process has been read.
-            say("The output of node " + nodeId + " ended: " + e.getMessage());
+            say("The output of " + (nodeId == PROXY ? "the proxy" : "node " + nodeId) + " ended: " + e.getMessage());
         }
         if (line.size() > 0) {
             write(prefix, line);
@@ -64,7 +67,7 @@ final class MergedLog {
     }
 
     private byte[] prefix(int nodeId) {
-        String name = "n" + nodeId + " | ";
+        String name = (nodeId == PROXY ? "px" : "n" + nodeId) + " | ";
         String colour = coloured ? "\u001B[" + COLOURS[nodeId % COLOURS.length] + "m" : "";
         return (colour + name).getBytes(StandardCharsets.US_ASCII);
     }

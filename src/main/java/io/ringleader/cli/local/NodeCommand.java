@@ -25,7 +25,7 @@ final class NodeCommand {
     }
 
     /** @param nodes how many nodes share the memory */
-    static List<String> of(Path configFile, int nodes, int id) {
+    static List<String> of(Path configFile, int nodes, int id, String... options) {
         List<String> command = new ArrayList<>();
         command.add(java());
         List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
@@ -45,18 +45,33 @@ final class NodeCommand {
         command.add(configFile.toString());
         command.add("--node");
         command.add(Integer.toString(id));
+        command.addAll(List.of(options));
         command.add("--exit-with-parent");
         return command;
     }
 
+    /** Returns a command for which bin/ringleader chooses the flags, if that script has started this process. */
+    static ProcessBuilder ofLauncher(List<String> arguments) {
+        String launcher = System.getenv(LAUNCHER);
+        ProcessBuilder builder = launcher == null
+                ? new ProcessBuilder(java(), "-cp", System.getProperty("java.class.path"), MAIN)
+                : new ProcessBuilder(launcher);
+        builder.command().addAll(arguments);
+        builder.environment()
+                .computeIfPresent(
+                        "RINGLEADER_JAVA_OPTS", (name, flags) -> flags.replaceAll("(^|\\s)-(java)?agent\\S*", ""));
+        return builder;
+    }
+
     /** Returns a line for a shell that runs the node with the same heap, in any directory. */
-    static String byHand(Path configFile, int nodes, int id) {
+    static String byHand(Path configFile, int nodes, int id, String... options) {
         List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
         long heapMiB = Runtime.getRuntime().maxMemory() >> 20;
         String heap = heapFlags(flags, heapMiB, nodes).stream().findFirst().orElse("-Xmx" + heapMiB + "m");
         return "RINGLEADER_JAVA_OPTS=" + heap + " " + quoted(System.getenv().getOrDefault(LAUNCHER, "ringleader"))
                 + " serve --config "
-                + quoted(configFile.toAbsolutePath().normalize().toString()) + " --node " + id;
+                + quoted(configFile.toAbsolutePath().normalize().toString()) + " --node "
+                + (id + " " + String.join(" ", options)).strip();
     }
 
     private static String quoted(String word) {

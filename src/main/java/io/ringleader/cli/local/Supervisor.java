@@ -46,6 +46,12 @@ final class Supervisor {
         static Timing usual(long leaveMillis) {
             return new Timing(100, 500, 10_000 + leaveMillis, 500, 30_000, 10_000);
         }
+
+        /** Returns the pause before a restart, from the previous pause (0 if there was none) and the length of the run. */
+        long backoffMillis(long previousMillis, long ranNanos) {
+            boolean soon = TimeUnit.NANOSECONDS.toMillis(ranNanos) <= soonMillis && previousMillis > 0;
+            return soon ? Math.min(2 * previousMillis, backoffMaxMillis) : backoffFirstMillis;
+        }
     }
 
     /** Exit codes of a process that was told to stop: 0, or 128 plus the number of SIGINT or SIGTERM. */
@@ -204,10 +210,7 @@ final class Supervisor {
             log.say(what + (alone ? "." : ". The other nodes go on."));
             return;
         }
-        long ranMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - node.startedAtNanos);
-        boolean soon = ranMillis <= timing.soonMillis && node.backoffMillis > 0;
-        node.backoffMillis =
-                soon ? Math.min(2 * node.backoffMillis, timing.backoffMaxMillis) : timing.backoffFirstMillis;
+        node.backoffMillis = timing.backoffMillis(node.backoffMillis, System.nanoTime() - node.startedAtNanos);
         node.restartAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(node.backoffMillis);
         node.state = State.WAITING;
         log.say(what + ". Starting it again in " + node.backoffMillis + " ms.");

@@ -1,0 +1,137 @@
+package io.ringleader.cli.local;
+
+import io.ringleader.cli.client.NodeConnection;
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.Schema;
+import io.ringleader.loop.Reason;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Runs the proxy of {@code ringleader local --proxy} on a thread of its own, and starts it again when it ends. */
+final class LocalProxy {
+    private static final int PORT_OFFSET = 3_000;
+    private static final String HOST = "127.0.0.1";
+    private static final int PROBE_MILLIS = 1_000;
+
+    /** The banner waits at most this long for the proxy. */
+    private static final long START_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final ClusterConfig config;
+    private final MergedLog log;
+    private final Supervisor.Timing timing;
+    private final int port;
+    private final Thread thread = new Thread(this::run, "proxy");
+    private final CountDownLatch stopAsked = new CountDownLatch(1);
+
+    /** Null before the first start. */
+    private volatile Process process;
+
+    private volatile boolean hasFailed;
+    private long startNanos;
+
+    LocalProxy(ClusterConfig config, MergedLog log, Supervisor.Timing timing) {
+        this.config = config;
+        this.log = log;
+        this.timing = timing;
+        port = LocalCluster.basePort(config) + PORT_OFFSET;
+        thread.setDaemon(true);
+    }
+
+    /** Does nothing after the first call. */
+    void start() {
+        if (thread.getState() == Thread.State.NEW) {
+            startNanos = System.nanoTime();
+            thread.start();
+        }
+    }
+
+    /** Returns the line for the banner; empty while the proxy starts. Called by the thread that has called {@link #start}. */
+    Optional<String> bannerLine() {
+        boolean isRunning = process != null && process.isAlive();
+        if (!hasFailed && System.nanoTime() - startNanos < START_MAX_NANOS && !(isRunning && serves())) {
+            return Optional.empty();
+        }
+        String state = isRunning ? "pid " + process.pid() : "not running";
+        return Optional.of(String.format(Locale.ROOT, "  proxy    %-22s %s%n", HOST + ":" + port, state));
+    }
+
+    private boolean serves() {
+        NodeTarget target = new NodeTarget(0, "proxy", new HostPort(HOST, port).toSocketAddress());
+        try (NodeConnection proxy = new NodeConnection(target, NodeTarget.login(config), PROBE_MILLIS)) {
+            return proxy.ask("version").startsWith("VERSION");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void run() {
+        try {
+            long pauseMillis = 0;
+            while (!stopAsked.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+                long begunNanos = System.nanoTime();
+                int code = runProcess();
+                // Ctrl-C may end the proxy before this process notices the signal.
+                if (!stopAsked.await(timing.signalSpreadMillis(), TimeUnit.MILLISECONDS)) {
+                    pauseMillis = timing.backoffMillis(pauseMillis, System.nanoTime() - begunNanos);
+                    log.say("The proxy (pid " + process.pid() + ") ended with " + Supervisor.describeExit(code)
+                            + ". Starting it again in " + pauseMillis + " ms.");
+                    hasFailed = true;
+                }
+            }
+        } catch (IOException e) {
+            log.say("The proxy cannot start at port " + port + ": " + Reason.of(e) + ". The nodes serve without it.");
+            hasFailed = true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the exit code. */
+    private int runProcess() throws IOException, InterruptedException {
+        if (port > LocalCluster.MAX_PORT) {
+            throw new IOException("the highest port is " + LocalCluster.MAX_PORT);
+        }
+        LocalCluster.bindBriefly(new HostPort(HOST, port));
+        process = NodeCommand.ofLauncher(arguments()).redirectErrorStream(true).start();
+        if (stopAsked.getCount() == 0) {
+            process.toHandle().destroy(); // stop() may have seen the previous process
+        }
+        log.copy(MergedLog.PROXY, process.getInputStream());
+        return process.waitFor();
+    }
+
+    private List<String> arguments() {
+        String servers = config.nodes().stream()
+                .map(node -> node.client().isWildcard()
+                        ? HOST + ":" + node.client().port()
+                        : node.client().toString())
+                .collect(Collectors.joining(","));
+        List<String> arguments = new ArrayList<>(
+                List.of("proxy", "--servers", servers, "--listen", HOST + ":" + port, "--exit-with-parent"));
+        config.settings().find(Schema.AUTH_FILE).ifPresent(file -> arguments.add("--auth-file=" + file));
+        return arguments;
+    }
+
+    /** Lets the proxy finish its commands, and waits for its end. Any thread may call this. */
+    void stop() {
+        stopAsked.countDown();
+        if (process == null) {
+            return;
+        }
+        process.toHandle().destroy();
+        try {
+            thread.join(timing.stopMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        process.toHandle().destroyForcibly();
+    }
+}
