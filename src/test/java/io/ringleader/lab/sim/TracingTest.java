@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,6 +37,13 @@ class TracingTest {
         TraceRing ring = new TraceRing(256 << 20);
         traced = Simulation.run(seed, ring);
         events = traced.withClients(ring.events());
+    }
+
+    /** Otherwise each full garbage collection of later tests would have to visit all events. */
+    @AfterAll
+    static void forgetTheRun() {
+        events = null;
+        traced = null;
     }
 
     @Test

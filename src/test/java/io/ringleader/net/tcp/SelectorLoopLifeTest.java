@@ -203,10 +203,11 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
         });
         client().shutdownOutput();
         WeakReference<TestHandler> handler = handlers.take();
-        eventually(loop, () -> {
+        // The limit is a count, because one collection can take many seconds on a busy machine.
+        for (int collections = 0; !on(loop, () -> handler.refersTo(null)); collections++) {
+            assertThat(collections).isLessThan(500);
             System.gc();
-            return handler.refersTo(null);
-        });
+        }
     }
 
     @Test
