@@ -22,7 +22,7 @@ public final class Pace {
      *
      * @param movedBytes how many bytes the other end has read or sent since the connection was opened
      */
-    public boolean hasStalled(long movedBytes, long nowNanos, Budget budget) {
+    public boolean checkStalled(long movedBytes, long nowNanos, Budget budget) {
         if (!isWatching || movedBytes - sinceBytes >= PROGRESS_BYTES) {
             isWatching = true;
             sinceNanos = nowNanos;

@@ -24,7 +24,7 @@ public final class LogLimiter {
         this.intervalNanos = intervalNanos;
     }
 
-    public boolean mayLog(String key, long nowNanos) {
+    public boolean tryAcquire(String key, long nowNanos) {
         Long last = lastLoggedNanos.get(key);
         if (last != null && nowNanos - last < intervalNanos) {
             return false;

@@ -132,7 +132,7 @@ final class Dialler {
         attempt.failure = reason;
         boolean wasAdopted = link.node() != null && byNode.remove(link.node().id(), link);
         String kind = link.address + reason.replaceAll("\\d+", "");
-        if (wasAdopted || (!byNode.containsKey(attempt.node) && logLimiter.mayLog(kind, attempt.closedNanos))) {
+        if (wasAdopted || (!byNode.containsKey(attempt.node) && logLimiter.tryAcquire(kind, attempt.closedNanos))) {
             log.warn("No link to {}: {}", link.address, reason);
         }
         return wasAdopted;

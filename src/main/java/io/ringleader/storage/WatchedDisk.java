@@ -73,7 +73,7 @@ public final class WatchedDisk implements Disk {
     }
 
     private void checkSegment(String path) {
-        if (isWatching && NeededFiles.isSegment(path) && needed.isGone(path)) {
+        if (isWatching && NeededFiles.isSegment(path) && needed.checkGone(path)) {
             lose(path);
         }
     }

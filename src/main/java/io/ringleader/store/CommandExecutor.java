@@ -174,7 +174,7 @@ final class CommandExecutor {
         Item item = visible(c);
         if (item == null) {
             ResultWriter.code(results, Result.MISS);
-        } else if (admitsValue(ResultWriter.fetchedBytes(item.keyLength(), item.valueLength()))) {
+        } else if (admitValue(ResultWriter.fetchedBytes(item.keyLength(), item.valueLength()))) {
             ResultWriter.looked(results, item);
         } else {
             ResultWriter.code(results, counted(Result.OUT_OF_MEMORY));
@@ -183,10 +183,10 @@ final class CommandExecutor {
 
     /**
      * Appends the item with its value and returns true. If the results of this batch have no room for the value (see
-     * {@link #admitsValue}), appends OUT_OF_MEMORY instead and returns false.
+     * {@link #admitValue}), appends OUT_OF_MEMORY instead and returns false.
      */
     private boolean answer(Item item, ByteWriter results) {
-        if (!admitsValue(ResultWriter.valueBytes(item.keyLength(), item.valueLength()))) {
+        if (!admitValue(ResultWriter.valueBytes(item.keyLength(), item.valueLength()))) {
             ResultWriter.code(results, counted(Result.OUT_OF_MEMORY));
             return false;
         }
@@ -198,7 +198,7 @@ final class CommandExecutor {
      * Returns whether the results of this batch have room for another value of this size. If so, adds the size to the
      * total size of the values, which is limited by {@link #MAX_BATCH_VALUE_BYTES}.
      */
-    boolean admitsValue(long bytes) {
+    boolean admitValue(long bytes) {
         if (valueBytes > 0 && valueBytes + bytes > MAX_BATCH_VALUE_BYTES) {
             return false;
         }
@@ -235,7 +235,7 @@ final class CommandExecutor {
         if (length > old.valueLength() && length > itemMaxBytes) {
             return Result.TOO_LARGE;
         }
-        return hasRoom(c, length) ? 0 : Result.OUT_OF_MEMORY;
+        return makeRoom(c, length) ? 0 : Result.OUT_OF_MEMORY;
     }
 
     long computed() {
@@ -292,8 +292,8 @@ final class CommandExecutor {
         return items.visible(c.buffer(), c.keyOffset(), c.keyLength());
     }
 
-    boolean hasRoom(CommandReader c, long valueLength) {
-        return items.hasRoom(c.buffer(), c.keyOffset(), c.keyLength(), valueLength, partitionMaxBytes);
+    boolean makeRoom(CommandReader c, long valueLength) {
+        return items.makeRoom(c.buffer(), c.keyOffset(), c.keyLength(), valueLength, partitionMaxBytes);
     }
 
     byte counted(byte result) {

@@ -74,7 +74,7 @@ final class GeneralExecutor {
 
     private void fetch(CommandReader c, Item item, ByteWriter results) {
         boolean value = returnsValue(c, item);
-        if (value && !shared.admitsValue(ResultWriter.fetchedBytes(item.keyLength(), item.valueLength()))) {
+        if (value && !shared.admitValue(ResultWriter.fetchedBytes(item.keyLength(), item.valueLength()))) {
             ResultWriter.code(results, shared.counted(Result.OUT_OF_MEMORY));
             return;
         }
@@ -108,7 +108,7 @@ final class GeneralExecutor {
 
     private void vivify(CommandReader c, ByteWriter results) {
         long expiresAtMillis = items.expiryOf(exptimeOfMade(c));
-        if (!items.isPast(expiresAtMillis) && !shared.hasRoom(c, 0)) {
+        if (!items.isPast(expiresAtMillis) && !shared.makeRoom(c, 0)) {
             ResultWriter.code(results, shared.counted(Result.OUT_OF_MEMORY));
             return;
         }
@@ -155,7 +155,7 @@ final class GeneralExecutor {
             expiresAtMillis = items.expiryOf(extending ? c.vivifyExptime() : c.exptime());
         }
         long length = c.valueLength() + (joins ? (long) old.valueLength() : 0);
-        if (!items.isPast(expiresAtMillis) && !shared.hasRoom(c, length)) {
+        if (!items.isPast(expiresAtMillis) && !shared.makeRoom(c, length)) {
             refuse(c, old, Result.OUT_OF_MEMORY, results);
             return;
         }
@@ -292,7 +292,7 @@ final class GeneralExecutor {
         long expiresAtMillis = items.expiryOf(exptimeOfMade(c));
         if (length > shared.itemMaxBytes()) {
             ResultWriter.code(results, shared.counted(Result.TOO_LARGE));
-        } else if (!items.isPast(expiresAtMillis) && !shared.hasRoom(c, length)) {
+        } else if (!items.isPast(expiresAtMillis) && !shared.makeRoom(c, length)) {
             ResultWriter.code(results, shared.counted(Result.OUT_OF_MEMORY));
         } else {
             store(c, made.cas(nextCas(c)).expiresAtMillis(expiresAtMillis));

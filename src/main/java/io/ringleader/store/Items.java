@@ -193,7 +193,7 @@ final class Items {
      * make room. A value that is not longer than the old value always fits, even if the limit was lowered and the
      * partition now exceeds it.
      */
-    boolean hasRoom(byte[] key, int offset, int keyLength, long valueLength, long limitBytes) {
+    boolean makeRoom(byte[] key, int offset, int keyLength, long valueLength, long limitBytes) {
         if (usedBytes + reservedBytes + Item.sizeBytes(keyLength, valueLength) <= limitBytes) {
             return true; // There is room even if the key is new, so the old item need not be looked up.
         }
@@ -215,7 +215,7 @@ final class Items {
     }
 
     /** Returns whether the items may grow by this many bytes. Removes expired items to make room. */
-    boolean hasRoomFor(long growthBytes, long limitBytes) {
+    boolean makeRoomFor(long growthBytes, long limitBytes) {
         int purged = 0;
         while (!isRoomFor(growthBytes, limitBytes)) {
             if (purged++ == MAX_PURGED_PER_REFUSAL || !(purgeFirst() || sweep())) {
@@ -448,7 +448,7 @@ final class Items {
     }
 
     /** Makes all later snapshots have {@link StoreSnapshot#CACHE_VERSION}. */
-    void requireVersion6() {
+    void useSnapshotVersion6() {
         needsVersion6 = true;
     }
 

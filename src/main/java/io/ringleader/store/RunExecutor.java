@@ -162,7 +162,7 @@ public final class RunExecutor {
             boolean write = reader.op() != Op.GET;
             if (!isKeyOf(key)
                     || obstacles.areInTheWay(hash, write, key.wasThere)
-                    || !hasRoom(item, write, results.length() - resultsAt)) {
+                    || !admit(item, write, results.length() - resultsAt)) {
                 return index;
             }
             if (write && !key.isSaved) {
@@ -185,7 +185,7 @@ public final class RunExecutor {
         return Arrays.equals(commands, key.keyOffset, key.keyOffset + key.keyLength, commands, from, to);
     }
 
-    private boolean hasRoom(Item item, boolean write, int resultBytes) {
+    private boolean admit(Item item, boolean write, int resultBytes) {
         if (write) {
             int oldBytes = item == null ? 0 : item.valueLength();
             changedBytes += (long) oldBytes + reader.valueLength() + Item.OVERHEAD_BYTES;

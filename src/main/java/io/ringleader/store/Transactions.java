@@ -434,7 +434,7 @@ final class Transactions {
             return Vote.TOO_LARGE;
         }
         growthBytes = growth(buffer, from, end);
-        if (!items.hasRoomFor(growthBytes, partitionMaxBytes)) {
+        if (!items.makeRoomFor(growthBytes, partitionMaxBytes)) {
             counters.countIf(!items.awaitsRoom(), Counter.OUT_OF_MEMORY);
             return items.awaitsRoom() ? Vote.BUSY : Vote.OUT_OF_MEMORY;
         }

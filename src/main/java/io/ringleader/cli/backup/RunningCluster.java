@@ -343,14 +343,14 @@ public final class RunningCluster {
         List<Replica> missing = new ArrayList<>(replicas);
         missing.removeIf(Replica::leads);
         long beganNanos = outside.monotonicNanos();
-        missing.removeIf(this::isOpened);
+        missing.removeIf(this::tryOpen);
         while (!missing.isEmpty() && outside.monotonicNanos() - beganNanos < FOLLOWERS_NANOS) {
             outside.sleep(FOLLOWERS_NANOS / 30 / 1_000_000);
-            missing.removeIf(this::isOpened);
+            missing.removeIf(this::tryOpen);
         }
     }
 
-    private boolean isOpened(Replica follower) {
+    private boolean tryOpen(Replica follower) {
         try {
             open(follower);
             return true;

@@ -565,7 +565,7 @@ public final class Peers {
             return;
         }
         String who = (connection.isDialled() ? "to" : hostOf(connection.remoteAddress())) + " " + connection.peer();
-        if (logLimiter.mayLog(who + " " + refused.problem(), nowNanos())) {
+        if (logLimiter.tryAcquire(who + " " + refused.problem(), nowNanos())) {
             // OUTDATED is normal for a new process, which learns from this refusal that it needs a higher incarnation.
             log.atLevel(refused.problem() == Handshake.Problem.OUTDATED ? Level.INFO : Level.WARN)
                     .log(
@@ -605,7 +605,7 @@ public final class Peers {
             return;
         }
         if (strangers.remove(connection)) {
-            if (logLimiter.mayLog(hostOf(connection.remoteAddress()) + " gone", nowNanos())) {
+            if (logLimiter.tryAcquire(hostOf(connection.remoteAddress()) + " gone", nowNanos())) {
                 log.warn(
                         "A connection from {} ended before its handshake did: {}.", connection.remoteAddress(), reason);
             }
@@ -634,7 +634,7 @@ public final class Peers {
         }
         peer.outgoing = null;
         if (!connection.wasEstablished()) {
-            if (!connection.wasRefused() && logLimiter.mayLog(unreachableKey(peer), nowNanos())) {
+            if (!connection.wasRefused() && logLimiter.tryAcquire(unreachableKey(peer), nowNanos())) {
                 log.warn("Node {} cannot be reached at {}: {}.", peer.node, peer.dialled, reason);
             }
             // The peer may have sent a new address in the meantime. If so, dial the new address next.

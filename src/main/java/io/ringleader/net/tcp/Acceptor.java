@@ -85,7 +85,7 @@ final class Acceptor implements SelectorLoop.Pollable {
     }
 
     private void pause(IOException e) {
-        if (logLimiter.mayLog("accept", System.nanoTime())) {
+        if (logLimiter.tryAcquire("accept", System.nanoTime())) {
             log.warn("Cannot accept connections at the moment, trying again: {}.", Reason.of(e));
         }
         network.countAcceptPause();

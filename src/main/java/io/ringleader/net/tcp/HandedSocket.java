@@ -179,7 +179,7 @@ final class HandedSocket implements Runnable, SelectorLoop.Pollable {
     }
 
     /** Returns whether the socket loop will report a write. If not, the connection writes what is still pending. */
-    boolean takes(OutputQueue output) {
+    boolean handOver(OutputQueue output) {
         int shortBytes = output.handOverShort();
         if (shortBytes > 0) {
             network.countBytesOut(shortBytes);

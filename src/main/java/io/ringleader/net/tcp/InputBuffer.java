@@ -209,11 +209,11 @@ final class InputBuffer {
     }
 
     /** Returns whether this connection holds memory for a request whose rest does not come. */
-    boolean hasStalled(boolean reading, long nowNanos, Budget budget) {
+    boolean checkStalled(boolean reading, long nowNanos, Budget budget) {
         if (claim.bytes() == 0 || claim.isWaiting() || !reading) {
             pace.reset();
             return false;
         }
-        return pace.hasStalled(receivedBytes, nowNanos, budget);
+        return pace.checkStalled(receivedBytes, nowNanos, budget);
     }
 }

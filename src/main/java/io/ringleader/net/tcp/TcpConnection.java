@@ -240,8 +240,8 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         input.releaseUnusedRoom(reading);
     }
 
-    boolean hasStalled(long nowNanos, Budget budget) {
-        return input.hasStalled(reading, nowNanos, budget);
+    boolean checkStalled(long nowNanos, Budget budget) {
+        return input.checkStalled(reading, nowNanos, budget);
     }
 
     /**
@@ -466,7 +466,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
      * waits for {@link #onWritten}.
      */
     private boolean send() {
-        if (state == State.CLOSED || state == State.LINGERING || (handed != null && handed.takes(output))) {
+        if (state == State.CLOSED || state == State.LINGERING || (handed != null && handed.handOver(output))) {
             return false;
         }
         try {

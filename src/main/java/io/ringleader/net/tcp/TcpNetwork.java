@@ -347,7 +347,7 @@ public final class TcpNetwork implements Network {
         long nowNanos = SystemClock.INSTANCE.monotonicNanos();
         for (TcpConnection connection : connections()) {
             connection.releaseUnusedRoom();
-            if (connection.hasStalled(nowNanos, inputBudget)) {
+            if (connection.checkStalled(nowNanos, inputBudget)) {
                 log.warn("Closing {}: it does not finish its request, and others wait.", connection.remoteAddress());
                 connection.close("it did not finish its request while other connections waited for memory");
             }

@@ -47,8 +47,11 @@ final class CaptureReaders {
         readers.add(new Reader(capture, capture.hasCache() ? omit : null, end));
     }
 
-    boolean isEmpty() {
+    void forgetReleased() {
         readers.removeIf(reader -> reader.capture.isReleased());
+    }
+
+    boolean isEmpty() {
         return readers.isEmpty();
     }
 

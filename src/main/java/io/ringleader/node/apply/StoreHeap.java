@@ -170,6 +170,7 @@ public final class StoreHeap {
      * size, no limit for items would stop them, and the heap would overflow.
      */
     private void limitReaders() {
+        readers.forgetReleased();
         if (readers.isEmpty() || itemHeapBytes == 0) {
             return;
         }

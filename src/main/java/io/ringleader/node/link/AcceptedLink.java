@@ -80,7 +80,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     @Override
     public int onBytes(ByteBuffer in) {
         lastInputNanos = services.clock().monotonicNanos();
-        if (services.stops().wasStopped(lastInputNanos)) {
+        if (services.stops().closeIfStopped(lastInputNanos)) {
             return 0;
         }
         int neededBytes = frames.read(in, this);
@@ -210,7 +210,8 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
             frames.forgetSilence(); // this node does not read now
         } else if (frames.isDead(owner.sizes.electionMaxMillis())) {
             drop("the proxy is silent");
-        } else if (input != null && inputPace.hasStalled(frames.arrivedBytes(), nowNanos, services.memory().commands)) {
+        } else if (input != null
+                && inputPace.checkStalled(frames.arrivedBytes(), nowNanos, services.memory().commands)) {
             refuse("The proxy does not finish its batch.");
         }
     }
@@ -221,7 +222,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
 
     @Override
     public void yieldMemory(long nowNanos, Budget budget) {
-        if (output.bytes() > 0 && outputPace.hasStalled(frames.takenBytes(), nowNanos, services.memory().answers)) {
+        if (output.bytes() > 0 && outputPace.checkStalled(frames.takenBytes(), nowNanos, services.memory().answers)) {
             refuse("The proxy does not read its results, and other clients wait.");
         } else {
             connection.retryOutput();

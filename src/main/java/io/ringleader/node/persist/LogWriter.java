@@ -160,7 +160,7 @@ public final class LogWriter implements Closeable {
 
     private DiskSpace space = DiskSpace.UNKNOWN;
     private boolean retryScheduled;
-    /** When {@link #isFull} last deleted a segment. */
+    /** When {@link #checkFull} last deleted a segment. */
     private long deletedNanos;
 
     /** Whether the log cannot open another file, because this process has no free file descriptor. */
@@ -310,7 +310,7 @@ public final class LogWriter implements Closeable {
         } catch (IOException e) {
             throw unknown(e);
         }
-        if (retryScheduled || space.logWaits() || !wal.hasSpaceAhead()) {
+        if (retryScheduled || space.logWaits() || !wal.checkSpaceAhead()) {
             reportSpace();
         }
     }
@@ -328,7 +328,7 @@ public final class LogWriter implements Closeable {
     private void reportSpace() {
         boolean waits = durableToken != bufferedToken && (retryScheduled || space.logWaits());
         DiskSpace found = new DiskSpace(
-                waits || disk.isLost() || isFull() || lacksSnapshot,
+                waits || disk.isLost() || checkFull() || lacksSnapshot,
                 waits,
                 wal.usableBytes(),
                 SEGMENTS_AHEAD * wal.segmentBytes());
@@ -356,8 +356,8 @@ public final class LogWriter implements Closeable {
      * deletes the oldest entries that it keeps only for lagging followers. Suppose 50 MiB are free, and the log keeps 1
      * GiB of such entries: then the disk is not full.
      */
-    private boolean isFull() {
-        if (wal.hasSpaceAhead()) {
+    private boolean checkFull() {
+        if (wal.checkSpaceAhead()) {
             return false;
         }
         // The log can delete entries only when all records are synced. If some are not, this method is called again

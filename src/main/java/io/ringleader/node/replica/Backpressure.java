@@ -14,8 +14,8 @@ import io.ringleader.raft.Raft;
  * node with a merely slow disk drops nothing, because each repetition could arrive during a sync, too.
  */
 record Backpressure(GroupCommit groupCommit, ApplyQueue applyQueue, Unsynced unsynced, long diskHangsNanos) {
-    boolean admits(PartitionGroup group, Message message, long nowNanos) {
-        boolean logWaits = groupCommit.space().logWaits() || groupCommit.isStalled(diskHangsNanos, nowNanos);
+    boolean admit(PartitionGroup group, Message message, long nowNanos) {
+        boolean logWaits = groupCommit.space().logWaits() || groupCommit.checkStalled(diskHangsNanos, nowNanos);
         if (logWaits && waitsForDisk(group.raft, message)) {
             return false;
         } else if (message instanceof InstallSnapshot) {
@@ -25,7 +25,7 @@ record Backpressure(GroupCommit groupCommit, ApplyQueue applyQueue, Unsynced uns
             // 8 s late, and no newer stamp is committed: the follower would show items for 8 s after their expiry.
             return !group.proposals.awaitsCommitFor(diskHangsNanos);
         }
-        return !(message instanceof AppendEntries append) || unsynced.admits(group.partition, append);
+        return !(message instanceof AppendEntries append) || unsynced.admit(group.partition, append);
     }
 
     /**

@@ -77,7 +77,7 @@ final class GroupCommit {
     }
 
     /** Whether the log has something to write, but nothing has become durable for this long. */
-    boolean isStalled(long nanos, long nowNanos) {
+    boolean checkStalled(long nanos, long nowNanos) {
         return writes.nanos(nowNanos) >= nanos;
     }
 
@@ -90,8 +90,8 @@ final class GroupCommit {
     Health.Syncs syncs(RaftTimes times, long nowNanos) {
         long slowNanos = times.slowDiskNanos();
         boolean isLate = timedToken > writes.done() && nowNanos - timedNanos >= slowNanos;
-        lateNanos = isLate || isStalled(slowNanos, nowNanos) ? nowNanos : lateNanos;
-        if (isStalled(times.diskHangsNanos(), nowNanos)) {
+        lateNanos = isLate || checkStalled(slowNanos, nowNanos) ? nowNanos : lateNanos;
+        if (checkStalled(times.diskHangsNanos(), nowNanos)) {
             return Health.Syncs.HANGING;
         }
         return nowNanos - lateNanos < SLOW_MEMORY * slowNanos ? Health.Syncs.SLOW : Health.Syncs.FAST;

@@ -97,7 +97,7 @@ final class Proposals {
      * the entry of this batch. Suppose a commit takes longer than an attempt of the router: if each attempt became an
      * entry, the copies would delay the next commits, and cause more copies.
      */
-    boolean awaitsEarlierCopy(BatchRequest write) {
+    boolean joinEarlierCopy(BatchRequest write) {
         for (Proposal proposal : inFlight) {
             if (proposal.term == raft.term() && proposal.adopt(write)) {
                 return true;
@@ -120,7 +120,7 @@ final class Proposals {
     }
 
     /** Returns true once in each term: when this leader has passed all entries from before its election to the store. */
-    boolean beginsToLearnTime() {
+    boolean beginLearningTime() {
         boolean begins = raft.isLeader() && timeAskedInTerm != raft.term() && raft.isCaughtUp();
         timeAskedInTerm = begins ? raft.term() : timeAskedInTerm;
         return begins;

@@ -35,7 +35,7 @@ final class Unsynced {
     }
 
     /** Returns whether the entries of this message have room. If not, the caller drops the message. */
-    boolean admits(int partition, AppendEntries message) {
+    boolean admit(int partition, AppendEntries message) {
         if (message.entries().isEmpty()) {
             return true;
         }

@@ -55,7 +55,7 @@ final class Writes {
         if (refuseForFullDisks(group, request)) {
             return;
         }
-        if (group.proposals.awaitsEarlierCopy(request)) {
+        if (group.proposals.joinEarlierCopy(request)) {
             Marks.reached("a repeated batch waits for its first entry");
             return;
         }

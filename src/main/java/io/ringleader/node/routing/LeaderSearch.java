@@ -84,12 +84,12 @@ public final class LeaderSearch {
     /** Prefers the known leader. After a change of the ring, a search among the ring's nodes could take seconds. */
     private int leaderOrCandidate(Batch batch) {
         int leader = leaders[batch.partition()];
-        return leader != Servers.NO_NODE && routes.isReached(batch, leader) ? leader : routes.nextCandidate(batch);
+        return leader != Servers.NO_NODE && routes.checkReach(batch, leader) ? leader : routes.nextCandidate(batch);
     }
 
     /** Returns the target that was chosen before the backoff, unless it has become unreachable. */
     int targetAfterBackoff(Batch batch) {
-        return routes.isReached(batch, batch.target) ? batch.target : routes.nextCandidate(batch);
+        return routes.checkReach(batch, batch.target) ? batch.target : routes.nextCandidate(batch);
     }
 
     /** Gives up the attempt that got no result in time, and chooses another node. */
@@ -106,7 +106,7 @@ public final class LeaderSearch {
     /** Gives up the attempt at the old leader. Changes nothing if the batch needs no new leader, or cannot reach it. */
     OptionalInt targetAfterElection(Batch batch, int leader) {
         boolean isAtRightNode = batch.atNearReplica || (batch.awaitsResult() && batch.target == leader);
-        if (isAtRightNode || !routes.isReached(batch, leader)) {
+        if (isAtRightNode || !routes.checkReach(batch, leader)) {
             return NOT_NOW;
         }
         if (batch.awaitsResult()) {
@@ -125,7 +125,7 @@ public final class LeaderSearch {
         }
         batch.onError("node " + batch.target + " does not lead");
         int named = result.leader();
-        if (named != Servers.NO_NODE && !routes.isReached(batch, named)) {
+        if (named != Servers.NO_NODE && !routes.checkReach(batch, named)) {
             return relayTo(batch, named);
         } else if (named != Servers.NO_NODE && named != batch.target) {
             return redirectTo(batch, named);
@@ -192,7 +192,7 @@ public final class LeaderSearch {
 
     private OptionalInt leaveNearReplica(Batch batch, int leader) {
         batch.setAtNearReplica(false);
-        if (leader != Servers.NO_NODE && routes.isReached(batch, leader)) {
+        if (leader != Servers.NO_NODE && routes.checkReach(batch, leader)) {
             leaders[batch.partition()] = leader;
             return OptionalInt.of(leader);
         }

@@ -378,7 +378,7 @@ final class PartitionQueue {
      * client must keep their order, so the batch waits if one of its clients has a deferred read. A batch for another
      * node always waits, because other nodes keep only the newest reads of this node.
      */
-    boolean holdsBack(Batch batch, boolean isForThisNode) {
+    boolean holdBackIfDeferred(Batch batch, boolean isForThisNode) {
         boolean waits = deferred != null
                 && (!deferred.inFlight.isEmpty() || deferred.isGathering() || !deferred.sealed.isEmpty())
                 && (!isForThisNode || hasClientOf(batch.waitingHandlers(), deferred.unanswered()));

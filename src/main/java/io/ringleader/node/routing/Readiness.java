@@ -72,7 +72,7 @@ public final class Readiness implements ClusterListener {
 
     public void start() {
         loop.schedule(PROBE_INTERVAL_NANOS, () -> {
-            if (!hasNewResults()) {
+            if (!noteNewResults()) {
                 readNext();
             }
             awaited().forEach(this::read);
@@ -92,7 +92,7 @@ public final class Readiness implements ClusterListener {
         return silent;
     }
 
-    private boolean hasNewResults() {
+    private boolean noteNewResults() {
         boolean any = router.status.resultCount() > resultCount;
         if (any) {
             resultCount = router.status.resultCount();
@@ -186,7 +186,7 @@ public final class Readiness implements ClusterListener {
         } else if (isReplaced.getAsBoolean()) {
             return Optional.of("another process runs this node now, so this process serves nothing: stop this process");
         }
-        hasNewResults();
+        noteNewResults();
         long silentNanos = clock.monotonicNanos() - lastResultNanos;
         if (resultCount > 0 && silentNanos < graceNanos) {
             return awaited().isEmpty()

@@ -104,7 +104,7 @@ public final class Routes {
      * Returns whether this node can probably reach the given node, directly or by a detour. If the given node has
      * recently not answered this batch, only a detour counts.
      */
-    boolean isReached(Batch batch, int node) {
+    boolean checkReach(Batch batch, int node) {
         boolean direct = reaches(node) && !batch.avoids(node, clock.monotonicNanos());
         return direct || via(node) != Servers.NO_NODE;
     }
@@ -121,7 +121,7 @@ public final class Routes {
         if (batch.attempts > 0
                 && former != null
                 && !ring.replicas(partition).contains(former)
-                && isReached(batch, former)) {
+                && checkReach(batch, former)) {
             return former;
         }
         // Attempts that followed a hint take no turn. Suppose two replicas still name an old leader: the attempts at
@@ -135,7 +135,7 @@ public final class Routes {
         int first = turn - turn / OUTSIDER_PERIOD; // otherwise the fifth of five replicas would never have a turn
         for (int i = 0; i < replicas.size(); i++) {
             int next = replicas.get((first + i) % replicas.size());
-            if (isReached(batch, next) || (batch.attempts >= ATTEMPTS_BEFORE_RELAYS && !reaches(next))) {
+            if (checkReach(batch, next) || (batch.attempts >= ATTEMPTS_BEFORE_RELAYS && !reaches(next))) {
                 return next;
             }
         }

@@ -150,7 +150,7 @@ public final class ClientLimit {
      * Otherwise anybody who reaches the port could fill the log.
      */
     public void report(String action, OpenSession session, String reason, long nowNanos) {
-        if (logLimiter.mayLog(reason.replaceAll("\\d+", ""), nowNanos)) {
+        if (logLimiter.tryAcquire(reason.replaceAll("\\d+", ""), nowNanos)) {
             log.info(
                     "{} {}: {} This is logged at most every {} s.",
                     action,

@@ -174,7 +174,7 @@ final class InteractiveTransaction implements Budget.Waiter {
      *
      * @param isFirst whether all earlier commands have their replies
      */
-    boolean admits(int commandBytes, boolean isFirst) {
+    boolean admit(int commandBytes, boolean isFirst) {
         if (isRefusing()) {
             return true;
         }
@@ -321,14 +321,14 @@ final class InteractiveTransaction implements Budget.Waiter {
         expect(keysInFlight.size() <= READS_MAX, "a transaction reads a limited number of keys at once");
         expect(waiting.isEmpty() == (waitingBytes == 0), "only waiting commands count as waiting");
         int before = waiting.size();
-        while (!waiting.isEmpty() && isReady(waiting.peek()) && mayExecute(waiting.peek())) {
+        while (!waiting.isEmpty() && isReady(waiting.peek()) && claimToExecute(waiting.peek())) {
             execute(waiting.poll());
         }
         return waiting.size() < before;
     }
 
     /** A transaction that has given up only refuses commands. It does so immediately, to free their memory. */
-    private boolean mayExecute(Waiting next) {
+    private boolean claimToExecute(Waiting next) {
         return isRefusing()
                 || (workBytes < WORK_MAX_BYTES
                         && room.claimInTransaction(

@@ -45,12 +45,12 @@ final class LongGetRoom implements Budget.Waiter {
     }
 
     /** Returns whether the client holds the memory, but neither sends its line nor reads its replies. */
-    boolean hasStalled(boolean waitsForClient, long movedBytes, long nowNanos) {
+    boolean checkStalled(boolean waitsForClient, long movedBytes, long nowNanos) {
         if (claim.bytes() == 0 || !waitsForClient) {
             pace.reset();
             return false;
         }
-        return pace.hasStalled(movedBytes, nowNanos, services.memory().commands);
+        return pace.checkStalled(movedBytes, nowNanos, services.memory().commands);
     }
 
     @Override

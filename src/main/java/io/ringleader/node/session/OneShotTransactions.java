@@ -26,7 +26,7 @@ final class OneShotTransactions {
     }
 
     /** Returns whether the transaction may join the current step. */
-    boolean admits(Command next) {
+    boolean admit(Command next) {
         if (interactive.isOpen()) {
             return step.isEmpty();
         }

@@ -38,8 +38,8 @@ final class OpenTransaction {
         ending.end(commits, number, client);
     }
 
-    boolean admits(Command next) {
-        return open.admits(next.length(), parts.step.isEmpty());
+    boolean admit(Command next) {
+        return open.admit(next.length(), parts.step.isEmpty());
     }
 
     void add(Command command, long number) {

@@ -74,7 +74,7 @@ final class RepeatedGats {
                 write.limit(ValueLimit.NONE);
                 outcomes.fail(number, true, CommandDeadline.error(true), false);
             } else if (answers.claimForReplies()
-                    && !services.stops().wasStopped(nowNanos)
+                    && !services.stops().closeIfStopped(nowNanos)
                     && room.claimExpected(write, number == queue.head())) {
                 write.limit(ValueLimit.NONE);
                 sender.send(write, number, nowNanos);

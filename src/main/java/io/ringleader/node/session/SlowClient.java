@@ -51,7 +51,7 @@ final class SlowClient {
         long unreadBytes = client.unreadBytes();
         if (unreadBytes == 0 || solo.isWatching() || solo.isListing()) { // watchers and lists have limits of their own
             pace.reset();
-        } else if (pace.hasStalled(client.writtenBytes() - unreadBytes, nowNanos, budget)) {
+        } else if (pace.checkStalled(client.writtenBytes() - unreadBytes, nowNanos, budget)) {
             log.warn(
                     "Closing {}: it does not read its replies, and other clients wait.",
                     client.socket().remoteAddress());
@@ -68,7 +68,7 @@ final class SlowClient {
         }
         long movedBytes = client.parsedBytes() + client.writtenBytes() - client.unreadBytes();
         boolean waitsForClient = !client.isStalled() || client.unreadBytes() > 0;
-        if (longGet.hasStalled(waitsForClient, movedBytes, nowNanos)) {
+        if (longGet.checkStalled(waitsForClient, movedBytes, nowNanos)) {
             log.warn(
                     "Closing {}: it has stopped within a long get, and other clients wait.",
                     client.socket().remoteAddress());

@@ -60,7 +60,7 @@ public final class StopDetector {
 
     private void check() {
         long nowNanos = clock.monotonicNanos();
-        wasStopped(nowNanos);
+        closeIfStopped(nowNanos);
         lastCheckNanos = nowNanos;
         loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
@@ -70,7 +70,7 @@ public final class StopDetector {
      * connections. Must be called before the node reads commands from a connection, and before it begins commands that
      * have waited, because these commands may be too old.
      */
-    public boolean wasStopped(long nowNanos) {
+    public boolean closeIfStopped(long nowNanos) {
         if (sessions == null) {
             return false;
         }

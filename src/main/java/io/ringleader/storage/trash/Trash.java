@@ -294,7 +294,7 @@ public final class Trash {
     }
 
     private synchronized void requireRoom(TrashFile file, long newBytes) throws DiskFullException {
-        if (!(file.isCache() ? hasRoom(newBytes) : shrink(newBytes))) {
+        if (!(file.isCache() ? checkRoom(newBytes) : shrink(newBytes))) {
             throw new DiskFullException("The disk has too little room.");
         }
     }
@@ -363,7 +363,7 @@ public final class Trash {
 
     /** Deletes replicas until the trash has room for a new replica of this size. Returns whether it has. */
     private boolean shrink(long newBytes) {
-        while (!hasRoom(newBytes)) {
+        while (!checkRoom(newBytes)) {
             if (!makeRoom()) {
                 return false;
             }
@@ -371,7 +371,7 @@ public final class Trash {
         return true;
     }
 
-    private boolean hasRoom(long newBytes) {
+    private boolean checkRoom(long newBytes) {
         readFreeSpace();
         return (summary.bytes() + newBytes) / BYTES_PER_FREE_BYTE + options.reserveBytes() - expectedBytes
                 <= shownBytes;

@@ -412,7 +412,7 @@ public final class WriteAheadLog implements Closeable {
     public void prepareFirstSegment() throws IOException {
         // Other nodes may share the disk, so sync after each step.
         long stepBytes = SegmentFactory.SPARE_SYNC_BYTES;
-        for (long bytes = 0; bytes < options.segmentBytes() && factory.hasSpace(); bytes += stepBytes) {
+        for (long bytes = 0; bytes < options.segmentBytes() && factory.checkSpace(); bytes += stepBytes) {
             prepareSpare(stepBytes);
         }
     }
@@ -473,11 +473,11 @@ public final class WriteAheadLog implements Closeable {
      * delete old segments. A segment that is smaller than usual does not count, even if it is empty: the log has
      * created it on a full disk, only for these records.
      */
-    public boolean hasSpaceAhead() {
+    public boolean checkSpaceAhead() {
         boolean halfUnused = activeFile != null
                 && active().bytes() >= options.segmentBytes()
                 && active().end() <= active().bytes() / 2;
-        return halfUnused || factory.hasSpace();
+        return halfUnused || factory.checkSpace();
     }
 
     /** Any thread may use the result. */
@@ -612,7 +612,7 @@ public final class WriteAheadLog implements Closeable {
     private long nextSegmentBytes(long neededBytes) {
         long leastBytes = wholeBlocks(neededBytes + SegmentHeader.BYTES - 1);
         long usualBytes = Math.max(options.segmentBytes(), leastBytes);
-        if (factory.hasSpace()) {
+        if (factory.checkSpace()) {
             return usualBytes;
         }
         long smallerBytes = Math.max(leastBytes, wholeBlocks((leastBytes + disk.usableBytes()) / 2));
@@ -646,7 +646,7 @@ public final class WriteAheadLog implements Closeable {
      */
     private RecordBuffer checkpoint(MovedEntries moved) throws IOException {
         RecordBuffer records = new RecordBuffer();
-        boolean hasSpace = factory.hasSpace();
+        boolean hasSpace = factory.checkSpace();
         try (moved) {
             for (GroupLog group : groups.values()) {
                 for (Durable record : group.checkpoint()) {

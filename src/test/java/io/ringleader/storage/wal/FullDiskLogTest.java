@@ -40,7 +40,7 @@ class FullDiskLogTest {
     void aSmallerSegmentIsNoRoomForWritesOfClients() throws IOException {
         WriteAheadLog log = restarted(disk, FREE_BYTES);
         persist(log, 1, VOTE);
-        assertThat(log.hasSpaceAhead()).isFalse();
+        assertThat(log.checkSpaceAhead()).isFalse();
     }
 
     @Test
