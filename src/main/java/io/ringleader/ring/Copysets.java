@@ -33,24 +33,27 @@ final class Copysets {
     /** The nodes of each copyset. */
     private final List<int[]> sets = new ArrayList<>();
     /** For each copyset, how many more partitions it takes. */
-    private final int[] room;
+    private final int[] freeSlots;
     /** For each copyset, the partitions that it has so far. */
     private final List<List<Integer>> members = new ArrayList<>();
     /** By partition and copyset: how many replicas must be copied if the partition goes to the copyset. */
     private final int[][] copies;
-    /** Each partition is in a copyset for which the sum of {@link #copies} and this price is lowest. */
-    private final int[] prices;
+    /**
+     * For each copyset, its potential in the Hungarian method. Each partition is in a copyset for which the sum of {@link #copies}
+     * and the potential is lowest.
+     */
+    private final int[] potentials;
 
     /**
      * Returns the nodes of each partition. Of all ways to divide the partitions among the copysets, this method chooses
-     * one that copies the fewest replicas if the cluster has the placement {@code spread} now.
+     * one that copies the fewest replicas if the cluster has the placement {@code current}.
      */
-    static int[][] place(Zones zones, int[][] spread) {
-        Copysets copysets = new Copysets(columns(zones, spread.length, spread[0].length), spread);
-        for (int partition = 0; partition < spread.length; partition++) {
+    static int[][] place(Zones zones, int[][] current) {
+        Copysets copysets = new Copysets(fillTable(zones, current.length, current[0].length), current);
+        for (int partition = 0; partition < current.length; partition++) {
             copysets.add(partition);
         }
-        int[][] placed = new int[spread.length][];
+        int[][] placed = new int[current.length][];
         for (int set = 0; set < copysets.sets.size(); set++) {
             for (int partition : copysets.members.get(set)) {
                 placed[partition] = copysets.sets.get(set).clone();
@@ -59,20 +62,24 @@ final class Copysets {
         return placed;
     }
 
-    private Copysets(int[][] columns, int[][] spread) {
-        room = new int[columns.length];
+    /**
+     * @param columns the nodes in each column of the table. Equal columns are one copyset, with a slot for each column
+     * @param current the nodes that each partition has now
+     */
+    private Copysets(int[][] columns, int[][] current) {
+        freeSlots = new int[columns.length];
         for (int column = 0; column < columns.length; column++) {
             if (column == 0 || !Arrays.equals(columns[column], columns[column - 1])) {
                 sets.add(columns[column]);
                 members.add(new ArrayList<>());
             }
-            room[sets.size() - 1]++;
+            freeSlots[sets.size() - 1]++;
         }
-        prices = new int[sets.size()];
-        copies = new int[spread.length][sets.size()];
-        for (int partition = 0; partition < spread.length; partition++) {
+        potentials = new int[sets.size()];
+        copies = new int[current.length][sets.size()];
+        for (int partition = 0; partition < current.length; partition++) {
             for (int set = 0; set < sets.size(); set++) {
-                copies[partition][set] = missing(sets.get(set), spread[partition]);
+                copies[partition][set] = missing(sets.get(set), current[partition]);
             }
         }
     }
@@ -88,7 +95,7 @@ final class Copysets {
     }
 
     /** Fills the table. The shares are added as exact fractions, so that all rows are divided in the same places. */
-    private static int[][] columns(Zones zones, int partitions, int replicas) {
+    private static int[][] fillTable(Zones zones, int partitions, int replicas) {
         // Deal the zones to the rows like cards. Suppose nodes 7, 8 and 9 join six nodes without zones: then each row
         // gets one of the new nodes, and the copysets of the six nodes stay.
         ToIntFunction<Integer> card = node -> zones.count() == 1 ? node : zones.zoneOf[node];
@@ -117,7 +124,7 @@ final class Copysets {
     /**
      * Gives the partition a copyset. Suppose its best copyset is full. Then the partition may take another copyset, or
      * push a partition out of the full copyset, which may push out a third partition, and so on. This method finds the
-     * chain with the fewest copies, by Dijkstra's algorithm. The prices keep the length of each step from being negative
+     * chain with the fewest copies, by Dijkstra's algorithm. The potentials keep the length of each step from being negative
      * (the Hungarian method).
      */
     private void add(int partition) {
@@ -129,7 +136,7 @@ final class Copysets {
         Arrays.fill(leftSet, NONE);
         boolean[] settled = new boolean[sets.size()];
         int end = nearest(distances, settled);
-        for (; room[end] == 0; end = nearest(distances, settled)) {
+        for (; freeSlots[end] == 0; end = nearest(distances, settled)) {
             settled[end] = true;
             for (int pushed : members.get(end)) {
                 int outside = distances[end] - cost(pushed, end);
@@ -143,9 +150,9 @@ final class Copysets {
             }
         }
         for (int set = 0; set < distances.length; set++) {
-            prices[set] += settled[set] ? distances[end] - distances[set] : 0;
+            potentials[set] += settled[set] ? distances[end] - distances[set] : 0;
         }
-        room[end]--;
+        freeSlots[end]--;
         for (int set = end; set != NONE; set = leftSet[set]) {
             members.get(set).add(entering[set]);
             if (leftSet[set] != NONE) {
@@ -155,7 +162,7 @@ final class Copysets {
     }
 
     private int cost(int partition, int set) {
-        return copies[partition][set] + prices[set];
+        return copies[partition][set] + potentials[set];
     }
 
     /** Returns the nearest copyset that is not settled. A copyset with room wins a tie, because it ends the search. */
@@ -164,7 +171,7 @@ final class Copysets {
         for (int set = 0; set < distances.length; set++) {
             boolean isNearer = nearest == NONE
                     || distances[set] < distances[nearest]
-                    || (distances[set] == distances[nearest] && room[nearest] == 0 && room[set] > 0);
+                    || (distances[set] == distances[nearest] && freeSlots[nearest] == 0 && freeSlots[set] > 0);
             nearest = isNearer && !settled[set] ? set : nearest;
         }
         return nearest;

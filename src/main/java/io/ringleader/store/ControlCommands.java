@@ -106,7 +106,7 @@ final class ControlCommands {
     private void evict(CommandReader command) {
         Item item = items.find(command.buffer(), command.keyOffset(), command.keyLength());
         boolean isUnchanged = item != null && item.cas() == command.cas();
-        if (isUnchanged && !(transactions.holdKeys() && transactions.keep(command.keyHash()))) {
+        if (isUnchanged && !(transactions.hasLocks() && transactions.blocksWrite(command.keyHash()))) {
             items.remove(item);
             items.compact();
             counters.count(Counter.ITEMS_EVICTED);

@@ -24,11 +24,11 @@ final class LockConflicts {
     }
 
     boolean blocksWrite(CommandReader command) {
-        return transactions.holdKeys() && transactions.keep(hashOfKey(command));
+        return transactions.hasLocks() && transactions.blocksWrite(hashOfKey(command));
     }
 
     boolean blocksRead(CommandReader command, Item item) {
-        return transactions.holdKeys() && transactions.hide(command.keyHash(), item);
+        return transactions.hasLocks() && transactions.blocksRead(command.keyHash(), item);
     }
 
     /**

@@ -56,7 +56,9 @@ final class StoreAudit {
         transactions.recount();
         for (Item item : items.recount()) {
             boolean isPending = item.isExpiryPending() && !items.isFlushed(item.address());
-            require(!isPending || transactions.keep(item.hash()), "an expiry is pending only until its run ends");
+            require(
+                    !isPending || transactions.blocksWrite(item.hash()),
+                    "an expiry is pending only until its run ends");
         }
     }
 }

@@ -357,7 +357,7 @@ final class Transactions {
             return awaited.remove(-holder) == null ? Vote.NOTHING : Vote.YES;
         }
         awaited.put(-holder, new Awaited(ALL_KEYS, items.timeMillis() + millis));
-        return holdKeys() ? Vote.BUSY : Vote.YES;
+        return hasLocks() ? Vote.BUSY : Vote.YES;
     }
 
     /**
@@ -639,7 +639,7 @@ final class Transactions {
     }
 
     /** Whether any key is locked. */
-    boolean holdKeys() {
+    boolean hasLocks() {
         return !locks.isEmpty();
     }
 
@@ -647,12 +647,12 @@ final class Transactions {
      * Returns whether a plain command has to wait before it can change the key with this hash. For {@link #ALL_KEYS},
      * returns whether any key is locked.
      */
-    boolean keep(long hash) {
-        return hash == ALL_KEYS ? holdKeys() : locks.keeps(hash);
+    boolean blocksWrite(long hash) {
+        return hash == ALL_KEYS ? hasLocks() : locks.keeps(hash);
     }
 
     /** Whether a read of this key has to wait. */
-    boolean hide(long hash, Item item) {
+    boolean blocksRead(long hash, Item item) {
         return locks.hides(hash, item != null);
     }
 

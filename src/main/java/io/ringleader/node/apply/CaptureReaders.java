@@ -29,7 +29,7 @@ final class CaptureReaders {
             this.end = end;
         }
 
-        boolean isLettingGo() {
+        boolean isFreeingMemory() {
             return end == null || (isToldToOmit && !capture.omitsCached());
         }
     }
@@ -61,10 +61,11 @@ final class CaptureReaders {
      *
      * @param canEvict whether evictions can make room for the old versions of durable items
      */
-    void relieve(boolean canEvict) {
-        if (readers.stream().anyMatch(Reader::isLettingGo) || omitOnce()) {
+    void freeMemory(boolean canEvict) {
+        if (readers.stream().anyMatch(Reader::isFreeingMemory) || askNewestToOmitCache()) {
             return;
         }
+        // A reader that omits cached items may continue while evictions can make room for it.
         Optional<Reader> oldest = readers.stream()
                 .filter(reader -> !canEvict || !reader.capture.omitsCached())
                 .findFirst();
@@ -79,7 +80,7 @@ final class CaptureReaders {
      * Tells the newest reader that may omit cached items to do so, because a backup reads this partition last. Returns
      * whether there is such a reader.
      */
-    boolean omitOnce() {
+    boolean askNewestToOmitCache() {
         Optional<Reader> newest = readers.stream()
                 .filter(reader -> reader.omit != null && !reader.capture.omitsCached())
                 .reduce((older, newer) -> newer);

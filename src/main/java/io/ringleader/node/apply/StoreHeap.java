@@ -185,13 +185,13 @@ public final class StoreHeap {
             if (holeBytes > 2 * spareBytes
                     && use.presentBytes() + use.copyBytes() + holeBytes > roomBytes + 2 * spareBytes
                     && !compact()) {
-                readers.omitOnce();
+                readers.askNewestToOmitCache();
             }
             return;
         }
         // A reader that has ended leaves holes, and their memory may be enough.
         if (!compact() || lackingBytes > spareBytes) {
-            readers.relieve(lackingBytes < Math.min(cache.bytes(), 2 * spareBytes));
+            readers.freeMemory(lackingBytes < Math.min(cache.bytes(), 2 * spareBytes));
         }
         if (cache.isOn() && Math.abs(use.keptBytes() - reportedKeptBytes) > itemHeapBytes / StoreCache.REPORT_SHARE) {
             reportSizes(); // so that leaders evict in time

@@ -420,12 +420,12 @@ public final class ClusterEntry {
         return rises;
     }
 
-    /** Returns the id of this node's log, which other nodes must not learn before it is {@link #isLogIdKept kept}. */
+    /** Returns the id of this node's log, which other nodes must not learn before it is {@link #isLogIdDurable durable}. */
     public long logId() {
         return server;
     }
 
-    public boolean isLogIdKept() {
+    public boolean isLogIdDurable() {
         return cluster != null && server == onDisk.foundingServer();
     }
 
@@ -493,7 +493,7 @@ public final class ClusterEntry {
     }
 
     /** Returns the recoveries that this node would know after a crash. */
-    public ClusterFile.Recovery keptRecovery() {
+    public ClusterFile.Recovery durableRecovery() {
         return onDisk.recovery();
     }
 
@@ -503,7 +503,7 @@ public final class ClusterEntry {
     }
 
     /** Runs the action as soon as all changes so far are on disk. */
-    public void whenKept(Runnable action) {
+    public void whenDurable(Runnable action) {
         awaitingFile.add(action);
         writeChanges();
     }
@@ -513,7 +513,7 @@ public final class ClusterEntry {
             return;
         }
         if (!isChanged && newest.equals(cluster.record())) {
-            require(isLogIdKept() && onDisk.reverted().equals(reverted), "each revert reaches the disk");
+            require(isLogIdDurable() && onDisk.reverted().equals(reverted), "each revert reaches the disk");
             require(onDisk.recovery().equals(recovery), "each step of a recovery reaches the disk");
             List<Runnable> due = List.copyOf(awaitingFile);
             awaitingFile.clear();

@@ -65,7 +65,7 @@ public final class RecoverySteps {
     public void take(RecoveryOrder order, Consumer<String> done) {
         String mistake = mistake(order);
         Runnable accept = () -> {
-            Recovery kept = entry.keptRecovery();
+            Recovery kept = entry.durableRecovery();
             RecoveryId reached = order instanceof RecoveryOrder.Prepare ? kept.prepared() : kept.inForce();
             require(!order.id().isAfter(reached), "a step of a recovery is confirmed only when it is on disk");
             done.accept("");
@@ -76,10 +76,10 @@ public final class RecoverySteps {
             continueAlone(step, accept);
         } else if (order instanceof RecoveryOrder.Fence) {
             fence(order.id());
-            entry.whenKept(accept);
+            entry.whenDurable(accept);
         } else {
             prepare((RecoveryOrder.Prepare) order);
-            entry.whenKept(accept);
+            entry.whenDurable(accept);
         }
     }
 
@@ -90,7 +90,7 @@ public final class RecoverySteps {
                     Long.toHexString(entry.clusterId()),
                     Long.toHexString(step.newClusterId()));
             entry.separate(step.newClusterId());
-            entry.whenKept(() -> peers.reconnect("the cluster has a new id"));
+            entry.whenDurable(() -> peers.reconnect("the cluster has a new id"));
         }
         settings.onRecovery();
         entry.setRecovery(new Recovery(entry.recovery().inForce(), step.id()));
@@ -131,7 +131,7 @@ public final class RecoverySteps {
             entry.raiseVersion((id.hasTiebreaker() ? Feature.TIEBREAKERS : Feature.RECOVERIES).since());
             RecoveryId prepared = entry.recovery().prepared();
             entry.setRecovery(new Recovery(id, prepared.isAfter(id) ? prepared : id));
-            require(!entry.isLogIdKept(), "the log gets a new id with each recovery");
+            require(!entry.isLogIdDurable(), "the log gets a new id with each recovery");
             require(entry.version().allKnow(Feature.RECOVERIES), "releases that ignore the fence are refused");
             router.run(own -> own.status.forgetIndexes());
             peers.reconnect("the cluster was recovered");

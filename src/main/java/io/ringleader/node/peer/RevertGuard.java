@@ -72,7 +72,7 @@ public final class RevertGuard {
     /** Returns how far the log has reached; {@link LogEnd#NONE} if other nodes must not learn this now. */
     LogEnd logEnd() {
         LogPositions.Position newest = history.newest();
-        return entry.isLogIdKept() && newest.segment() > 0
+        return entry.isLogIdDurable() && newest.segment() > 0
                 ? new LogEnd(entry.logId(), newest.segment(), newest.salt(), newest.offset())
                 : LogEnd.NONE;
     }
@@ -221,7 +221,7 @@ public final class RevertGuard {
     void trustAgain(PartitionGroup group, RaftHost replicas, Runnable done) {
         expect(!group.isReverted() || isOnlyServer(group), "a reverted replica continues only as the only voter");
         entry.forgetReverted(group.partition);
-        entry.whenKept(() -> {
+        entry.whenDurable(() -> {
             if (replicas.group(group.partition) == group && !isReverted(group.partition, group.raft.id())) {
                 require(!entry.isKeptAsReverted(group.partition, group.raft.id()), "trust in a replica is durable");
                 replicas.setReverted(group, false);

@@ -102,7 +102,7 @@ public class SnapshotKeeper {
      * Protects these snapshots from {@link #deleteOlder}, because they are being sent. The next call for the partition
      * replaces this set.
      */
-    public void spare(int partition, Set<SnapshotPoint> beingSent) {
+    public void pin(int partition, Set<SnapshotPoint> beingSent) {
         sending.put(partition, beingSent.stream().map(SnapshotPoint::index).collect(toUnmodifiableSet()));
     }
 

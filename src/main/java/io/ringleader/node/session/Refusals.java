@@ -80,11 +80,16 @@ final class Refusals {
     void onRouterFailure(Command command, long number, boolean write, String reason, boolean uncertain) {
         if (command != null && command.type == Command.Type.PLAIN && number < step.end()) {
             outcomes.fail(number, write, reason, uncertain);
-        } else if (command != null && command.get != null && command.get.first == step.end() && step.isEmpty()) {
+        } else if (command != null && isOfNextGet(command)) {
             refuseFirst(false, reason); // otherwise the repeated get would wait for the same partition again
         } else {
             wakeSession.run();
         }
+    }
+
+    /** Returns whether the command is a key of a multi-key get that waits for no earlier command. */
+    private boolean isOfNextGet(Command command) {
+        return command.get != null && command.get.first == step.end() && step.isEmpty();
     }
 
     /** Fails the first command, which is not in flight. The error ends a get or gat, so its other keys are not sent. */

@@ -215,12 +215,12 @@ class SnapshotKeeperTest {
     void aSnapshotStaysUntilItIsSent() {
         writeSource();
         write(source, NEWER);
-        source.spare(3, Set.of(POINT));
+        source.pin(3, Set.of(POINT));
         source.deleteOlder(3, NEWER);
         receiveFrom(0);
         SnapshotPoint newest = new SnapshotPoint(11, 2);
         write(source, newest);
-        source.spare(3, Set.of());
+        source.pin(3, Set.of());
         source.deleteOlder(3, newest);
         assertThat(source.read(3, POINT, 0, () -> damages++)).isEmpty();
         assertThat(source.read(3, NEWER, 0, () -> damages++)).isEmpty();
