@@ -121,12 +121,12 @@ public record RingRecord(
      * right. Suppose two operators change the same file, one after the other. The second operator must not undo the
      * change of the first. So the message says to start from the ring in force, and not only to raise the version.
      */
-    public String versionMistake(RingRecord next) {
+    public Optional<String> versionMistake(RingRecord next) {
         return next.version == version + 1 || next.equals(this)
-                ? ""
-                : "ring " + version
+                ? Optional.empty()
+                : Optional.of("ring " + version
                         + " is in force and differs. Start from what \"ringleader ring\" prints, and give yours"
-                        + " version " + (version + 1);
+                        + " version " + (version + 1));
     }
 
     /**

@@ -24,9 +24,10 @@ class TransactionTextTest {
         parts.clear();
         byte[] bytes = ("before" + value + "behind").getBytes(ISO_8859_1);
         return text.read(bytes, 6, value.length(), (buffer, keyOffset, keyLength, part, isName) -> {
-            keys.add(new String(buffer, keyOffset, keyLength, ISO_8859_1) + (isName ? "!" : ""));
-            part.writeTo(parts);
-        });
+                    keys.add(new String(buffer, keyOffset, keyLength, ISO_8859_1) + (isName ? "!" : ""));
+                    part.writeTo(parts);
+                })
+                .orElse("");
     }
 
     private static Part part(String key) {

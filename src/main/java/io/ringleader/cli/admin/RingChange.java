@@ -36,10 +36,9 @@ public record RingChange(
                     + ": their number is fixed when a cluster is created.");
             return new RingChange(before, after, Optional.empty(), reports, problems);
         }
-        String versionMistake = before.versionMistake(after);
-        if (!versionMistake.isEmpty()) {
-            problems.add("ring.version is " + after.version() + ", but " + versionMistake + " under [ring].");
-        }
+        before.versionMistake(after)
+                .ifPresent(mistake ->
+                        problems.add("ring.version is " + after.version() + ", but " + mistake + " under [ring]."));
         RingPlan plan = RingPlan.of(before.ring(), after.ring());
         for (RingRecord.Member node : after.nodes()) {
             NodeReport report = reportOf(node.id(), reports);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,11 +55,11 @@ public final class Recovery {
         for (int pauses = 0; ; pauses++) {
             SortedMap<Integer, String> absent = new TreeMap<>();
             List<Survivor> survivors = askAll(absent);
-            String obstacle = obstacle(survivors, absent);
+            Optional<String> obstacle = obstacle(survivors, absent);
             if (obstacle.isEmpty()) {
                 return new RecoveryPlan(found.ring(), survivors, absent, false);
             } else if (pauses == PAUSES_MAX) {
-                throw new CommandFailedException(obstacle + ". Nothing has changed.");
+                throw new CommandFailedException(obstacle.get() + ". Nothing has changed.");
             }
             outside.sleep(PAUSE_MILLIS);
         }
@@ -91,7 +92,7 @@ public final class Recovery {
     }
 
     /** Returns why the answers of the nodes do not describe one cluster at one moment; empty if they do. */
-    private static String obstacle(List<Survivor> survivors, Map<Integer, String> absent) {
+    private static Optional<String> obstacle(List<Survivor> survivors, Map<Integer, String> absent) {
         List<Integer> running = survivors.stream().map(Survivor::node).toList();
         boolean separates = survivors.stream().anyMatch(Survivor::actsAsCopy);
         for (Survivor node : survivors) {
@@ -101,26 +102,27 @@ public final class Recovery {
                     && node.founder().equals(first.founder())
                     && node.inForce().equals(first.inForce());
             if (!node.hasJoined()) {
-                return "node " + node.node() + " has not joined the cluster. Read its log, or stop it";
+                return Optional.of("node " + node.node() + " has not joined the cluster. Read its log, or stop it");
             } else if (separates && node.founder().isEmpty()) {
-                return "a node acts as a copy, and node " + node.node()
-                        + " runs a release before 0.6.0. Start it with this release";
+                return Optional.of("a node acts as a copy, and node " + node.node()
+                        + " runs a release before 0.6.0. Start it with this release");
             } else if (!node.clusterId().equals(first.clusterId()) && !isSeparating) {
-                return "nodes " + first.node() + " and " + node.node() + " belong to different clusters."
-                        + " Stop the node that has the wrong data directory";
+                return Optional.of("nodes " + first.node() + " and " + node.node() + " belong to different clusters."
+                        + " Stop the node that has the wrong data directory");
             } else if (!node.inForce().equals(first.inForce())) {
-                return "only one of the nodes " + first.node() + " and " + node.node()
-                        + " knows the last recovery, so they do not reach each other. Repair the network";
+                return Optional.of("only one of the nodes " + first.node() + " and " + node.node()
+                        + " knows the last recovery, so they do not reach each other. Repair the network");
             }
             for (int other : node.reached()) {
                 if (!running.contains(other)) {
-                    return "node " + other + " runs, because node " + node.node() + " reaches it. But this command does"
+                    return Optional.of("node " + other + " runs, because node " + node.node()
+                            + " reaches it. But this command does"
                             + " not: " + absent.getOrDefault(other, "neither the file nor the ring names it")
-                            + ". Make its address for clients reachable, or stop it";
+                            + ". Make its address for clients reachable, or stop it");
                 }
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     /**

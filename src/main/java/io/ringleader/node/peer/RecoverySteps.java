@@ -14,6 +14,7 @@ import io.ringleader.node.routing.Router;
 import io.ringleader.raft.Raft;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.ClusterFile.Recovery;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,17 +62,17 @@ public final class RecoverySteps {
         this.router = router;
     }
 
-    /** @param done receives an empty text when the step is on disk; otherwise the reason why the node refuses it */
-    public void take(RecoveryOrder order, Consumer<String> done) {
-        String mistake = mistake(order);
+    /** Runs {@code done} when the step is on disk, or tells {@code refuse} why this node does not take the step. */
+    public void take(RecoveryOrder order, Runnable done, Consumer<String> refuse) {
+        Optional<String> mistake = mistake(order);
         Runnable accept = () -> {
             Recovery kept = entry.durableRecovery();
             RecoveryId reached = order instanceof RecoveryOrder.Prepare ? kept.prepared() : kept.inForce();
             require(!order.id().isAfter(reached), "a step of a recovery is confirmed only when it is on disk");
-            done.accept("");
+            done.run();
         };
-        if (!mistake.isEmpty()) {
-            done.accept(mistake);
+        if (mistake.isPresent()) {
+            refuse.accept(mistake.get());
         } else if (order instanceof RecoveryOrder.Continue step) {
             continueAlone(step, accept);
         } else if (order instanceof RecoveryOrder.Fence) {
@@ -96,33 +97,36 @@ public final class RecoverySteps {
         entry.setRecovery(new Recovery(entry.recovery().inForce(), step.id()));
     }
 
-    private String mistake(RecoveryOrder order) {
+    private Optional<String> mistake(RecoveryOrder order) {
         Recovery known = entry.recovery();
         if (!entry.isEntered()) {
-            return "this node does not belong to a cluster yet";
+            return Optional.of("this node does not belong to a cluster yet");
         } else if (order.id().hasTiebreaker() && !entry.version().allKnow(Feature.TIEBREAKERS)) {
-            return "some nodes may still run a release before 0.7.0";
+            return Optional.of("some nodes may still run a release before 0.7.0");
         } else if (known.prepared().isAfter(order.id())) {
-            return "a later recovery has begun";
+            return Optional.of("a later recovery has begun");
         } else if (order instanceof RecoveryOrder.Continue step) {
-            return order.id().equals(known.inForce()) ? mistake(step) : "this recovery is not in force";
+            return order.id().equals(known.inForce()) ? mistake(step) : Optional.of("this recovery is not in force");
         } else if (order instanceof RecoveryOrder.Prepare step && !step.isDecided() && identity.actsAsCopy()) {
-            return "this node acts as a copy, so it needs the \"ringleader recover\" of release 0.6.0 or later";
+            return Optional.of(
+                    "this node acts as a copy, so it needs the \"ringleader recover\" of release 0.6.0 or later");
         }
         boolean isUnprepared =
                 order instanceof RecoveryOrder.Fence && !order.id().equals(known.prepared());
-        return isUnprepared ? "this node has not prepared for this recovery" : "";
+        return isUnprepared ? Optional.of("this node has not prepared for this recovery") : Optional.empty();
     }
 
     /** The operator has agreed to continue from one state, so the replica must still have this state. */
-    private String mistake(RecoveryOrder.Continue step) {
+    private Optional<String> mistake(RecoveryOrder.Continue step) {
         PartitionGroup group = replicas.group(step.partition());
         Raft raft = group == null ? null : group.raft;
         boolean isSame = raft != null
                 && raft.lastTerm() == step.lastTerm()
                 && raft.lastIndex() == step.lastIndex()
                 && raft.term() < step.id().term();
-        return isSame && !replicas.hasLeader(group) ? "" : "partition " + step.partition() + " has changed meanwhile";
+        return isSame && !replicas.hasLeader(group)
+                ? Optional.empty()
+                : Optional.of("partition " + step.partition() + " has changed meanwhile");
     }
 
     private void fence(RecoveryId id) {

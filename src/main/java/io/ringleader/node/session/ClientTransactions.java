@@ -21,6 +21,7 @@ import io.ringleader.store.ResultWriter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.Vote;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,7 +35,7 @@ public final class ClientTransactions {
      * A transaction as its client has sent it. {@code mistake} says what is wrong with the request; it is empty if the
      * request is correct.
      */
-    record Parsed(TransactionPlan plan, String mistake) {
+    record Parsed(TransactionPlan plan, Optional<String> mistake) {
         Set<Long> keyHashes() {
             return plan.keyHashes();
         }
@@ -98,7 +99,7 @@ public final class ClientTransactions {
     /** Parses the text of a transaction that was sent in one request. The result does not refer to the array. */
     Parsed read(byte[] value, int length) {
         TransactionPlan plan = new TransactionPlan();
-        String mistake = text.read(
+        Optional<String> mistake = text.read(
                 value,
                 0,
                 length,
@@ -169,8 +170,8 @@ public final class ClientTransactions {
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */
     void askAll(Administration.ForPartitions command, Consumer<byte[]> reply) {
-        Consumer<String> onDone = failure ->
-                reply.accept(failure.isEmpty() ? Replies.OK : ("SERVER_ERROR " + failure + "\r\n").getBytes(US_ASCII));
+        Consumer<Optional<String>> onDone = failure -> reply.accept(
+                failure.isEmpty() ? Replies.OK : ("SERVER_ERROR " + failure.get() + "\r\n").getBytes(US_ASCII));
         if (command instanceof Administration.Hold hold) {
             holds.holdAll(hold.holder(), hold.millis(), onDone);
         } else {

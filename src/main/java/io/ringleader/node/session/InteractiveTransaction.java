@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -109,7 +110,7 @@ final class InteractiveTransaction implements Budget.Waiter {
      * The first error that forbids the commit; empty if there was none. A command that cannot be in a transaction, such
      * as {@code flush_all}, does not forbid the commit.
      */
-    private String error = "";
+    private Optional<String> error = Optional.empty();
 
     private boolean over;
     /** The size of the item or command for which the transaction waits or has waited; 0 if there is none. */
@@ -262,7 +263,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     /** Remembers the first error, so that the transaction is not committed. */
     void forbidCommit(String firstError) {
         if (error.isEmpty()) {
-            error = firstError.strip();
+            error = Optional.of(firstError.strip());
         }
     }
 
@@ -277,9 +278,9 @@ final class InteractiveTransaction implements Budget.Waiter {
         };
         if (!commits) {
             end.accept(BEGUN, false);
-        } else if (!error.isEmpty() || isRefusing()) {
+        } else if (error.isPresent() || isRefusing()) {
             forbidCommit("SERVER_ERROR " + refusal);
-            end.accept(line(NOT_COMMITTED + error), false);
+            end.accept(line(NOT_COMMITTED + error.orElse("")), false);
         } else if (view.keys() == 0) {
             end.accept(COMMITTED, false);
         } else {

@@ -48,9 +48,9 @@ final class OneShotTransactions {
         Set<Long> keys = parsed.keyHashes();
         expect(!queue.first().isInFlight, "a transaction begins after earlier plain commands");
         step.together.addTransaction(keys);
-        if (!parsed.mistake().isEmpty()) {
+        if (parsed.mistake().isPresent()) {
             step.together.release(keys);
-            outcomes.setMistake(number, parsed.mistake());
+            outcomes.setMistake(number, parsed.mistake().get());
             return;
         }
         step.onTransactionSent();

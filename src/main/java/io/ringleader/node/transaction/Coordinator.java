@@ -455,8 +455,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             return;
         }
         transaction.nameIsFree = attempt.hasFoundNameFree();
-        if (attempt.isOfOnePartition() && !attempt.failure().isEmpty()) {
-            fail(transaction, attempt.failure(), attempt.isUncertain());
+        if (attempt.isOfOnePartition() && attempt.failure().isPresent()) {
+            fail(transaction, attempt.failure().get(), attempt.isUncertain());
             return;
         }
         byte verdict = attempt.verdict();
@@ -478,8 +478,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                     // A named transaction can be tried again even if other nodes have committed it, because the next
                     // attempt finds the name and changes nothing.
                     boolean mayBeDone = attempt.isUncertain() && transaction.plan.nameIn() == TransactionPlan.NO_NAME;
-                    if (!attempt.failure().isEmpty()) {
-                        fail(transaction, attempt.failure(), mayBeDone);
+                    if (attempt.failure().isPresent()) {
+                        fail(transaction, attempt.failure().get(), mayBeDone);
                     } else if (attempt.missing().length > 0) {
                         // Try again only after all participants have answered. If one of them is silent, a new attempt
                         // would only send it another request.
@@ -498,8 +498,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     /** @param isOverdue whether the coordinator has stopped waiting for participants that have not answered */
     private void concludeRun(Transaction transaction, boolean isOverdue) {
         TransactionAttempt attempt = transaction.attempt;
-        if (attempt.isOfOnePartition() && !attempt.failure().isEmpty()) {
-            fail(transaction, attempt.failure(), attempt.isUncertain());
+        if (attempt.isOfOnePartition() && attempt.failure().isPresent()) {
+            fail(transaction, attempt.failure().get(), attempt.isUncertain());
         } else if (attempt.outcome() == Outcome.COMMITTED) {
             if (attempt.results().isPresent()) {
                 runs++;
@@ -652,12 +652,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
         boolean dead = attempt == null || (attempt.outcome() == Outcome.DEAD && !attempt.isUncertain());
         if (!dead) {
-            String why = attempt.failure().isEmpty() ? "a participant did not answer in time" : attempt.failure();
+            String why = attempt.failure().orElse("a participant did not answer in time");
             fail(transaction, why, true);
         } else if (attempt != null && attempt.missing().length > 0) {
             fail(transaction, "partitions " + Arrays.toString(attempt.missing()) + " did not answer in time", false);
-        } else if (attempt != null && !attempt.failure().isEmpty()) {
-            fail(transaction, attempt.failure(), false);
+        } else if (attempt != null && attempt.failure().isPresent()) {
+            fail(transaction, attempt.failure().get(), false);
         } else {
             fail(transaction, "busy, other transactions hold its keys", false);
         }

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -103,7 +104,7 @@ public final class TransactionHolds {
      *
      * @param onDone see {@link #askAll}
      */
-    public void holdAll(int holder, int millis, Consumer<String> onDone) {
+    public void holdAll(int holder, int millis, Consumer<Optional<String>> onDone) {
         Encodable command = out -> TransactionCommands.hold(out, holder, millis);
         long nowNanos = clock.monotonicNanos();
         Span earlier = ofClients.remove(holder);
@@ -120,11 +121,11 @@ public final class TransactionHolds {
                 if (ofClients.containsKey(holder)) {
                     askAll(command, onDone);
                 } else {
-                    onDone.accept("the hold was released before it began");
+                    onDone.accept(Optional.of("the hold was released before it began"));
                 }
             });
         } else {
-            onDone.accept("too many backups hold transactions, try again later");
+            onDone.accept(Optional.of("too many backups hold transactions, try again later"));
         }
     }
 
@@ -169,7 +170,7 @@ public final class TransactionHolds {
      *
      * @param onDone receives the reason of a failure; empty if there was none
      */
-    public void askAll(Encodable command, Consumer<String> onDone) {
+    public void askAll(Encodable command, Consumer<Optional<String>> onDone) {
         Poll poll = new Poll(command, onDone);
         for (int partition = 0; partition < router.partitions(); partition++) {
             poll.ask(partition);
@@ -178,12 +179,12 @@ public final class TransactionHolds {
 
     private final class Poll implements ResultHandler {
         private final Encodable command;
-        private final Consumer<String> onDone;
+        private final Consumer<Optional<String>> onDone;
         private final long beganNanos = clock.monotonicNanos();
         private int missing = router.partitions();
-        private String failure = "";
+        private Optional<String> failure = Optional.empty();
 
-        Poll(Encodable command, Consumer<String> onDone) {
+        Poll(Encodable command, Consumer<Optional<String>> onDone) {
             this.command = command;
             this.onDone = onDone;
         }
@@ -201,16 +202,16 @@ public final class TransactionHolds {
                 return;
             }
             if (vote == Vote.BUSY) {
-                failure = "a transaction in partition " + partition + " has not ended";
+                failure = Optional.of("a transaction in partition " + partition + " has not ended");
             } else if (vote != Vote.YES) {
-                failure = "transactions were not held until now in partition " + partition;
+                failure = Optional.of("transactions were not held until now in partition " + partition);
             }
             answered();
         }
 
         @Override
         public void onFailure(boolean write, long partition, String reason, boolean uncertain) {
-            failure = reason;
+            failure = Optional.of(reason);
             answered();
         }
 
@@ -289,21 +290,21 @@ public final class TransactionHolds {
             if (missing == 0) {
                 Encodable release = out -> TransactionCommands.hold(out, holder, 0);
                 if (failed == 0) {
-                    askAll(release, this::answer);
+                    askAll(release, failure -> answer(failure.isPresent()));
                 } else {
-                    answer(""); // the client has to repeat the command anyway
+                    answer(false); // the client has to repeat the command anyway
                     askAll(release, ignored -> {});
                 }
             }
         }
 
         /**
-         * Sends the client one result for each partition that was flushed. If {@code notHeld} is not empty, a hold has
-         * ended too early, and each result is an error.
+         * Sends the client one result for each partition that was flushed. If a hold has ended too early,
+         * each result is an error.
          */
-        private void answer(String notHeld) {
+        private void answer(boolean holdEndedEarly) {
             for (int flushed = router.partitions() - failed; flushed > 0; flushed--) {
-                if (notHeld.isEmpty()) {
+                if (!holdEndedEarly) {
                     client.onResult(true, clientSlot, OK, 0, OK.length);
                 } else {
                     client.onFailure(true, clientSlot, NOT_HELD, true);

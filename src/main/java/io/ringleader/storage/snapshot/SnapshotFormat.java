@@ -5,6 +5,7 @@ import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.OtherReleaseException;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -63,24 +64,24 @@ public final class SnapshotFormat {
      * @throws OtherReleaseException if these bytes are the header of another version. The checksum, which is at the
      *     same place in all versions, proves that the header is undamaged
      */
-    static String headerDefect(ByteBuffer header, SnapshotId id, String file) throws OtherReleaseException {
+    static Optional<String> headerDefect(ByteBuffer header, SnapshotId id, String file) throws OtherReleaseException {
         if (header.getLong(0) != MAGIC) {
-            return String.format("It begins with %016x and not with %016x.", header.getLong(0), MAGIC);
+            return Optional.of(String.format("It begins with %016x and not with %016x.", header.getLong(0), MAGIC));
         }
         if (header.getInt(12) != headerCrc(header)) {
-            return String.format(
-                    "The header has checksum %08x where its bytes give %08x.", header.getInt(12), headerCrc(header));
+            return Optional.of(String.format(
+                    "The header has checksum %08x where its bytes give %08x.", header.getInt(12), headerCrc(header)));
         }
         OtherReleaseException.requireVersion(file, header.getInt(8), VERSION);
         SnapshotId found = new SnapshotId(header.getInt(16), new SnapshotPoint(header.getLong(24), header.getLong(32)));
         if (!found.equals(id)) {
-            return "It holds " + found + " and not " + id + ".";
+            return Optional.of("It holds " + found + " and not " + id + ".");
         }
         if (blockBytes(header) < 1 || blockBytes(header) > MAX_BLOCK_BYTES) {
-            return "It has blocks of up to " + blockBytes(header) + " bytes; this release reads up to "
-                    + MAX_BLOCK_BYTES + ".";
+            return Optional.of("It has blocks of up to " + blockBytes(header) + " bytes; this release reads up to "
+                    + MAX_BLOCK_BYTES + ".");
         }
-        return "";
+        return Optional.empty();
     }
 
     public static int blockBytes(ByteBuffer header) {
@@ -92,10 +93,10 @@ public final class SnapshotFormat {
     }
 
     /** Checks that these bytes are the configuration that belongs to the header. Returns the error, or nothing. */
-    static String configurationDefect(ByteBuffer header, byte[] configuration) {
+    static Optional<String> configurationDefect(ByteBuffer header, byte[] configuration) {
         return header.getInt(44) == crc(configuration, 0, configuration.length)
-                ? ""
-                : "The configuration does not have the checksum that the header gives.";
+                ? Optional.empty()
+                : Optional.of("The configuration does not have the checksum that the header gives.");
     }
 
     public static int headerCrc(ByteBuffer header) {
@@ -130,14 +131,14 @@ public final class SnapshotFormat {
     }
 
     /** Checks that these bytes are the footer of a file of this size. Returns the error, or nothing. */
-    public static String footerDefect(ByteBuffer bytes, long fileBytes) {
+    public static Optional<String> footerDefect(ByteBuffer bytes, long fileBytes) {
         if (bytes.getInt(0) != 0 || bytes.getLong(8) != FOOTER_MAGIC || bytes.getInt(4) != footerCrc(bytes)) {
-            return "There is no valid footer at its end: the file is not whole.";
+            return Optional.of("There is no valid footer at its end: the file is not whole.");
         }
         if (bytes.getLong(16) != fileBytes) {
-            return "It has " + fileBytes + " bytes where its footer says " + bytes.getLong(16) + ".";
+            return Optional.of("It has " + fileBytes + " bytes where its footer says " + bytes.getLong(16) + ".");
         }
-        return "";
+        return Optional.empty();
     }
 
     public static Footer decodeFooter(ByteBuffer bytes) {

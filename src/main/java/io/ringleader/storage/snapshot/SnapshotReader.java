@@ -6,6 +6,7 @@ import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -97,18 +98,25 @@ public class SnapshotReader implements Closeable {
             boolean agrees = footer.blocks() == blocks
                     && footer.payloadBytes() == payloadBytes
                     && footer.blocksCrc() == (int) blocksCrc.getValue();
-            refuse(footerAt, agrees ? "" : "The footer does not agree with the " + blocks + " blocks before it.");
+            if (!agrees) {
+                throw new CorruptSnapshotException(
+                        name, footerAt, "The footer does not agree with the " + blocks + " blocks before it.");
+            }
             return false;
         }
         ByteBuffer head = read(position, SnapshotFormat.BLOCK_HEADER_BYTES);
         int length = head.getInt(0);
         if (length < 1 || length > block.length || position + SnapshotFormat.BLOCK_HEADER_BYTES + length > footerAt) {
-            refuse(position, "Block " + blocks + " claims a length of " + length + " bytes, which cannot be.");
+            throw new CorruptSnapshotException(
+                    name, position, "Block " + blocks + " claims a length of " + length + " bytes, which cannot be.");
         }
         ByteBuffer payload = ByteBuffer.wrap(block, 0, length);
         int count = file.read(position + SnapshotFormat.BLOCK_HEADER_BYTES, payload);
         if (count < length || head.getInt(Integer.BYTES) != SnapshotFormat.blockCrc(id, blocks, block, 0, length)) {
-            refuse(position, "Block " + blocks + " (" + length + " bytes) does not have the checksum that it states.");
+            throw new CorruptSnapshotException(
+                    name,
+                    position,
+                    "Block " + blocks + " (" + length + " bytes) does not have the checksum that it states.");
         }
         SnapshotFormat.addBlockCrc(blocksCrc, head.getInt(Integer.BYTES));
         position += SnapshotFormat.BLOCK_HEADER_BYTES + length;
@@ -122,13 +130,15 @@ public class SnapshotReader implements Closeable {
     private ByteBuffer read(long at, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         int count = file.read(at, bytes);
-        refuse(at, count == length ? "" : "The file ends after " + count + " of " + length + " bytes.");
+        if (count != length) {
+            throw new CorruptSnapshotException(name, at, "The file ends after " + count + " of " + length + " bytes.");
+        }
         return bytes;
     }
 
-    private void refuse(long at, String defect) throws CorruptSnapshotException {
-        if (!defect.isEmpty()) {
-            throw new CorruptSnapshotException(name, at, defect);
+    private void refuse(long at, Optional<String> defect) throws CorruptSnapshotException {
+        if (defect.isPresent()) {
+            throw new CorruptSnapshotException(name, at, defect.get());
         }
     }
 }

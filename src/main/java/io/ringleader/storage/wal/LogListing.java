@@ -79,9 +79,9 @@ public final class LogListing {
         ByteBuffer bytes = content.get();
         int length = bytes.position();
         String name = disk.describe(path);
-        String defect = SegmentHeader.defect(bytes, length, sequence, name);
-        if (!defect.isEmpty()) {
-            return listener.damage(name, 0, defect);
+        Optional<String> defect = SegmentHeader.defect(bytes, length, sequence, name);
+        if (defect.isPresent()) {
+            return listener.damage(name, 0, defect.get());
         }
         SegmentScan scan = new SegmentScan(SegmentScan.Source.of(bytes), length, SegmentHeader.decode(bytes));
         while (scan.next()) {

@@ -41,7 +41,7 @@ public final class LogLoader {
             String summary) {}
 
     /** A segment file whose header was read. */
-    private record Candidate(long sequence, String path, SegmentHeader header, String headerDefect) {}
+    private record Candidate(long sequence, String path, SegmentHeader header, Optional<String> headerDefect) {}
 
     private final Disk disk;
     private final String directory;
@@ -212,7 +212,7 @@ public final class LogLoader {
         try (DiskFile file = disk.open(path)) {
             available = file.read(0, bytes);
         }
-        String defect = SegmentHeader.defect(bytes, available, sequence, disk.describe(path));
+        Optional<String> defect = SegmentHeader.defect(bytes, available, sequence, disk.describe(path));
         return new Candidate(sequence, path, defect.isEmpty() ? SegmentHeader.decode(bytes) : null, defect);
     }
 
@@ -226,7 +226,8 @@ public final class LogLoader {
 
     private void segment(Candidate before, Candidate candidate, Candidate after) throws IOException {
         if (candidate.header() == null) {
-            throw DamagedFileException.ofLog(disk.describe(candidate.path()), 0, candidate.headerDefect());
+            throw DamagedFileException.ofLog(
+                    disk.describe(candidate.path()), 0, candidate.headerDefect().orElseThrow());
         }
         try (DiskFile file = disk.open(candidate.path())) {
             // The header of the next segment says where this segment ends. If the next segment is damaged or does not

@@ -5,6 +5,7 @@ import io.ringleader.storage.wal.LogPositions.Position;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -65,29 +66,30 @@ public record SegmentHeader(
     }
 
     /**
-     * Checks that the bytes are the header of the segment with this number. Returns an empty text if they are, and
-     * otherwise a sentence that says what is wrong.
+     * Checks that the bytes are the header of the segment with this number. Returns what is wrong, if anything.
      *
      * @param file the path, for messages
      * @throws OtherReleaseException if the bytes are an undamaged header of another version
      */
-    static String defect(ByteBuffer bytes, int available, long sequenceInName, String file)
+    static Optional<String> defect(ByteBuffer bytes, int available, long sequenceInName, String file)
             throws OtherReleaseException {
         if (available < BYTES) {
-            return "The file has " + available + " bytes, which is less than the header of a segment (" + BYTES + ").";
+            return Optional.of("The file has " + available + " bytes, which is less than the header of a segment ("
+                    + BYTES + ").");
         }
         if (bytes.getLong(0) != MAGIC) {
-            return String.format("It begins with %016x and not with %016x.", bytes.getLong(0), MAGIC);
+            return Optional.of(String.format("It begins with %016x and not with %016x.", bytes.getLong(0), MAGIC));
         }
         if (bytes.getInt(CRC_AT) != crc(bytes)) {
-            return String.format(
-                    "The header has checksum %08x where its bytes give %08x.", bytes.getInt(CRC_AT), crc(bytes));
+            return Optional.of(String.format(
+                    "The header has checksum %08x where its bytes give %08x.", bytes.getInt(CRC_AT), crc(bytes)));
         }
         OtherReleaseException.requireVersion(file, bytes.getInt(VERSION_AT), VERSION);
         if (bytes.getLong(SEQUENCE_AT) != sequenceInName) {
-            return "The header is that of segment " + bytes.getLong(SEQUENCE_AT) + ", so the file has a wrong name.";
+            return Optional.of(
+                    "The header is that of segment " + bytes.getLong(SEQUENCE_AT) + ", so the file has a wrong name.");
         }
-        return "";
+        return Optional.empty();
     }
 
     /** Reads the header. Call {@link #defect} first, because this method checks nothing. */
