@@ -5,10 +5,8 @@ import io.ringleader.lab.bench.IncompletePreload;
 import io.ringleader.lab.bench.LoadGenerator;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -22,12 +20,10 @@ final class Capacity implements Callable<Integer> {
     private static final int NODES = 3;
 
     /** More than fit into any of the systems. */
-    static final long ITEMS = 16_000_000;
+    private static final long ITEMS = 16_000_000;
 
     @Option(names = "--items", description = "More than fit (${DEFAULT-VALUE}).")
     private long items = ITEMS;
-
-    private final Map<String, Long> counts = new LinkedHashMap<>();
 
     @Option(names = "--work", defaultValue = "target/bench", description = "For data.")
     private Path work;
@@ -35,15 +31,6 @@ final class Capacity implements Callable<Integer> {
     /** @param args see {@code --help} */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Capacity()).execute(args));
-    }
-
-    /** Returns how many items each installed system has taken. */
-    static Map<String, Long> measure(long items, Path work) throws IOException, InterruptedException, BenchException {
-        Capacity capacity = new Capacity();
-        capacity.items = items;
-        capacity.work = work;
-        capacity.call();
-        return capacity.counts;
     }
 
     @Override
@@ -84,7 +71,6 @@ final class Capacity implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new IOException("No number of items in " + lines));
             System.out.printf(Locale.ROOT, "%-16s %,12d items%n", candidate.name, count);
-            counts.put(candidate.name, count);
         } finally {
             candidate.stop();
         }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -51,9 +50,6 @@ final class Comparison implements Callable<Integer> {
             description = "Only systems whose names contain one of these; a dot is the end of a name.")
     private List<String> only = List.of();
 
-    @Option(names = "--memory-and-fail-over", description = "Measure only these two things.")
-    private boolean onlyMemoryAndFailOver;
-
     @Option(names = "--work", defaultValue = "target/bench", description = "For data, on the disk to be measured.")
     private Path work;
 
@@ -86,9 +82,6 @@ final class Comparison implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (onlyMemoryAndFailOver) {
-            return measureMemoryAndFailOver();
-        }
         List<Row> rows;
         List<Candidate> systems;
         List<String> oldPrograms = new ArrayList<>();
@@ -176,14 +169,6 @@ final class Comparison implements Callable<Integer> {
             return true;
         }
         return false;
-    }
-
-    private int measureMemoryAndFailOver() throws IOException, InterruptedException {
-        Rounds measured = new Rounds(List.of(), List.of(), seconds, work, turns());
-        measured.memoryAndFailOver();
-        List<Candidate> systems = all(List.of());
-        Rounds.say("\n" + new Page("", measured.figures, systems, Map.of(), List.of(), 1).table());
-        return measured.problems.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
     private static void require(boolean holds, String message) {

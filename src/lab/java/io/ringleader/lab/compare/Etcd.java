@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /** A cluster of three nodes. */
-final class Etcd extends Candidate implements FailOver.Elects {
+final class Etcd extends Candidate {
     private static final int CLIENT_PORT = 21_241;
     private static final int PEER_PORT = 22_241;
     private static final int NODES = 3;
@@ -82,23 +82,6 @@ final class Etcd extends Candidate implements FailOver.Elects {
         for (InetSocketAddress server : servers) {
             await("it is healthy", () -> send(request(server, "/health")).contains("true"));
         }
-    }
-
-    @Override
-    public int leader() throws IOException {
-        for (int i = 0; i < NODES; i++) {
-            if (send(request(servers.get(i), "/metrics")).contains("\netcd_server_is_leader 1")) {
-                return i;
-            }
-        }
-        throw new IOException("etcd has no leader.");
-    }
-
-    @Override
-    public boolean write(InetSocketAddress server) throws IOException {
-        String put = "{\"key\": \"eA==\", \"value\": \"eA==\"}"; // x, in Base64
-        return send(request(server, "/v3/kv/put").POST(HttpRequest.BodyPublishers.ofString(put)))
-                .contains("revision");
     }
 
     private static HttpRequest.Builder request(InetSocketAddress server, String path) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A cluster with as many nodes as replicas and otherwise default settings. */
-final class Ringleader extends Candidate implements FailOver.Elects {
+final class Ringleader extends Candidate {
     private static final int CLIENT_PORT = 25_000;
     private static final int PEER_PORT = 26_000;
     private static final int PORTS_PER_PLACE = 10;
@@ -244,17 +244,6 @@ final class Ringleader extends Candidate implements FailOver.Elects {
                     && lines.stream()
                             .noneMatch(line -> line.endsWith(":leader 0") || line.endsWith(":caught_up false"));
         });
-    }
-
-    /** Only for a cluster {@link #withOneLeader}. */
-    @Override
-    public int leader() throws IOException {
-        return awaitRest().get(0) - 1;
-    }
-
-    @Override
-    public boolean write(InetSocketAddress server) throws IOException {
-        return ask(server, "set x 0 0 1\r\nx", "").contains("STORED");
     }
 
     /** The sum for all nodes since their start, from {@code stats transactions}. */

@@ -202,29 +202,6 @@ final class Rounds {
         return result;
     }
 
-    /** Measures how many items fit into the memory of the systems, and how soon they replace a dead leader. */
-    void memoryAndFailOver() throws InterruptedException {
-        try {
-            Capacity.measure(Capacity.ITEMS, work)
-                    .forEach((system, items) -> figures.add(Rows.CAPACITY, system, 1, items));
-            for (int round = 1; round <= FailOver.KILLS; round++) {
-                failOver(Ringleader.withOneLeader(3), round);
-                failOver(new Etcd(), round);
-            }
-        } catch (BenchException | IOException e) {
-            problem("Memory and fail-over: " + e.getMessage());
-        }
-    }
-
-    private <S extends Candidate & FailOver.Elects> void failOver(S system, int round)
-            throws IOException, InterruptedException {
-        if (system.version() != null) {
-            double millis = FailOver.millis(system, work);
-            say(system.name + " has a new leader after " + Math.round(millis) + " ms");
-            figures.add(Rows.FAIL_OVER, system.name, round, millis);
-        }
-    }
-
     void problem(String line) {
         problems.add(line);
         say(line);

@@ -30,12 +30,6 @@ final class Rows {
     /** This is like the load of three nodes that share a disk. */
     static final Row SYNC_OF_THREE = new Row("the same, of three files side by side, p50", "us", false);
 
-    /** This row and the next are measured only once, and only on request. */
-    static final Row CAPACITY =
-            new Row("memory: what fits into 2 GiB (Redis without replicas and disk)", "items", true);
-
-    static final Row FAIL_OVER = new Row("fail-over: from the kill of the leader to the next write", "ms", false);
-
     private static final List<Load> LOADS = List.of(
             Load.of("set, 1 connection", Kind.SETS, 1, 1, P50),
             Load.of("set, 50 connections", Kind.SETS, 50, 1, RATE, P99, CPU, MESSAGES, SYNCS, WAKE_UPS),

@@ -28,11 +28,7 @@ final class Ledger {
     private final ConcurrentLinkedQueue<String> wentBack = new ConcurrentLinkedQueue<>();
 
     /** @param unknown operations whose effect no client knows */
-    record Verdict(long unknown, List<String> lost, List<String> doubled, List<String> wentBack) {
-        boolean isClean() {
-            return lost.isEmpty() && doubled.isEmpty() && wentBack.isEmpty();
-        }
-    }
+    record Verdict(long unknown, List<String> lost, List<String> doubled, List<String> wentBack) {}
 
     Ledger(String prefix) {
         this.prefix = prefix;
