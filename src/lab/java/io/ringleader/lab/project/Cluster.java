@@ -7,6 +7,7 @@ import io.ringleader.lab.project.Rules.RequestVote;
 import io.ringleader.lab.project.Rules.VoteReply;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -31,6 +32,8 @@ final class Cluster {
     private final State[] states;
     private long now;
     private int commands;
+    /** The message that a server is handling now. */
+    private Optional<Packet> received = Optional.empty();
 
     Cluster(Solution solution, Stage stage, long seed, SplittableRandom random) {
         this.solution = solution;
@@ -107,6 +110,7 @@ final class Cluster {
 
     private void receive(Packet packet) {
         int id = packet.to();
+        received = Optional.of(packet);
         if (packet.message() instanceof RequestVote request) {
             reply(packet, call(id, () -> rules[id].onRequestVote(request)));
         } else if (packet.message() instanceof AppendEntries request) {
@@ -116,6 +120,7 @@ final class Cluster {
         } else if (packet.message() instanceof AppendReply reply) {
             run(id, () -> rules[id].onAppendReply(packet.from(), (AppendEntries) packet.request(), reply));
         }
+        received = Optional.empty();
     }
 
     private void reply(Packet packet, Message reply) {
@@ -156,7 +161,7 @@ final class Cluster {
         if (!after.equals(before)) {
             states[id] = after;
             recording.changed(id, before, after);
-            safety.checkStep(id, before, after);
+            safety.checkStep(id, before, after, received);
         }
         for (Server.Outgoing each : server.outgoing) {
             network.send(new Packet(id, each.to(), each.request(), each.request(), server), now);

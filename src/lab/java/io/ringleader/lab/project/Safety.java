@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -58,7 +59,8 @@ final class Safety {
         properties.crash(id);
     }
 
-    void checkStep(int id, State before, State after) {
+    /** @param received the message that has caused the step, if any */
+    void checkStep(int id, State before, State after, Optional<Packet> received) {
         if (before.isLeader() && after.isLeader() && after.term() > before.term()) {
             throw mistake(
                     id,
@@ -84,13 +86,27 @@ final class Safety {
         try {
             properties.step(id, after.role(), convert(after.memory()), convert(after.disk()), after.commitIndex());
         } catch (SpecViolation e) {
-            // The specification prints each entry with its size, which means nothing to a student.
-            String reason = e.reason().replaceAll("(\\d+@\\d+)\\(\\d+ B\\)", "entry $1");
-            throw mistake(
-                    id,
-                    "breaks \"" + e.property() + "\" in term " + after.term() + ": " + reason + ". "
-                            + ADVICE.getOrDefault(e.property(), ""));
+            String cause = received.map(Safety::describe).orElse("");
+            String unsaved = after.disk().votedFor() == after.memory().votedFor()
+                            && after.disk().term() == after.term()
+                    ? ""
+                    : " It has not saved its term and vote.";
+            throw mistake(id, describe(e, after) + "." + cause + unsaved + " " + ADVICE.getOrDefault(e.property(), ""));
         }
+    }
+
+    private static String describe(SpecViolation violation, State state) {
+        // The specification prints each entry with its size, which means nothing to a student.
+        String reason = violation.reason().replaceAll("(\\d+@\\d+)\\(\\d+ B\\)", "entry $1");
+        // If a leader lacks votes, the name "Election Safety" would make the student look for a second leader.
+        return reason.startsWith("it leads term ")
+                ? reason.substring("it ".length())
+                : "breaks \"" + violation.property() + "\" in term " + state.term() + ": " + reason;
+    }
+
+    private static String describe(Packet received) {
+        return " It has just received the " + received.message().getClass().getSimpleName() + " of term "
+                + received.message().term() + " from server " + received.from() + ".";
     }
 
     private void checkOrigin(int id, State state, int index) {

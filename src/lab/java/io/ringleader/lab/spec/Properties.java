@@ -99,7 +99,11 @@ final class Properties {
                                 after.configuration(), voter -> history.hasVoted(term, voter, after.id())),
                 "Election Safety",
                 after,
-                () -> "no majority has ever had a vote for it in its term on disk");
+                () -> "it leads term " + term + ", but only "
+                        + after.configuration().servers().stream()
+                                .filter(voter -> history.hasVoted(term, voter, after.id()))
+                                .toList()
+                        + " recorded a vote for it in that term");
     }
 
     /** A server has at most one durable vote in each term, even if it crashes. */
@@ -202,7 +206,8 @@ final class Properties {
                 !after.isLeader() || after.log().term(after.commitIndex()) == after.currentTerm(),
                 "Commitment by Own Term",
                 after,
-                () -> "it commits an entry of an earlier term by counting");
+                () -> "it commits index " + after.commitIndex() + " by counting replicas, but this entry is of term "
+                        + after.log().term(after.commitIndex()));
     }
 
     /**

@@ -56,16 +56,22 @@ class JudgeTest {
                         "vote twice",
                         "server.votedFor = request.candidateId();",
                         ""),
-                new Wrong("half is a majority", ELECTIONS, "Election Safety", "2 * servers >", "2 * servers >="),
-                new Wrong("a vote counts twice", ELECTIONS, "Election Safety", "new HashSet", "new ArrayList"),
-                new Wrong("old votes count", ELECTIONS, "Election Safety", "&& reply.term() == server.currentTerm", ""),
+                new Wrong("half is a majority", ELECTIONS, "but only [", "2 * servers >", "2 * servers >="),
+                new Wrong("a vote counts twice", ELECTIONS, "but only [", "new HashSet", "new ArrayList"),
+                new Wrong(
+                        "old votes count",
+                        ELECTIONS,
+                        "Server 1 leads term 12, but only [1] recorded a vote for it in that term."
+                                + " It has just received the VoteReply of term 11",
+                        "&& reply.term() == server.currentTerm",
+                        ""),
                 new Wrong(
                         "an old leader is obeyed",
                         ELECTIONS,
                         "lower term",
                         "request.term() < server.currentTerm",
                         "false"),
-                new Wrong("Figure 8", REPLICATION, "Figure 8", OWN_TERM, "true"),
+                new Wrong("Figure 8", REPLICATION, "but this entry is of term", OWN_TERM, "true"),
                 new Wrong("the longer log wins", REPLICATION, "Leader Completeness", "&& isUpToDate", "&& isAsLong"),
                 new Wrong(
                         "no check of prevLogTerm",
