@@ -92,7 +92,7 @@ class Replica {
  * @param shown node, its replica, and whether it is up
  * @param columns at most so many, the last ones
  */
-function drawLogs(picture, shown, width, columns) {
+function drawLogs(picture, shown, width, columns, noun = 'node') {
   const last = Math.max(1, ...shown.map(({ replica }) => replica.last));
   const first = Math.max(1, last - columns + 1);
   const step = (width - LOG_MARGIN) / columns;
@@ -104,7 +104,7 @@ function drawLogs(picture, shown, width, columns) {
   }
   shown.forEach(({ node, replica, up }, k) => {
     const y = 18 + k * row;
-    group.append(svg('text', { class: 'of-row', x: 0, y: y + 14 }, 'node ' + node));
+    group.append(svg('text', { class: 'of-row', x: 0, y: y + 14 }, noun + ' ' + node));
     for (let index = Math.max(first, replica.runs.length ? replica.runs[0][0] : first); index <= replica.last; index++) {
       group.append(logCell(replica, index, LOG_MARGIN + (index - first) * step, y, step, up));
     }

@@ -89,7 +89,7 @@ public final class Judge {
     /** Writes the picture, and returns the report for the student. */
     private static String draw(Stage stage, Outcome outcome) throws IOException {
         try (Writer out = Files.newBufferedWriter(PICTURE)) {
-            HtmlTrace.write(outcome.events(), "Your Raft, seed " + outcome.seed(), out);
+            HtmlTrace.write(outcome.events(), "Your Raft, seed " + outcome.seed(), "server", out);
         }
         return verdict(stage, outcome) + "\nOpen the picture in a browser: "
                 + PICTURE.toAbsolutePath().toUri();

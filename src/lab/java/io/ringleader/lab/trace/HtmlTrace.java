@@ -15,11 +15,21 @@ public final class HtmlTrace {
     private HtmlTrace() {}
 
     public static void write(Iterable<TraceEvent> events, String title, Appendable out) throws IOException {
+        write(events, title, "node", out);
+    }
+
+    /** @param noun what the page calls a member of the cluster, such as "node" or "server" */
+    public static void write(Iterable<TraceEvent> events, String title, String noun, Appendable out)
+            throws IOException {
         new Page("viewer.html", HtmlTrace.class)
                 .write(
                         Map.of(
-                                "title", page -> page.append(Page.escaped(title)),
-                                "trace", page -> writeLines(events, page)),
+                                "title",
+                                page -> page.append(Page.escaped(title)),
+                                "noun",
+                                page -> page.append(Page.escaped(noun)),
+                                "trace",
+                                page -> writeLines(events, page)),
                         out);
     }
 

@@ -37,9 +37,11 @@ class App {
 
   describeRun() {
     const run = this.model.run;
+    const hasPartitions = this.model.partitions > 1;
+    element('partition').parentElement.hidden = !hasPartitions;
     const count = (number, what) => number + ' ' + what + (number === 1 ? '' : 's');
-    element('run').textContent = [run.title, 'seed ' + run.seed, count(this.model.nodes.length, 'node'),
-      count(this.model.partitions, 'partition'), this.model.events.length.toLocaleString('en') + ' events']
+    element('run').textContent = [run.title, 'seed ' + run.seed, count(this.model.nodes.length, NODE),
+      hasPartitions && count(this.model.partitions, 'partition'), this.model.events.length.toLocaleString('en') + ' events']
       .filter((part) => part).join(' · ');
     element('partition').append(html('option', { value: NO_PARTITION }, 'all'),
       ...Array.from({ length: this.model.partitions }, (_, p) => html('option', { value: p }, String(p))));

@@ -105,6 +105,7 @@ class Diagram {
     const to = top + height + MARGIN_PIXELS;
     const rows = this.layout.rows.slice(this.layout.rowAt(from), this.layout.rowAt(to));
     const events = rows.map((i) => this.model.events[i]);
+    this.lastDelivery = this.model.lastDelivery(this.selected);
     const spans = this.layout.spans(from, to);
     this.canvas.replaceChildren(
       this.drawCuts(from, to),
@@ -226,10 +227,22 @@ class Diagram {
       const text = (all ? 'p' + message.partition + ' ' : '') + describe(message.send);
       const slope = (y2 - y1) / (x2 - x1 || 1);
       const x = x1 + way * 8;
-      group.append(svg('text', { x, y: y1 + slope * (x - x1) - 4 + (way * slope > 0.2 ? 2 : 0), 'text-anchor': way > 0 ? 'start' : 'end' },
-        fit(text, Math.abs(this.x(message.to) - this.x(message.from)) - 28, CHARACTER_PIXELS)));
+      group.append(this.label(text, x, y1 + slope * (x - x1) - 4 + (way * slope > 0.2 ? 2 : 0), way));
+      // A late message may have caused the selected event, and its first label may be far above the window.
+      if (end && end === this.lastDelivery && y1 - this.layout.rowPixels < this.scroll.scrollTop) {
+        group.append(svg('g', { class: 'at-head' }, this.label(text, x2 - way * 12, y2 + 3, -way)));
+      }
     }
     return group;
+  }
+
+  /** A text that begins at x, or ends at x if the way is negative. It moves aside to stay within the picture. */
+  label(text, x, y, way) {
+    const right = this.width - this.lanesWidth;
+    const shown = fit(text, right - GUTTER_PIXELS, CHARACTER_PIXELS);
+    const width = shown.length * CHARACTER_PIXELS;
+    return svg('text', way > 0 ? { x: Math.min(x, right - width), y }
+      : { x: Math.max(x, GUTTER_PIXELS + width), y, 'text-anchor': 'end' }, shown);
   }
 
   /** What concerns one node, or nobody in particular. */
@@ -327,7 +340,7 @@ class Diagram {
       const up = state.isUp(node);
       const what = !state.phases.has(node) ? '' : !up ? 'down' : state.phase(node) === 'pause' ? 'paused' : replica ? replica.role + ' · term ' + replica.term : 'up';
       return svg('g', { class: 'head ' + (up ? replica ? replica.role + ' ' + termClass(replica.term) : '' : what), 'data-node': node },
-        svg('text', { class: 'name', x: this.x(node), y: 17 }, 'node ' + node),
+        svg('text', { class: 'name', x: this.x(node), y: 17 }, NODE + ' ' + node),
         svg('text', { class: 'what', x: this.x(node), y: 32 }, fit(what, this.columnWidth - 8, CHARACTER_PIXELS)));
     });
     const clients = (filter.clients ? this.model.clients : []).slice(0, 16).map((client) => svg('text',

@@ -50,7 +50,10 @@ class Layout {
     }
     if (event.kind === 'send') {
       const columns = Math.ceil((describe(event).length + 1) / this.characters.column);
-      const reach = 2 * Math.min(columns, Math.abs(event.to - event.from)) - 1;
+      if (columns > (event.to > event.from ? this.model.nodes.length + 1 - event.from : event.from - 1)) {
+        return [0, Infinity]; // the label reaches to both sides of its sender
+      }
+      const reach = 2 * columns - 1;
       return event.to > event.from ? [2 * event.from, 2 * event.from + reach] : [2 * event.from - reach, 2 * event.from];
     }
     return event.node ? [2 * event.node, 2 * event.node + 1] : [0, Infinity];

@@ -2,6 +2,8 @@
 /* The events of a trace, parsed, and what belongs together: messages, client operations, landmarks. Never changes. */
 
 const NO_PARTITION = -1;
+/** What the page calls a member of the cluster. */
+const NODE = document.body.dataset.noun || 'node';
 
 /** One line: a time, a word, then name=value. A quoted value has the escapes of JSON. */
 function parseLine(line, i) {
@@ -102,6 +104,14 @@ class Model {
     return all;
   }
 
+  /** The last arrival of a message up to the event with this number. */
+  lastDelivery(i) {
+    while (i >= 0 && this.events[i].kind !== 'deliver') {
+      i--;
+    }
+    return this.events[i];
+  }
+
   /** The number of the first event at or after the time. */
   indexAt(nanos) {
     let low = 0;
@@ -141,7 +151,7 @@ function describe(event) {
     case 'life': return event.phase + (event.detail ? ': ' + event.detail : '');
     case 'recover': return 'recovered: term ' + event.term + ', log to ' + event.lastIndex;
     case 'role': return event.role + (event.reason ? ': ' + event.reason : '');
-    case 'term': return 'term ' + event.term + (event.vote ? ', votes for node ' + event.vote : '');
+    case 'term': return 'term ' + event.term + (event.vote ? ', votes for ' + NODE + ' ' + event.vote : '');
     case 'send': return event.message + (event.summary ? ' ' + event.summary : '');
     case 'deliver': return event.message + ' arrives';
     case 'drop': return event.message + ' is lost: ' + event.reason;
@@ -158,7 +168,7 @@ function describe(event) {
     case 'invoke': return event.text + ' ' + event.key;
     case 'complete': return event.unknown ? 'unknown: ' + event.result : event.result;
     case 'note': case 'explain': return event.text;
-    case 'fail': return event.message;
+    case 'fail': return 'the check fails here'; // the bar at the top has the message
     default: return event.kind;
   }
 }

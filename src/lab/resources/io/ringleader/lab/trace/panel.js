@@ -15,7 +15,7 @@ class Panel {
     const state = this.history.after(i);
     const partition = this.partitionOf(event, layout.filter);
     document.getElementById('moment').textContent = 'at ' + milliseconds(event.at) + ' ms';
-    document.getElementById('of-partition').textContent = 'of partition ' + partition;
+    document.getElementById('of-partition').textContent = this.model.partitions > 1 ? 'of partition ' + partition : '';
     this.showEvent(event);
     this.showCluster(event, state, partition, layout);
     this.showReplicas(state, partition);
@@ -50,8 +50,8 @@ class Panel {
       button.addEventListener('click', () => this.onSelect(other.i));
       return button;
     });
-    const who = event.node ? 'node ' + event.node : event.client ? 'client ' + event.client
-      : event.from ? 'node ' + event.from + ' → node ' + event.to : 'the run';
+    const who = event.node ? NODE + ' ' + event.node : event.client ? 'client ' + event.client
+      : event.from ? NODE + ' ' + event.from + ' → ' + NODE + ' ' + event.to : 'the run';
     document.getElementById('event').replaceChildren(
       html('p', { class: 'kind' }, html('b', {}, event.kind), ' ' + who),
       html('h2', { class: 'what' }, describe(event)), fields, html('p', { class: 'others' }, ...buttons));
@@ -142,6 +142,6 @@ class Panel {
   showLogs(state, partition) {
     const shown = this.model.nodes.map((node) => ({ node, replica: state.replica(node, partition), up: state.isUp(node) }))
       .filter(({ replica }) => replica);
-    drawLogs(document.getElementById('logs'), shown, 340, LOG_COLUMNS);
+    drawLogs(document.getElementById('logs'), shown, 340, LOG_COLUMNS, NODE);
   }
 }

@@ -122,13 +122,37 @@ class HtmlTraceIT {
     }
 
     @Test
+    void aLateMessageHasItsWholeLabelAtItsHead() throws Exception {
+        String summary = "t11 after 7@3 [8..12] commit 5";
+        List<TraceEvent> events = new ArrayList<>(List.of(
+                new TraceEvent.Run(0, 1, 5, 1, 5, "a late message"),
+                new TraceEvent.Sent(1, 1, 0, 2, 1, "AppendEntries", 11, summary)));
+        for (int nanos = 2; nanos < 100; nanos++) {
+            events.add(new TraceEvent.Note(nanos, 1, "waits"));
+        }
+        events.add(new TraceEvent.Delivered(100, 1, 0, 2, 1, "AppendEntries", 11));
+        events.add(new TraceEvent.Failed(100, "wrong"));
+        open(events);
+
+        assertThat(text("#diagram .at-head")).isEqualTo("AppendEntries " + summary);
+        assertThat(isInTheWindow("#diagram .at-head")).isTrue();
+    }
+
+    @Test
+    void theLogsAreVisibleAtAFailure() throws Exception {
+        open(EVENTFUL);
+        assertThat(browser.evaluate("document.getElementById('logs').getBoundingClientRect().bottom < 720"))
+                .isEqualTo(true);
+    }
+
+    @Test
     void aRunThatFailedOpensAtItsFailure() throws Exception {
         open(EVENTFUL);
         String message = ((TraceEvent.Failed) EVENTFUL.get(EVENTFUL.size() - 1)).message();
 
         assertThat(text("#failure-text")).isEqualTo(message);
         assertThat(selected()).isEqualTo(EVENTFUL.size() - 1);
-        assertThat(text("#event .what")).isEqualTo(message);
+        assertThat(text("#event .what")).isEqualTo("the check fails here");
         assertThat(isInTheWindow("#diagram .event.fail")).isTrue();
     }
 
