@@ -23,8 +23,8 @@ public final class Vote {
     public static final byte OUT_OF_MEMORY = 5;
     public static final byte TOO_LARGE = 6;
     /**
-     * The partition has no prepared or committed transaction with this id. After this result of a SETTLE, it will never
-     * prepare the transaction.
+     * The partition has no prepared or committed transaction with this id. If a node has asked for the
+     * vote in order to finish the transaction (SETTLE), the partition will also never prepare the transaction.
      */
     public static final byte NOTHING = 7;
     /** The partition has aborted the transaction and unlocked its keys, so the transaction can never be committed. */

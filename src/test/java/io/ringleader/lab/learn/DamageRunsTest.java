@@ -34,5 +34,7 @@ class DamageRunsTest {
     private static void assertNoDamage(String exercise) {
         String story = DamageRuns.story(exercise);
         assertThat(story).withFailMessage(() -> story).endsWith(DamageRuns.NO_DAMAGE);
+        // A student sees this when the exercise is solved.
+        System.out.printf("%nRingleader now runs with your code:%n%n%s%n", story.indent(2));
     }
 }
