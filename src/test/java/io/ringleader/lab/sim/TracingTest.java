@@ -1,6 +1,5 @@
 package io.ringleader.lab.sim;
 
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +7,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ringleader.lab.linearizability.Operation;
 import io.ringleader.lab.trace.TraceEvent;
-import io.ringleader.lab.trace.TraceRecorder;
 import io.ringleader.lab.trace.TraceRing;
 import io.ringleader.lab.trace.TraceWriter;
 import io.ringleader.raft.Role;
@@ -17,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -24,8 +23,6 @@ import org.slf4j.LoggerFactory;
 /** Checks that the trace of a simulated cluster shows what really happened. */
 class TracingTest {
     private static long seed;
-
-    private static final int SEEDS_TRACED = 60;
 
     private static List<TraceEvent> events;
     private static Outcome traced;
@@ -136,20 +133,27 @@ class TracingTest {
                 TraceEvent.Completed.class,
                 TraceEvent.Note.class));
         events.forEach(event -> missing.remove(event.getClass()));
-        for (long next = 1; next <= SEEDS_TRACED && !missing.isEmpty(); next++) {
-            Simulation.run(next, new TraceRecorder() {
-                @Override
-                public boolean isOn() {
-                    return true;
-                }
-
-                @Override
-                public void record(TraceEvent event) {
-                    missing.remove(event.getClass());
-                }
-            });
-        }
+        eventsOfRareFaults().forEach(event -> missing.remove(event.getClass()));
         assertThat(missing).isEmpty();
+    }
+
+    /** A node with a wrong clock is cut off until it needs a snapshot. Many random runs lack these faults. */
+    private static List<TraceEvent> eventsOfRareFaults() {
+        TraceRing ring = new TraceRing(64 << 20);
+        ClusterOptions options = new ClusterOptions();
+        options.partitions = 1;
+        SimCluster cluster = new SimCluster(3, options, ring);
+        cluster.start().awaitLeaders().awaitVoters();
+        int follower = cluster.followerOf(0);
+        cluster.skew(follower, 1_000);
+        cluster.isolate(follower);
+        TextClient client = cluster.client(cluster.leaderOf(0));
+        for (long bytes = 0; bytes < 2 * cluster.config().limits().walMaxBytes(); bytes += 4_000) {
+            assertThat(client.ask(TextClient.set("k", 0, "v".repeat(4_000)))).isEqualTo("STORED");
+        }
+        cluster.heal();
+        cluster.awaitEqualReplicas();
+        return ring.events();
     }
 
     @Test
