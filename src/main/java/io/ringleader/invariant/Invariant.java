@@ -19,8 +19,8 @@ public final class Invariant {
 
     private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
 
-    /** Null except in {@link #withoutAudits}. It is not volatile, because only this thread needs to see it. */
-    private static Thread unaudited;
+    /** Null except in {@link #withoutAudits}. It is not volatile, because only the caller needs to see it. */
+    private static ThreadLocal<Boolean> unaudited;
 
     private Invariant() {}
 
@@ -57,12 +57,14 @@ public final class Invariant {
 
     /** Returns whether costly rules are checked. Hot code asks this, because the lambda of an audit may allocate. */
     public static boolean isAudited() {
-        return isInTest() && Thread.currentThread() != unaudited;
+        ThreadLocal<Boolean> exempt = unaudited;
+        return isInTest() && (exempt == null || exempt.get() == null);
     }
 
     /** Runs a task without audits, as in production. A test uses this to show that audits change nothing. */
     public static synchronized <T> T withoutAudits(Supplier<T> task) {
-        unaudited = Thread.currentThread();
+        unaudited = new ThreadLocal<>();
+        unaudited.set(true);
         try {
             return task.get();
         } finally {
