@@ -28,17 +28,11 @@ report() {
 report &
 trap "kill $! 2>/dev/null" EXIT
 
-# Prints the failed tests without the stack frames of libraries. If no test has failed, prints the errors of Maven.
+# Prints Maven's summary of the failed tests, and the seeds of failed properties. Otherwise prints the errors of the build.
 failures() {
-    local reports
-    mapfile -t reports < <(grep -lsE '<<< (FAILURE|ERROR)!' target/*-reports/*.txt)
-    if ((${#reports[@]})); then
-        awk 'FNR > 3 && (!/^\tat / || /io\.ringleader/)' "${reports[@]}"
-        grep -E '^(seed = |\[ERROR\] (Tests run: .*Skipped: [0-9]+$|Failed to execute goal))' "$log" # jqwik only logs its seed
-    else
-        grep -E '^\[(ERROR|WARNING)\]' "$log" || tail -n 40 "$log"
-    fi
-    echo "$log has the whole output."
+    LC_ALL=C sed -nE '/^seed = /p; /^\[ERROR\] (Failures|Errors): *$/,/^\[ERROR\] Tests run: .*Skipped: [0-9]+$/p' "$log" | grep -a . ||
+        grep -aE '^\[(ERROR|WARNING)\]' "$log" || tail -n 40 "$log"
+    echo "$log has the whole output, with stack traces and logs."
 }
 
 if ! "$@" >"$log" 2>&1; then
