@@ -18,7 +18,11 @@ record Flush(long position, List<Write> writes) {
     private static final int JOURNAL_MAGIC = 0xc03b3998;
 
     record Write(long offset, ByteBuffer bytes) {
+        /** Splits the write, unless it has the superblock: Linux does not mount ext4 with a torn superblock. */
         private List<Write> sectors() {
+            if (offset == 0) {
+                return List.of(this);
+            }
             List<Write> sectors = new ArrayList<>();
             for (int at = 0; at < bytes.limit(); at += SECTOR_BYTES) {
                 sectors.add(new Write(offset + at, bytes.slice(at, SECTOR_BYTES)));
