@@ -40,6 +40,7 @@ import java.util.stream.Collectors;
 final class ProxyCore implements NodeQueries {
 
     private static final int FAILOVER_TIMEOUTS = 3;
+    private static final int BATCH_BYTES = 1 << 20;
 
     final NodeDescription.Sizes sizes;
     final Router router;
@@ -72,7 +73,9 @@ final class ProxyCore implements NodeQueries {
         ClusterConfig config = config();
         LoopRef<Router.Sender> links = new LoopRef<>(env.loop());
         links.set(sender);
-        RouterSettings settings = RouterSettings.of(config).forProxy(sizes.resultMaxBytes());
+        // A router counts the values of sets as results, too. Nodes cut a batch whose real results may be too large.
+        RouterSettings settings = RouterSettings.of(config)
+                .forProxy(Math.max(sizes.resultMaxBytes(), Math.min(sizes.itemMaxBytes(), BATCH_BYTES)));
         router = new Router(id, ticket.incarnation(), ring.ring(), env.loop(), env.clock(), settings, links);
         router.useChannels(() -> true);
         coordinator = Coordinator.of(config, id, env.loop(), env.clock(), env.random(), router);

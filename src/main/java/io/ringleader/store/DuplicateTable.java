@@ -2,6 +2,7 @@ package io.ringleader.store;
 
 import static io.ringleader.invariant.Invariant.expect;
 
+import io.ringleader.budget.Regions;
 import io.ringleader.store.command.ChannelIds;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,6 +35,8 @@ public final class DuplicateTable {
     /** See {@link ProxyState#bytes}. */
     private long freeableBytes;
 
+    private long heapBytes;
+
     /** Returns the remembered results if this is the last batch of the channel; otherwise null. */
     byte[] resultsOf(int number, long incarnation, long sequence) {
         LastBatch last = byNumber.get(number);
@@ -58,6 +61,7 @@ public final class DuplicateTable {
                 last == null || lastBatch.incarnation() >= incarnationOf(lastBatch.channelId()),
                 "a restart ends all channels");
         newest.merge(ChannelIds.senderOf(lastBatch.channelId()), lastBatch, (a, b) -> isNewer(a, b) ? a : b);
+        heapBytes += heapOf(lastBatch) - (last == null ? 0 : heapOf(last));
         freeableBytes += ProxyState.freeableBytes(lastBatch) - (last == null ? 0 : ProxyState.freeableBytes(last));
     }
 
@@ -74,6 +78,16 @@ public final class DuplicateTable {
     /** In ascending order of the ids of their channels. */
     Collection<LastBatch> all() {
         return byNumber.values();
+    }
+
+    /** The few channels of nodes count only with their results. */
+    private static long heapOf(LastBatch batch) {
+        return Regions.of(batch.results().length)
+                + (ChannelIds.mayBeProxy(ChannelIds.nodeOf(batch.channelId())) ? ProxyState.ENTRY_BYTES : 0);
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     long freeableBytes() {

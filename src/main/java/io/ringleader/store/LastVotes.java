@@ -5,6 +5,7 @@ import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,7 +23,14 @@ import java.util.Map;
  * <p>This class is not thread-safe.
  */
 public final class LastVotes {
-    private final Map<TransactionId, Ballot> ballots = new HashMap<>();
+    /** A faulty proxy may use one id with different participants. */
+    private record Key(TransactionId id, List<Integer> participants) {
+        Key(Unsettled each) {
+            this(each.id(), Arrays.stream(each.participants()).boxed().toList());
+        }
+    }
+
+    private final Map<Key, Ballot> ballots = new HashMap<>();
 
     /**
      * Adds the votes of a partition. Returns true if {@link #decide} must be called for this partition, because a
@@ -32,7 +40,7 @@ public final class LastVotes {
         boolean waits = false;
         for (Unsettled each : store.unsettled()) {
             waits |= each.holdsKeys();
-            ballots.computeIfAbsent(each.id(), id -> new Ballot(each.participants().length))
+            ballots.computeIfAbsent(new Key(each), key -> new Ballot(each.participants().length))
                     .vote(
                             Arrays.binarySearch(each.participants(), store.partition()),
                             each.holdsKeys() ? Vote.YES : Vote.COMMITTED);
@@ -44,7 +52,7 @@ public final class LastVotes {
     public void decide(PartitionStore store) {
         for (Unsettled each : store.unsettled()) {
             if (each.holdsKeys()) {
-                store.end(each.id(), ballots.get(each.id()).outcome() == Outcome.COMMITTED);
+                store.end(each.id(), ballots.get(new Key(each)).outcome() == Outcome.COMMITTED);
             }
         }
     }

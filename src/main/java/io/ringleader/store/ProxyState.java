@@ -4,6 +4,7 @@ import io.ringleader.budget.Regions;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.TransactionId;
 import java.util.List;
 
 /** Tells what a partition remembers for proxies: results, records of transactions, and holds. */
@@ -61,5 +62,23 @@ public final class ProxyState {
 
     public List<Integer> holdersExpiredAt(long timeMillis) {
         return transactions.holdersExpiredAt(timeMillis);
+    }
+
+    /**
+     * Returns the first transaction of the next incarnation for each proxy with an old refused transaction. A FORGET of that id
+     * removes the refusals, which is safe only if the partition {@link #hasSeen has seen} that incarnation.
+     */
+    public List<TransactionId> afterRefusals(long beforeMillis) {
+        return transactions
+                .refusedBefore(beforeMillis)
+                .filter(id -> ChannelIds.mayBeProxy(id.node()))
+                .map(id -> new TransactionId(id.node(), id.incarnation() + 1, 1))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether the entries of transactions of all earlier incarnations are stale. */
+    public boolean hasSeen(TransactionId id) {
+        return duplicates.incarnationOf(ChannelIds.number(id.node(), true, 0)) >= id.incarnation();
     }
 }

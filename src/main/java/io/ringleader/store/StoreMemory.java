@@ -1,8 +1,5 @@
 package io.ringleader.store;
 
-import io.ringleader.budget.Regions;
-import io.ringleader.store.command.ChannelIds;
-
 /** Tells how much heap the state of one partition takes. */
 public final class StoreMemory {
     private final Items items;
@@ -32,12 +29,7 @@ public final class StoreMemory {
 
     /** How much heap the results take that the partition remembers for the last batch of each channel. */
     public long rememberedBytes() {
-        long bytes = 0;
-        for (LastBatch lastBatch : duplicates.all()) {
-            bytes += Regions.of(lastBatch.results().length);
-            bytes += ChannelIds.mayBeProxy(ChannelIds.nodeOf(lastBatch.channelId())) ? ProxyState.ENTRY_BYTES : 0;
-        }
-        return bytes;
+        return duplicates.heapBytes();
     }
 
     /** How much heap the prepared transactions take, with the old versions of items that runs save. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The transactions in which one partition takes part, as a participant of two-phase commit.
@@ -709,6 +710,12 @@ final class Transactions {
 
     long proxyBytes() {
         return records.proxyBytes() + (long) ProxyState.ENTRY_BYTES * awaited.size();
+    }
+
+    Stream<TransactionId> refusedBefore(long timeMillis) {
+        return records.all().stream()
+                .filter(record -> record.state == State.REFUSED && record.timeMillis < timeMillis)
+                .map(record -> record.id);
     }
 
     List<Integer> holdersExpiredAt(long timeMillis) {

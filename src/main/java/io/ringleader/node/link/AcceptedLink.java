@@ -27,6 +27,9 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     /** The most that a message needs in addition to its batch or its results. */
     private static final int ENVELOPE_BYTES = 64;
 
+    /** How long a link keeps room for a repeated request. A router backs off for at most one tick. */
+    private static final int KEPT_TICKS = 3;
+
     private final ProxyLinks owner;
     private final ClientServices services;
     private final int number;
@@ -50,11 +53,20 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
 
     private boolean hasBorrowed;
 
+    /** The room that {@link #awaitRoom} waits for, or keeps. */
+    private long keptBytes;
+
+    private int keptTicks;
+    private boolean isKeptRoomUsed;
+
+    /** How much output the proxy had taken at the last tick. */
+    private long takenBytes;
+
     AcceptedLink(ProxyLinks owner, ClientServices services) {
         this.owner = owner;
         this.services = services;
         number = services.sessionNumbers().getAsInt();
-        output = services.memory().answers.claim();
+        output = services.memory().answers.claim(() -> keptTicks = KEPT_TICKS);
     }
 
     @Override
@@ -94,13 +106,15 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         if (length < 0 || length > maxBytes) {
             refuse("A frame has " + Integer.toUnsignedLong(length) + " bytes, but the limit is " + maxBytes + ".");
         }
-        boolean hasRoom = !isClosed
-                && connection.pendingOutputBytes() <= output.bytes() + UNCLAIMED_BYTES
-                && (length <= LinkFrames.SHORT_BYTES || claimInput(length));
+        boolean hasRoom = !isClosed && !hasBacklog() && (length <= LinkFrames.SHORT_BYTES || claimInput(length));
         if (!hasRoom) {
             connection.setReading(false);
         }
         return hasRoom;
+    }
+
+    private boolean hasBacklog() {
+        return connection.pendingOutputBytes() > output.bytes() + UNCLAIMED_BYTES;
     }
 
     private boolean claimInput(int length) {
@@ -114,6 +128,11 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     @Override
     public void onGranted() {
         connection.setReading(true);
+    }
+
+    @Override
+    public void onOverdue() {
+        refuse("Its batch has waited too long for memory.");
     }
 
     @Override
@@ -172,23 +191,50 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         frames.send(new LinkMessage.Leads(partition));
     }
 
-    /** Sends the result if it has room, and otherwise lets the proxy ask again. {@code BUSY} would call a write not applied. */
+    /** Sends the result if it has room. Otherwise the proxy asks again; a write gets {@code LOST}, because it was applied. */
     void answer(BatchResult result, boolean isOfReads) {
         long pendingBytes = connection.pendingOutputBytes();
         long bytes = ENVELOPE_BYTES
                 + result.results().length
                 + (long) Long.BYTES * (result.changes().length + result.writers().length);
         long totalBytes = pendingBytes + bytes;
-        output.shrink(pendingBytes);
-        boolean hasRoom = result.status() != BatchResult.Status.OK
-                || totalBytes <= UNCLAIMED_BYTES
-                || (pendingBytes < services.outputMaxBytes() && output.growNow(totalBytes, Budget.ANY));
-        if (hasRoom) {
+        releaseUnused();
+        boolean isShort = bytes <= OpenRequests.REQUEST_BYTES;
+        boolean mayClaim = isShort || pendingBytes < services.outputMaxBytes();
+        if (totalBytes <= UNCLAIMED_BYTES || (mayClaim && output.growNow(totalBytes, Budget.ANY)) || isShort) {
+            if (bytes + UNCLAIMED_BYTES >= keptBytes && !output.isWaiting()) {
+                keptBytes = 0;
+            }
             frames.send(new LinkMessage.Answer(result));
         } else {
             Marks.reached("the result for a proxy has no room");
+            awaitRoom(bytes);
             fail(result.requestId(), isOfReads ? BatchResult.Status.BUSY : BatchResult.Status.LOST);
         }
+    }
+
+    /** Waits in the budget for a refused request, which the proxy will repeat. Otherwise waiting clients would starve the proxy. */
+    void awaitRoom(long resultBytes) {
+        if (keptBytes == 0 && resultBytes > UNCLAIMED_BYTES) {
+            keptBytes = Math.min(
+                    resultBytes + UNCLAIMED_BYTES,
+                    services.memory().answers.size().reserveBytes());
+            keptTicks = KEPT_TICKS;
+            isKeptRoomUsed = false;
+            output.grow(keptBytes, Budget.ANY);
+        }
+    }
+
+    /** Gives the kept room to one request with large results. Returns false if the request needs room of its own. */
+    boolean useKeptRoom(long resultBytes) {
+        boolean fits =
+                !isKeptRoomUsed && resultBytes > UNCLAIMED_BYTES && keptBytes >= resultBytes && !output.isWaiting();
+        isKeptRoomUsed |= fits;
+        return fits;
+    }
+
+    private void releaseUnused() {
+        output.shrink(Math.max(connection.pendingOutputBytes(), keptBytes));
     }
 
     void fail(long requestId, BatchResult.Status status) {
@@ -197,7 +243,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
 
     @Override
     public void onOutputDrained() {
-        output.release();
+        releaseUnused();
         outputPace.reset();
         connection.setReading(true);
     }
@@ -206,7 +252,17 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
 
     void tick(long nowNanos) {
         frames.tick();
-        if (input != null && input.isWaiting()) {
+        closeIfNotReading(nowNanos);
+        if (keptBytes > 0 && !output.isWaiting() && --keptTicks == 0) {
+            keptBytes = 0;
+            releaseUnused();
+        }
+        boolean takesBacklog = hasBacklog() && frames.takenBytes() > takenBytes;
+        takenBytes = frames.takenBytes();
+        if (!hasBacklog()) {
+            connection.setReading(input == null || !input.isWaiting());
+        }
+        if (takesBacklog || (input != null && input.isWaiting())) {
             frames.forgetSilence(); // this node does not read now
         } else if (frames.isDead(owner.sizes.electionMaxMillis())) {
             drop("the proxy is silent");
@@ -220,13 +276,19 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         return !isClosed && !frames.isSilent(owner.sizes.electionMaxMillis());
     }
 
-    @Override
-    public void yieldMemory(long nowNanos, Budget budget) {
-        if (output.bytes() > 0 && outputPace.checkStalled(frames.takenBytes(), nowNanos, services.memory().answers)) {
-            refuse("The proxy does not read its results, and other clients wait.");
+    private void closeIfNotReading(long nowNanos) {
+        if (connection.pendingOutputBytes() <= UNCLAIMED_BYTES) {
+            outputPace.reset();
+        } else if (outputPace.checkStalled(frames.takenBytes(), nowNanos, services.memory().answers)) {
+            refuse("The proxy does not read its results.");
         } else {
             connection.retryOutput();
         }
+    }
+
+    @Override
+    public void yieldMemory(long nowNanos, Budget budget) {
+        // Each tick closes a stalled link, even if no client waits.
     }
 
     // ---- the end

@@ -18,7 +18,10 @@ import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Checks a batch of a proxy before a replica sees it. A leader checks only the form of a batch, because it trusts the other
@@ -59,7 +62,7 @@ final class BatchCheck {
     }
 
     /** @throws MalformedBytesException if the proxy with this ticket must not send the request. The text has no key or value */
-    Checked check(BatchRequest request, ProxyTicket ticket) {
+    Checked checkAndCut(BatchRequest request, ProxyTicket ticket) {
         byte[] bytes = request.bytes();
         demand(request.id() >= 0, "request id");
         demand(isPartition(request.partition()), "partition");
@@ -120,8 +123,12 @@ final class BatchCheck {
         checkExptime(command.exptime());
         checkExptime(command.vivifyExptime());
         checkExptime(command.recacheExptime());
-        boolean returnsValue = command.op() == Op.GET || command.op() == Op.GAT || command.has(Options.VALUE);
-        return command.keyLength() + (returnsValue ? Math.min(command.valueLimit(), sizes.itemMaxBytes()) : 0L);
+        return command.keyLength()
+                + (returnsValue(command) ? Math.min(command.valueLimit(), sizes.itemMaxBytes()) : 0L);
+    }
+
+    static boolean returnsValue(CommandReader command) {
+        return command.op() == Op.GET || command.op() == Op.GAT || command.has(Options.VALUE);
     }
 
     private static void checkCacheFlush(CommandReader command) {
@@ -167,8 +174,12 @@ final class BatchCheck {
     }
 
     private void checkParts(PartReader part, int partition) {
-        for (int count = 1; part.next(); count++) {
-            demand(count <= COMMANDS_MAX, "number of keys");
+        Set<ByteBuffer> keys = new HashSet<>();
+        while (part.next()) {
+            demand(
+                    keys.add(ByteBuffer.wrap(part.buffer(), part.keyOffset, part.keyLength))
+                            && keys.size() <= COMMANDS_MAX,
+                    "list of keys");
             checkKey(part.buffer(), part.keyOffset, part.keyLength, partition);
             if (part.has(Part.EXACT)) {
                 demand(part.exptime < NUMBER_MAX, "expiry");

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 final class IdPool {
     private static final int COUNTER_BITS = 30;
 
-    /** An id is free after a minute without a link. Ticks stop while the node has no link, so an outage frees no id. */
+    /** An id is free after a minute without a link. The time stands still while the node has no link at all. */
     private static final int RESERVED_TICKS = 600;
 
     private final IntPredicate isOfNode;
@@ -75,12 +75,12 @@ final class IdPool {
 
     /**
      * Returns a new incarnation. The counter begins at a random number, because a cluster repeats its terms if all its machines
-     * are restored from snapshots.
+     * are restored from snapshots. The odd numbers are for {@link ProxyLeftovers}.
      *
      * @param term a term in which this process has led partition 0
      */
     long nextIncarnation(long term) {
-        counter = counter == 0 ? random.nextLong(1, 1L << (COUNTER_BITS - 2)) : counter + 1;
+        counter = counter == 0 ? 2 * random.nextLong(1, 1L << (COUNTER_BITS - 3)) : counter + 2;
         require(counter >> COUNTER_BITS == 0, "the incarnations of two terms do not overlap");
         return (term << COUNTER_BITS) + counter;
     }

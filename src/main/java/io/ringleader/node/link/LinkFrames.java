@@ -14,7 +14,7 @@ public final class LinkFrames {
     /** Both ends send a ping at this interval. They count silence in ticks, so their own pauses do not count. */
     public static final long TICK_NANOS = 100 * Clock.NANOS_PER_MILLI;
 
-    /** A longer message is collected in an array of its own, because a client's input buffer has no room for a batch. */
+    /** A node claims memory before it reads a longer message. */
     static final int SHORT_BYTES = 8 << 10;
 
     private static final int HEADER_BYTES = 8;
@@ -35,7 +35,7 @@ public final class LinkFrames {
     private final ByteWriter scratch;
     private final CRC32C crc = new CRC32C();
 
-    /** The long message that is arriving; otherwise null. */
+    /** The message of which only a part has arrived; otherwise null. A client's input buffer has no room for a batch. */
     private ByteBuffer arriving;
 
     private int announcedCrc;
@@ -68,15 +68,15 @@ public final class LinkFrames {
                 collect(in, receiver);
                 continue;
             }
-            int length = in.remaining() < HEADER_BYTES ? 0 : in.getInt(in.position());
-            int neededBytes = HEADER_BYTES + (length > 0 && length <= SHORT_BYTES ? length : 0);
-            if (in.remaining() < neededBytes) {
-                return neededBytes;
-            } else if (!receiver.admit(length)) {
+            if (in.remaining() < HEADER_BYTES) {
+                return HEADER_BYTES;
+            }
+            int length = in.getInt(in.position());
+            if (!receiver.admit(length)) {
                 return 0;
             }
             announcedCrc = (int) in.getLong();
-            if (length > SHORT_BYTES) {
+            if (length > in.remaining()) {
                 arriving = ByteBuffer.allocate(length);
             } else if (length > 0) {
                 deliver(take(in, length), receiver);

@@ -13,14 +13,14 @@ import java.util.Map;
  */
 final class OpenRequests {
     /** About how much heap a request takes, apart from its bytes. */
-    private static final int REQUEST_BYTES = 1 << 10;
+    static final int REQUEST_BYTES = 1 << 10;
 
     /** A channel has one batch in flight. Its copies are limited, because each copy may get large remembered results. */
     private static final int COPIES_MAX = 3;
 
     private record Id(int proxy, long request) {}
 
-    /** All reads have the id 0. */
+    /** All reads count as the channel with the id 0. */
     private record Channel(int proxy, int partition, int id) {}
 
     private record Open(Channel channel, Budget.Claim claim, long sinceNanos) {}
@@ -34,14 +34,13 @@ final class OpenRequests {
     }
 
     /** Returns false if the request has no room. */
-    boolean add(BatchCheck.Checked checked, long nowNanos) {
-        BatchRequest request = checked.request();
+    boolean add(BatchRequest request, long resultBytes, long nowNanos) {
         Id id = new Id(request.from(), request.id());
         Channel channel = new Channel(request.from(), request.partition(), request.channelId());
         int most = request.write() ? COPIES_MAX : COPIES_MAX * ChannelIds.CHANNELS;
         // A long write has a claim of its own until it counts as an uncommitted entry.
         int length = request.write() && request.bytes().length > LinkFrames.SHORT_BYTES ? 0 : request.bytes().length;
-        long bytes = REQUEST_BYTES + length + checked.resultBytes();
+        long bytes = REQUEST_BYTES + length + resultBytes;
         Budget.Claim claim = budget.claim();
         if (oldestFirst.containsKey(id)
                 || counts.getOrDefault(channel, 0) == most
@@ -54,15 +53,19 @@ final class OpenRequests {
         return true;
     }
 
-    /** Releases the memory of a request. Returns true if the request is known to be a read. */
-    boolean remove(int proxy, long requestId) {
+    /** Returns false for writes, and for a request that is forgotten. */
+    boolean isOfReads(int proxy, long requestId) {
+        Open open = oldestFirst.get(new Id(proxy, requestId));
+        return open != null && open.channel.id == 0;
+    }
+
+    void remove(int proxy, long requestId) {
         Open open = oldestFirst.remove(new Id(proxy, requestId));
         if (open == null) {
-            return false;
+            return;
         }
         open.claim.release();
         counts.compute(open.channel, (channel, count) -> count == 1 ? null : count - 1);
-        return open.channel.id == 0;
     }
 
     void removeOlderThan(long nanos) {

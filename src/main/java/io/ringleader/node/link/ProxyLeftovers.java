@@ -15,22 +15,31 @@ import io.ringleader.store.PartitionStore;
 import io.ringleader.store.ProxyState;
 import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Op;
 import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
- * Limits the heap of the {@link ProxyState} of all partitions of this node. Above the limit, leaders propose the batches of
- * proxies without their commands. Such a batch frees the last results of its channel, and the proxy sends the commands again.
+ * Limits the heap of the {@link ProxyState} of all partitions of this node. Above the limit, leaders cut the batches of proxies
+ * before the first command that would leave much behind. Even an empty batch frees the last results of its channel, and the
+ * proxy sends the remaining commands again.
  *
- * <p>A proxy that has vanished frees nothing. So leaders also free all results that are older than the command timeout.
+ * <p>A proxy that has vanished frees nothing. So the store loop also sweeps for all that is older than the command timeout.
  */
 public final class ProxyLeftovers {
 
-    /** Above the limit, this class measures at this interval. Otherwise it measures after batches of proxies. */
+    /** Above the limit, this class measures at this interval. Otherwise each batch of a proxy causes a measurement. */
     private static final long FULL_NANOS = 5 * Clock.NANOS_PER_MILLI;
+
+    /** Above the limit, a batch has at most this many commands. */
+    private static final int SMALL_COMMANDS_MAX = 4;
+
+    private static final int COMMAND_BYTES = 64;
 
     /** No router uses this id, so a proxy ignores the result. */
     private static final long NO_REQUEST = -1;
@@ -74,7 +83,25 @@ public final class ProxyLeftovers {
             return write;
         }
         measureSoon();
-        return isFull ? write.cutAfter(0, CommandBatch.HEADER_BYTES) : write;
+        return isFull ? withSmallCommands(write) : write;
+    }
+
+    private static BatchRequest withSmallCommands(BatchRequest write) {
+        int end = CommandBatch.HEADER_BYTES;
+        CommandReader command = new CommandReader().reset(write.bytes(), end, write.bytes().length - end);
+        int count = 0;
+        for (; count < SMALL_COMMANDS_MAX && command.next() && !leavesMuch(command); count++) {
+            end = command.position();
+        }
+        return write.cutAfter(count, end);
+    }
+
+    private static boolean leavesMuch(CommandReader command) {
+        return switch (command.op()) {
+            case Op.PREPARE, Op.RUN, Op.FETCH -> true;
+            case Op.HOLD -> command.exptime() > 0;
+            default -> BatchCheck.returnsValue(command);
+        };
     }
 
     /** The first call also begins the sweeps. */
@@ -105,40 +132,51 @@ public final class ProxyLeftovers {
         Set<Found> now = new LinkedHashSet<>();
         for (PartitionStore store : stores.stores()) {
             int partition = store.partition();
+            long oldMillis = stores.times.millis(partition) - timeoutMillis;
             ProxyState state = store.memory().ofProxies();
             state.freeingBatches().forEach(batch -> now.add(new Found(partition, batch)));
-            List<Integer> holders = state.holdersExpiredAt(stores.times.millis(partition) - timeoutMillis);
-            if (!holders.isEmpty()) {
-                env.clientLoop().execute(() -> release(partition, holders));
+            state.holdersExpiredAt(oldMillis).stream()
+                    .filter(holder -> TransactionHolds.isOfSession(holder, 0)) // a backup releases its own hold
+                    .forEach(holder -> askIfLeading(partition, out -> TransactionCommands.hold(out, holder, 0)));
+            if (isFull) {
+                state.afterRefusals(oldMillis).forEach(next -> forgetRefusals(partition, state, next));
             }
         }
-        List<Found> unchanged = now.stream().filter(found::contains).toList();
+        now.stream().filter(found::contains).forEach(this::proposeIfLeading);
         found = now;
-        env.raftLoop().execute(() -> unchanged.forEach(this::free));
         env.storeLoop().schedule(timeoutMillis * Clock.NANOS_PER_MILLI, this::sweep);
     }
 
-    private void free(Found old) {
-        int proxy = ChannelIds.nodeOf(old.batch.channelId());
-        PartitionGroup group = replicas.group(old.partition);
-        if (group != null && group.raft.isLeader() && !isOfNode.test(proxy)) {
-            Marks.reached("a leader frees the results of a proxy");
-            replicas.onRequest(new BatchRequest(proxy, NO_REQUEST, old.partition, true, 0, old.batch.encode()));
+    /** A refusal must stay as long as its PREPARE may arrive. So one sweep fences off the proxy, and the next sweep forgets. */
+    private void forgetRefusals(int partition, ProxyState state, TransactionId next) {
+        if (isOfNode.test(next.node())) {
+            return;
+        }
+        if (state.hasSeen(next)) {
+            askIfLeading(partition, out -> TransactionCommands.forget(out, next, true));
+        } else {
+            proposeIfLeading(new Found(
+                    partition,
+                    new ProxyState.NextBatch(ChannelIds.number(next.node(), true, 0), next.incarnation(), 0)));
         }
     }
 
-    /** The holds of backups stay, because a backup succeeds if no transaction has used the end of its hold. */
-    private void release(int partition, List<Integer> holders) {
-        for (int holder : holders) {
-            if (router.leaders.isLeading(partition) && TransactionHolds.isOfSession(holder, 0)) {
-                router.askTransaction(
-                        partition,
-                        out -> TransactionCommands.hold(out, holder, 0),
-                        Long.SIZE,
-                        0,
-                        ResultHandler.IGNORE,
-                        0);
+    private void proposeIfLeading(Found empty) {
+        int proxy = ChannelIds.nodeOf(empty.batch.channelId());
+        env.raftLoop().execute(() -> {
+            PartitionGroup group = replicas.group(empty.partition);
+            if (group != null && group.raft.isLeader() && !isOfNode.test(proxy)) {
+                Marks.reached("a leader frees the results of a proxy");
+                replicas.onRequest(new BatchRequest(proxy, NO_REQUEST, empty.partition, true, 0, empty.batch.encode()));
             }
-        }
+        });
+    }
+
+    private void askIfLeading(int partition, Encodable command) {
+        env.clientLoop().execute(() -> {
+            if (router.leaders.isLeading(partition)) {
+                router.askTransaction(partition, command, COMMAND_BYTES, 0, ResultHandler.IGNORE, 0);
+            }
+        });
     }
 }

@@ -214,10 +214,12 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
 
     void onAsk(AcceptedLink link, LinkMessage.Ask ask) {
         try {
-            BatchCheck.Checked checked = check.check(ask.request(), link.ticket());
-            if (open.add(checked, services.clock().monotonicNanos())) {
+            BatchCheck.Checked checked = check.checkAndCut(ask.request(), link.ticket());
+            long resultBytes = link.useKeptRoom(checked.resultBytes()) ? 0 : checked.resultBytes();
+            if (open.add(checked.request(), resultBytes, services.clock().monotonicNanos())) {
                 asks.add(new LinkMessage.Ask(ask.target(), checked.request()));
             } else {
+                link.awaitRoom(resultBytes);
                 link.fail(ask.request().id(), BatchResult.Status.BUSY);
             }
         } catch (MalformedBytesException e) {
@@ -247,7 +249,8 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
 
     @Override
     public void onResult(int proxy, BatchResult result) {
-        boolean isOfReads = open.remove(proxy, result.requestId());
+        boolean isOfReads = open.isOfReads(proxy, result.requestId());
+        open.remove(proxy, result.requestId());
         AcceptedLink link = byId.get(proxy);
         if (link != null) {
             link.answer(result, isOfReads);

@@ -6,5 +6,7 @@
  * {@link io.ringleader.node.link.LinkBridge} passes it to the replicas, and {@link io.ringleader.node.link.ProxyLinks} finds
  * the link for its result. {@link io.ringleader.node.link.IdPool} lends ids to proxies, and
  * {@link io.ringleader.node.link.ProxyLeftovers} limits what the stores remember for them.
+ *
+ * <p>Only the client loop uses the classes of this package, unless a comment names another loop.
  */
 package io.ringleader.node.link;

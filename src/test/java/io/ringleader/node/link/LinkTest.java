@@ -19,6 +19,7 @@ import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,10 @@ class LinkTest {
     void aProxyCanDoOnlyWhatAClientCan() {
         byte[] foreign = cluster.keyOf(1, 0).getBytes(US_ASCII);
         TransactionId ofNode = new TransactionId(1, 1, 1);
+        ByteWriter twice = new ByteWriter();
+        Collections.nCopies(2, new Part().begin(key, 0, key.length).absent()).forEach(part -> part.writeTo(twice));
+        Encodable prepareTwice =
+                out -> TransactionCommands.prepare(out, link.transaction(1), 1, 0, new int[] {0, 1}, twice);
         List<Encodable> forbidden = List.of(
                 out -> CommandWriter.ring(out, 0, key),
                 CommandWriter::beginDigests,
@@ -65,6 +70,7 @@ class LinkTest {
                 out -> CommandWriter.withNumber(out, Op.TOUCH, key, 0, key.length, Long.MAX_VALUE),
                 out -> CommandWriter.delete(out, foreign, 0, foreign.length),
                 prepare(ofNode, 0, 1),
+                prepareTwice,
                 prepare(link.transaction(1), 0, 2),
                 prepare(link.transaction(1), 0, 0),
                 prepare(link.transaction(1), 1));
@@ -164,10 +170,52 @@ class LinkTest {
         }
         long limitBytes = cluster.config().limits().proxyStateMaxBytes();
         assertThat(memory("results_bytes")).isBetween(limitBytes, limitBytes + 3 * VALUE_BYTES);
+        assertThat(write(out -> CommandWriter.withNumber(out, Op.TOUCH, key, 0, key.length, 0))
+                        .answered())
+                .as("a write without a value in its result")
+                .isEqualTo(1);
 
         cluster.runMillis(2 * cluster.options().commandTimeoutMillis + 100);
         assertThat(memory("results_bytes")).isLessThan(VALUE_BYTES);
         assertThat(write(gat).answered()).isEqualTo(1);
+    }
+
+    @Test
+    void theRefusedTransactionsOfAVanishedProxyDoNotStopOtherProxiesForGood() {
+        ManualLink vanishing = ManualLink.identified(cluster);
+        ByteWriter part = new ByteWriter();
+        new Part().begin(key, 0, key.length).absent().writeTo(part);
+        for (long first = 1; first < 1_200; first += 600) {
+            vanishing.send(vanishing.writes(
+                    0,
+                    0,
+                    LongStream.range(first, first + 600)
+                            .<Encodable>mapToObj(number -> out -> TransactionCommands.prepare(
+                                    out, vanishing.transaction(number), 1, 0, new int[] {0, 1}, part))
+                            .toList()));
+        }
+        cluster.runMillis(100);
+        vanishing.connection.close("killed");
+        cluster.runMillis(1_000);
+        write(gat);
+        assertThat(write(gat).answered()).isZero();
+
+        cluster.runMillis(3 * cluster.options().commandTimeoutMillis);
+        assertThat(write(gat).answered()).isEqualTo(1);
+    }
+
+    @Test
+    void aProxyGetsLargeValuesWhileDeafClientsHoldTheBudget() {
+        cluster.set(1, name, "v".repeat(VALUE_BYTES));
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        for (int i = 0; i < 40; i++) {
+            TextClient deaf = cluster.client(1);
+            deaf.ask("version");
+            deaf.setReading(false);
+            deaf.sendOnly(("get " + name + "\r\n").repeat(100));
+        }
+        cluster.runMillis(100);
+        assertThat(client.value(name)).hasSize(VALUE_BYTES);
     }
 
     @Test
