@@ -85,6 +85,11 @@ class DocumentedCommandsIT {
         make(lines(readme, "make run").get(0), port, log);
         Await.until("the line is printed", READY, () -> Files.readString(log).contains(pasted));
         assertThat(type(pasted).replace("\r", "")).isEqualTo(answer);
+
+        String pid = Files.readString(log).replaceFirst("(?s).*node 1 +\\S+ +pid (\\d+).*", "$1");
+        String kill = section("README.md", "## Kill a node").replaceFirst("(?s).*?( +exec .*?)\n\n.*", "$1");
+        assertThat(type(kill.replace("14211", "" + (port + 3_000)).replace("PID", pid)))
+                .isEqualTo("STORED\r\n2\r\n");
     }
 
     // ---- the pages for operators
