@@ -37,8 +37,7 @@ public final class ClusterSetup {
 
     /** Adds a text or an address to the last node. */
     public ClusterSetup and(String key, Object value) {
-        Object text =
-                value instanceof InetSocketAddress address ? address.getHostString() + ":" + address.getPort() : value;
+        Object text = value instanceof InetSocketAddress address ? text(address) : value;
         nodes.get(nodes.size() - 1).put(key, "\"" + text + "\"");
         return this;
     }
@@ -57,6 +56,18 @@ public final class ClusterSetup {
             node.forEach((key, value) -> text.append(key + " = " + value + "\n"));
         }
         return Files.writeString(file, text);
+    }
+
+    /** Returns the command that runs a proxy until the calling process ends. */
+    public static List<String> proxy(List<String> program, List<InetSocketAddress> nodes, InetSocketAddress listen) {
+        String servers = String.join(",", nodes.stream().map(ClusterSetup::text).toList());
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of("proxy", "--servers", servers, "--listen", text(listen), "--exit-with-parent"));
+        return command;
+    }
+
+    public static String text(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
     }
 
     /** Returns the command that runs the node until the calling process ends. */

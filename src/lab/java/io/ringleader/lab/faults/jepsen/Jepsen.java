@@ -54,6 +54,7 @@ public final class Jepsen {
             Pattern workloads,
             Pattern nemeses,
             List<Mode> reads,
+            List<Integer> proxies,
             String mutant,
             long seed,
             boolean writes) {
@@ -64,6 +65,7 @@ public final class Jepsen {
             String workloads = ".*";
             String nemeses = ".*";
             List<Mode> reads = List.of(Mode.INDEX, Mode.LOCAL, Mode.INDEX, Mode.LOCAL, Mode.LEASE);
+            List<Integer> proxies = List.of(0, 0, 0, 3);
             String mutant = "";
             long seed = System.currentTimeMillis();
             for (int i = 0; i < args.length; i += 2) {
@@ -73,6 +75,7 @@ public final class Jepsen {
                     case "--workload" -> workloads = value.isEmpty() ? ".*" : value;
                     case "--nemesis" -> nemeses = value.isEmpty() ? ".*" : value;
                     case "--reads" -> reads = List.of(modeOf(value));
+                    case "--proxies" -> proxies = List.of(proxiesOf(value));
                     case "--mutant" -> mutant = value;
                     case "--seed" -> seed = Long.parseLong(value);
                     default -> throw new IllegalArgumentException("There is no option " + args[i] + ".");
@@ -83,6 +86,7 @@ public final class Jepsen {
                     Pattern.compile(workloads),
                     Pattern.compile(nemeses),
                     reads,
+                    proxies,
                     mutant,
                     seed,
                     args.length < given.length);
@@ -96,6 +100,18 @@ public final class Jepsen {
             }
         }
         throw new IllegalArgumentException("--reads is \"" + word + "\", but must be index, local or lease.");
+    }
+
+    private static int proxiesOf(String word) {
+        if (!word.matches("[0-5]")) {
+            throw new IllegalArgumentException("--proxies is \"" + word + "\", but must be a number from 0 to 5.");
+        }
+        return Integer.parseInt(word);
+    }
+
+    /** Returns the choice for the run with this number. The runs use all choices in turn. */
+    private <T> T inTurn(List<T> choices, int number) {
+        return choices.get(Math.floorMod(settings.seed() + number, choices.size()));
     }
 
     private record Combination(String workload, Supplier<Workload> work, Nemesis nemesis) {}
@@ -134,9 +150,7 @@ public final class Jepsen {
         int number = 0;
         for (Combination each : combinations) {
             number++;
-            Mode reads = settings.reads()
-                    .get(Math.floorMod(
-                            settings.seed() + number, settings.reads().size()));
+            Mode reads = inTurn(settings.reads(), number);
             Plan plan = new Plan(
                     each.workload(),
                     each.work().get(),
@@ -145,9 +159,11 @@ public final class Jepsen {
                     CHECK_LIMIT,
                     settings.seed() + number,
                     reads,
+                    inTurn(settings.proxies(), number),
                     changedClasses(reads),
                     settings.mutant());
-            String name = each.workload() + "-" + each.nemesis().name() + "-" + reads.word();
+            String name = each.workload() + "-" + each.nemesis().name() + "-" + reads.word()
+                    + (plan.proxies() > 0 ? "-proxies" : "");
             Path directory = DIRECTORY.resolve(LocalDateTime.now().format(TIME) + "-" + name);
             String title = "[" + number + "/" + combinations.size() + " " + name + "]";
             try {
@@ -181,7 +197,7 @@ public final class Jepsen {
                 They had %,d operations and %d faults, with %d workloads and %d nemeses.
                 The commit was %s, and the machine had %s:
 
-                    %s ARGS='--seed %d%s --write'
+                    %s ARGS='--seed %d%s%s --write'
                 """,
                 results.size(),
                 count(Validity.VALID),
@@ -200,6 +216,9 @@ public final class Jepsen {
                 settings.seed(),
                 settings.reads().size() == 1
                         ? " --reads " + settings.reads().get(0).word()
+                        : "",
+                settings.proxies().size() == 1
+                        ? " --proxies " + settings.proxies().get(0)
                         : "");
     }
 

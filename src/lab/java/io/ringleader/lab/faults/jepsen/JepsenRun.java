@@ -37,6 +37,7 @@ final class JepsenRun {
 
     /**
      * @param time the duration of the attacks
+     * @param proxies how many proxies the clients use; 0 if they use the nodes
      * @param changedClasses classes that replace those of the jar in every node
      * @param mutant the name of the mutant among these classes; empty if there is none
      */
@@ -48,6 +49,7 @@ final class JepsenRun {
             Duration checkLimit,
             long seed,
             ReadPolicy.Mode reads,
+            int proxies,
             Optional<Path> changedClasses,
             String mutant) {}
 
@@ -73,6 +75,7 @@ final class JepsenRun {
     private final Random random;
     private final Journal journal = new Journal();
     private final List<Object> problems = new ArrayList<>();
+    private final Proxies proxies = new Proxies();
     private final Progress progress;
     /** Null until the cluster is ready. */
     private ClientLoad clients;
@@ -97,10 +100,11 @@ final class JepsenRun {
         try (NamespaceCluster cluster =
                 new NamespaceCluster(nemesis.nodes(), settings(), nemesis.features(), plan.changedClasses())) {
             files = new RunFiles(directory);
-            try {
+            try (proxies) {
                 cluster.startAll();
                 cluster.awaitReady();
                 placement = cluster.placement();
+                proxies.start(plan.proxies(), cluster, directory);
                 journal.begin();
                 work(cluster);
             } catch (UnavailableException e) {
@@ -122,6 +126,7 @@ final class JepsenRun {
         Map<String, Object> settings = new TreeMap<>(SETTINGS);
         settings.put("cluster.replicas", plan.nemesis().replicas());
         settings.put("cluster.reads", '"' + plan.reads().word() + '"');
+        settings.put("cluster.allow_proxies", plan.proxies() > 0);
         settings.put("limits.loop_threads", 1 + random.nextInt(3));
         settings.put("limits.socket_threads", 1 + random.nextInt(2));
         return settings;
@@ -131,7 +136,7 @@ final class JepsenRun {
         clients = new ClientLoad(
                 plan.work(),
                 journal,
-                cluster.nodes().stream().map(NamespaceNode::clientAddress).toList(),
+                cluster.nodes().stream().map(proxies::addressFor).toList(),
                 Client.PATIENCE,
                 plan.seed());
         clients.start();
@@ -145,6 +150,7 @@ final class JepsenRun {
             }
         }
         cluster.awaitReady();
+        proxies.awaitReady();
         checkRing(cluster);
         for (NamespaceNode node : cluster.nodes()) {
             localReads += Long.parseLong(node.stats("").get("reads_local"));
@@ -158,7 +164,7 @@ final class JepsenRun {
             if (!unread.isEmpty()) {
                 problems.add("when all was healed, " + node + " could not read " + unread);
             } else if (node.isAlive()) {
-                clients.verifyAt(node.clientAddress());
+                clients.verifyAt(proxies.addressFor(node));
             }
         }
     }
@@ -184,7 +190,8 @@ final class JepsenRun {
                 continue;
             }
             long fromNanos = journal.nanos();
-            progress.attack(attack.description());
+            String description = attack.description() + proxies.harmSometimes(random);
+            progress.attack(description);
             for (Fault fault : attack.faults()) {
                 cluster.inject(fault);
                 if (fault instanceof Fault.Emptied emptied) {
@@ -195,6 +202,7 @@ final class JepsenRun {
                 pause(attack.hold().apply(random));
             }
             cluster.healAll();
+            proxies.heal();
             if (attack.moves()) {
                 awaitInPlace(cluster);
             }
@@ -203,7 +211,7 @@ final class JepsenRun {
                 // nodes take seconds to start, and killing them again before they serve would test nothing
                 cluster.awaitReady();
             }
-            journal.fault(new FaultSpan(attack.kind(), attack.description(), fromNanos, toNanos, journal.nanos()));
+            journal.fault(new FaultSpan(attack.kind(), description, fromNanos, toNanos, journal.nanos()));
             progress.attack("");
         }
     }

@@ -115,6 +115,7 @@ final class RunFiles {
         all.put(keyword("seconds"), plan.time().toSeconds());
         all.put(keyword("seed"), plan.seed());
         all.put(keyword("reads"), plan.reads().word());
+        all.put(keyword("proxies"), (long) plan.proxies());
         if (!plan.mutant().isEmpty()) {
             all.put(keyword("mutant"), plan.mutant());
         }

@@ -125,6 +125,11 @@ public final class NamespaceCluster implements AutoCloseable {
         return List.copyOf(nodes.values());
     }
 
+    /** Returns a proxy that is not started. The caller must kill it before the cluster is closed. */
+    public BridgeProxy newProxy(int number, Path log) {
+        return new BridgeProxy(number, network.bridgeHost(), nodes(), log);
+    }
+
     /** All node ids except these. */
     public List<Integer> others(Integer... ids) {
         List<Integer> others = new ArrayList<>(nodes.keySet());

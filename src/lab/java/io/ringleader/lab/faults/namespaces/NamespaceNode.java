@@ -121,7 +121,7 @@ public final class NamespaceNode {
         process = Children.start(command, Map.of("RINGLEADER_JAVA_OPTS", "-Xmx" + heapMiB + "m"), log());
     }
 
-    private List<String> program() {
+    List<String> program() {
         if (changedClasses.isEmpty()) {
             return List.of(Path.of("bin/ringleader").toAbsolutePath().toString());
         }

@@ -109,7 +109,7 @@ final class Network implements AutoCloseable {
 
     private void create() throws IOException {
         Commands.words("ip link add " + bridge + " type bridge");
-        Commands.words("ip address add " + subnet + "1/24 dev " + bridge);
+        Commands.words("ip address add " + bridgeHost() + "/24 dev " + bridge);
         Commands.words("ip link set " + bridge + " up");
         for (int node : nodes) {
             add(node);
@@ -140,6 +140,11 @@ final class Network implements AutoCloseable {
     /** The address of a node for other nodes, and for clients on this machine. */
     String host(int node) {
         return subnet + (10 + node);
+    }
+
+    /** The address of this machine in the network of the nodes. */
+    String bridgeHost() {
+        return subnet + 1;
     }
 
     private static String hardware(int node) {

@@ -39,6 +39,7 @@ class JepsenIT {
                 Duration.ofSeconds(15),
                 SEED,
                 ReadPolicy.Mode.INDEX,
+                0,
                 Optional.empty(),
                 "");
         Result result;

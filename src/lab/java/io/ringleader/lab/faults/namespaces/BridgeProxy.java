@@ -1,0 +1,65 @@
+package io.ringleader.lab.faults.namespaces;
+
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
+import io.ringleader.lab.common.ClusterSetup;
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The process of a proxy for a {@link NamespaceCluster}. Like the clients, it reaches all nodes even if their links are cut. */
+public final class BridgeProxy {
+    private static final int FIRST_PORT = 14_300;
+
+    private final int number;
+    private final InetSocketAddress address;
+    private final List<NamespaceNode> nodes;
+    private final Path log;
+    private Process process;
+
+    BridgeProxy(int number, String host, List<NamespaceNode> nodes, Path log) {
+        this.number = number;
+        address = new InetSocketAddress(host, FIRST_PORT + number);
+        this.nodes = nodes;
+        this.log = log;
+    }
+
+    public InetSocketAddress address() {
+        return address;
+    }
+
+    public Process process() {
+        return process;
+    }
+
+    /** Starts a process with the same classes as the nodes, and with their present addresses. */
+    public void start() throws IOException {
+        List<InetSocketAddress> servers =
+                nodes.stream().map(NamespaceNode::clientAddress).toList();
+        process = Children.start(ClusterSetup.proxy(nodes.get(0).program(), servers, address), Map.of(), log);
+    }
+
+    /** @throws AssertionError if the process has ended */
+    public void requireAlive() {
+        if (!process.isAlive()) {
+            throw new AssertionError(this + " ended by itself; see its log");
+        }
+    }
+
+    public void awaitReady() {
+        Await.until(this + " serves", Children.PATIENCE, () -> {
+            requireAlive();
+            try (SocketClient client = new SocketClient(address, Children.PATIENCE)) {
+                return client.command("version").startsWith("VERSION");
+            }
+        });
+    }
+
+    @Override
+    public String toString() {
+        return "proxy " + number;
+    }
+}
