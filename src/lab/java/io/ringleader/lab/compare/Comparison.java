@@ -119,6 +119,9 @@ final class Comparison implements Callable<Integer> {
             start.run(rounds, seconds);
             write(MANUAL, "start", start.summary(command()));
         }
+        if (!Collections.disjoint(rows, ThroughProxies.ROWS)) {
+            measureProxies(rows);
+        }
         if (rows.contains(SimulatedScale.ROW)) {
             SimulatedScale.printTable();
         }
@@ -152,6 +155,15 @@ final class Comparison implements Callable<Integer> {
         boolean isComplete = zones.run(rounds) && rows.containsAll(Zones.ROWS) && old == null;
         if (isComplete) {
             write("README.md", "zones", zones.summary(command()));
+        }
+    }
+
+    private void measureProxies(List<Row> rows) throws IOException, InterruptedException {
+        ThroughProxies proxies = new ThroughProxies(rows, seconds, turns());
+        if (old != null) {
+            Rounds.say("The rows of proxies are left out, because they do not compare builds.");
+        } else if (proxies.run(rounds)) {
+            write(MANUAL, "proxy", proxies.summary(command()));
         }
     }
 

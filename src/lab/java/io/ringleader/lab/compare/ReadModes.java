@@ -182,7 +182,12 @@ final class ReadModes {
     }
 
     static BenchResult load(BenchOptions options) throws BenchException, InterruptedException, IOException {
-        BenchResult result = new LoadGenerator(options, new LoadGenerator.Observer() {}).run();
+        return load(options, new LoadGenerator.Observer() {});
+    }
+
+    static BenchResult load(BenchOptions options, LoadGenerator.Observer observer)
+            throws BenchException, InterruptedException, IOException {
+        BenchResult result = new LoadGenerator(options, observer).run();
         if (result.errors() > 0) {
             throw new IOException(result.errors() + " commands have failed, such as " + result.texts());
         }

@@ -60,7 +60,12 @@ final class Rows {
             application("full cache during a backup", Kind.FULL_CACHE, 50));
 
     static final List<Row> WITH_OWN_TABLES = Stream.of(
-                    ReadModes.ROWS, Zones.ROWS, Production.ROWS, ColdStart.ROWS, List.of(SimulatedScale.ROW))
+                    ReadModes.ROWS,
+                    Zones.ROWS,
+                    Production.ROWS,
+                    ColdStart.ROWS,
+                    ThroughProxies.ROWS,
+                    List.of(SimulatedScale.ROW))
             .flatMap(List::stream)
             .toList();
 

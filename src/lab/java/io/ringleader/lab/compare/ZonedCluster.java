@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Three nodes at three addresses, so that their leaders are spread. The links between the nodes may be delayed. */
-final class ZonedCluster extends Candidate {
+class ZonedCluster extends Candidate {
     static final int NODES = 3;
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -44,10 +44,14 @@ final class ZonedCluster extends Candidate {
         return firstLine(output(program, "version"));
     }
 
+    ClusterSetup newSetup() {
+        return new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
+    }
+
     @Override
     void start(Path directory) throws IOException {
         int clientPort = FIRST_PORT + PORTS_PER_CLUSTER * place;
-        ClusterSetup setup = new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
+        ClusterSetup setup = newSetup();
         for (int id = 1; id <= NODES; id++) {
             InetSocketAddress peer = local(id, clientPort + 1);
             setup.node(id, local(id, clientPort), delays.fromAfar(peer), Path.of("node" + id))

@@ -1,0 +1,91 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.common.ClusterSetup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Three nodes whose clients connect through Ringleader's proxies, or through HAProxy. */
+final class ProxiedCluster extends ZonedCluster {
+    private static final int FIRST_PORT = 21_700;
+
+    /** 0 for HAProxy. */
+    private final int proxies;
+
+    private ProxiedCluster(String name, int proxies) {
+        super(name, ReadPolicy.Mode.INDEX, Ringleader.PROGRAM);
+        this.proxies = proxies;
+    }
+
+    static ProxiedCluster withProxies(int count) {
+        return new ProxiedCluster("Ringleader, " + count + (count == 1 ? " proxy" : " proxies"), count);
+    }
+
+    static ProxiedCluster withHaproxy() {
+        return new ProxiedCluster("HAProxy", 0);
+    }
+
+    @Override
+    String version() {
+        return proxies == 0 ? firstLine(output("haproxy", "-v")) : super.version();
+    }
+
+    @Override
+    ClusterSetup newSetup() {
+        return super.newSetup().with("cluster.allow_proxies", proxies > 0);
+    }
+
+    @Override
+    void start(Path directory) throws IOException {
+        super.start(directory);
+        List<InetSocketAddress> nodes = List.copyOf(servers);
+        servers.clear();
+        for (int number = 1; number <= Math.max(1, proxies); number++) {
+            InetSocketAddress address = local(number, FIRST_PORT + place);
+            Path log = directory.resolve("proxy" + number + ".log");
+            if (proxies == 0) {
+                launchHaproxy(nodes, address, log);
+            } else {
+                launchProxy(nodes, address, log);
+            }
+            await(address + " serves", () -> ask(address, "version", "").get(0).startsWith("VERSION"));
+            servers.add(address);
+        }
+    }
+
+    /** Many proxies on one machine would compile for a long time, so they use only Java's first compiler. */
+    private void launchProxy(List<InetSocketAddress> nodes, InetSocketAddress address, Path log) throws IOException {
+        String flags = Conditions.JAVA_OPTIONS + (proxies > 1 ? " -XX:TieredStopAtLevel=1" : "");
+        launchJava(
+                log,
+                ClusterSetup.proxy(
+                        List.of("env", "RINGLEADER_JAVA_OPTS=" + flags, Ringleader.PROGRAM), nodes, address));
+    }
+
+    private void launchHaproxy(List<InetSocketAddress> nodes, InetSocketAddress address, Path log) throws IOException {
+        String text = Files.readString(Path.of("deploy/haproxy.cfg"))
+                .replaceFirst("bind \\S+", "bind " + ClusterSetup.text(address));
+        for (int id = 1; id <= NODES; id++) {
+            text = text.replaceFirst("(server node" + id + ") \\S+", "$1 " + ClusterSetup.text(nodes.get(id - 1)));
+        }
+        launch(
+                log,
+                "haproxy",
+                "-db",
+                "-f",
+                Files.writeString(log.resolveSibling("haproxy.cfg"), text).toString());
+    }
+
+    List<Long> nodePids() {
+        return pids().subList(0, NODES);
+    }
+
+    /** Returns the most resident memory that the first proxy has had since its start. */
+    double peakMiB() throws IOException {
+        String status = Files.readString(Path.of("/proc/" + pids().get(NODES) + "/status"));
+        return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+) kB.*", "$1")) / 1024.0;
+    }
+}

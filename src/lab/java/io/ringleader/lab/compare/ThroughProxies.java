@@ -1,0 +1,133 @@
+package io.ringleader.lab.compare;
+
+import io.ringleader.lab.bench.BenchException;
+import io.ringleader.lab.bench.BenchOptions;
+import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.bench.LoadGenerator;
+import io.ringleader.lab.bench.ServerCpu;
+import io.ringleader.lab.compare.Figures.Row;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Measures three nodes behind one proxy, behind HAProxy, and behind 20 proxies. These rows have a table of their own. */
+final class ThroughProxies {
+    private static final String PREFIX = "proxy: ";
+    private static final int KEYS = 2_000;
+
+    /** @param rate 0 if each client sends its next command when it has its answer */
+    private record Traffic(int clients, double getRatio, int rate, int valueMaxBytes) {}
+
+    private record Turn(double perSecond, double nodeMicros, double peakMiB) {}
+
+    private record Line(Row row, Traffic traffic, ToDoubleFunction<Turn> figure) {}
+
+    private static final Traffic SETS = new Traffic(60, 0, 0, Load.VALUE_BYTES);
+    private static final Traffic GETS = new Traffic(60, 1, 0, Load.VALUE_BYTES);
+    private static final Traffic STEADY_SETS = new Traffic(60, 0, 2_000, Load.VALUE_BYTES);
+    /** This load comes last, because it replaces the values that the gets read. */
+    private static final Traffic LARGE = new Traffic(200, 0.5, 0, 20_000);
+
+    private static final List<Line> LINES = List.of(
+            new Line(new Row(PREFIX + "sets of 60 waiting clients", "per second", true), SETS, Turn::perSecond),
+            new Line(new Row(PREFIX + "nodes' processor time for such a set", "µs", false), SETS, Turn::nodeMicros),
+            new Line(new Row(PREFIX + "the same at 2,000 sets per second", "µs", false), STEADY_SETS, Turn::nodeMicros),
+            new Line(new Row(PREFIX + "gets of 60 waiting clients", "per second", true), GETS, Turn::perSecond),
+            new Line(
+                    new Row(PREFIX + "peak memory of a proxy, 200 clients, up to 20 KB", "MiB", false),
+                    LARGE,
+                    Turn::peakMiB));
+
+    static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
+
+    private final Figures figures = new Figures();
+    private final List<ProxiedCluster> systems = new ArrayList<>(
+            List.of(ProxiedCluster.withProxies(1), ProxiedCluster.withHaproxy(), ProxiedCluster.withProxies(20)));
+    private final List<Line> lines;
+    private final double seconds;
+    private final Turns turns;
+
+    /** @param selected the rows that the user wants, of which this class measures its own */
+    ThroughProxies(List<Row> selected, double seconds, Turns turns) {
+        lines = LINES.stream().filter(line -> selected.contains(line.row)).toList();
+        this.seconds = seconds;
+        this.turns = turns;
+    }
+
+    /** Measures the rows, and prints their table. Returns whether the table has all rows and all systems. */
+    boolean run(int rounds) throws IOException, InterruptedException {
+        boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
+        try {
+            for (ProxiedCluster system : systems) {
+                turns.start(system);
+                ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
+                turns.warmUp(system, List.of(SETS, GETS), traffic -> ReadModes.load(options(system, traffic, 1)));
+            }
+            for (Traffic traffic : lines.stream().map(Line::traffic).distinct().toList()) {
+                for (int round = 1; round <= rounds; round++) {
+                    for (ProxiedCluster system : Turns.order(systems, round)) {
+                        add(system, traffic, round, turns.measure(system, () -> measure(system, traffic)));
+                    }
+                }
+            }
+        } catch (BenchException e) {
+            throw new IOException("The rows of proxies could not be measured: " + e.getMessage(), e);
+        } finally {
+            turns.stop(systems);
+        }
+        turns.report("proxy.md", Table.ofFirstBesideOthers(figures.rows(), ThroughProxies::title, figures, systems));
+        return !isAnyMissing && lines.equals(LINES);
+    }
+
+    private Turn measure(ProxiedCluster system, Traffic traffic)
+            throws IOException, InterruptedException, BenchException {
+        ServerCpu nodes = new ServerCpu(system.nodePids());
+        BenchResult result = ReadModes.load(options(system, traffic, seconds), new LoadGenerator.Observer() {
+            @Override
+            public void counting() {
+                nodes.begin();
+            }
+
+            @Override
+            public void counted() {
+                nodes.end();
+            }
+        });
+        return new Turn(result.perSecond(), nodes.seconds() * 1e6 / (result.perSecond() * seconds), system.peakMiB());
+    }
+
+    private void add(Candidate system, Traffic traffic, int round, Turn turn) {
+        for (Line line : lines) {
+            if (line.traffic.equals(traffic)) {
+                double figure = line.figure.applyAsDouble(turn);
+                Rounds.say(system.name + ": " + title(line.row) + ": " + Figures.number(figure));
+                figures.add(line.row, system.name, round, figure);
+            }
+        }
+    }
+
+    private static BenchOptions options(Candidate system, Traffic traffic, double forSeconds) {
+        return new BenchOptions.Builder(system.protocol, system.servers)
+                .connections(traffic.clients, 1)
+                .keys(KEYS)
+                .valueBytes(Load.VALUE_BYTES, traffic.valueMaxBytes)
+                .preload(traffic.equals(LARGE))
+                .getRatio(traffic.getRatio)
+                .ratePerSecond(traffic.rate)
+                .seconds(Turns.LEAD_IN_SECONDS, forSeconds)
+                .build();
+    }
+
+    private static String title(Row row) {
+        return row.title().substring(PREFIX.length()) + ", " + row.unit();
+    }
+
+    /** Returns the table of the manual, and the lines below it. */
+    String summary(String command) throws IOException {
+        List<Table.Column> columns = new ArrayList<>(List.of(new Table.Column("", false, ThroughProxies::title)));
+        systems.forEach(
+                system -> columns.add(new Table.Column(system.name, true, row -> figures.cell(row, system.name))));
+        return Table.render(figures.rows(), columns) + Summary.origin(systems, command) + turns.remarks();
+    }
+}
