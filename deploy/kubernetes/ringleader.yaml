@@ -43,6 +43,7 @@ stringData:
     partitions = 16
     replicas = 3
     peer_secret = "CHANGE ME" # at least 16 random characters; no node starts with this
+    # allow_proxies = true # for sidecar.yaml
 
     [[node]]
     id = 1

@@ -50,7 +50,7 @@ cp -r "$root/share/prometheus" "$root/share/grafana" "$root"/*.md "$root/docs" "
 # some builds of Java contain a zlib of their own
 mkdir -p "$deb/usr/share/lintian/overrides"
 echo 'ringleader: embedded-library zlib [usr/lib/ringleader/runtime/lib/*]' >"$deb/usr/share/lintian/overrides/ringleader"
-cp deploy/package/ringleader.service "$deb/usr/lib/systemd/system/"
+cp deploy/package/ringleader{,-proxy}.service "$deb/usr/lib/systemd/system/"
 # postinst copies these files to /etc. They are no conffiles: if a release changed a conffile that the operator has edited, dpkg would ask
 # what to do, and an upgrade without a terminal would stop half way.
 cp deploy/package/cluster.toml deploy/package/ringleader.default "$deb/usr/share/ringleader/"

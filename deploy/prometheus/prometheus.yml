@@ -14,3 +14,8 @@ scrape_configs:
     #   - { action: keep, source_labels: [__meta_kubernetes_pod_label_app], regex: ringleader }
     #   - { action: keep, source_labels: [__meta_kubernetes_pod_container_port_name], regex: http }
     #   - { target_label: job, source_labels: [__meta_kubernetes_namespace], replacement: ringleader-$1 }
+
+  # The name of a job for proxies must not begin with "ringleader". Otherwise the rules take a stopped proxy for a stopped node.
+  # - job_name: proxies
+  #   static_configs:
+  #     - targets: ["10.0.1.1:15211"] # --http of each proxy

@@ -37,6 +37,11 @@ TOOLS = (
 OWN = [
     Case("README, read-only root", README, is_read_only=True, tools=TOOLS),
     Case("any uid with group 0, read-only root", README, user="1000680000:0", is_read_only=True, tools=TOOLS),
+    Case(
+        "proxy, read-only root",
+        "sh -c 'memcached -p 11212 -m 16 --allow-proxies & exec ringleader proxy --servers 127.0.0.1:11212'",
+        is_read_only=True,
+    ),
     Case("entrypoint without flags", entrypoint="memcached"),
     Case("user: memcache", README, user="memcache"),
     Case("root with -u memcache", README + " -u memcache", user="0", tools=("grep 'Uid:.10001' /proc/1/status",)),

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that the files in {@code deploy} agree with the program about clusters and releases. */
 class DeployedFilesTest {
     private static final Path KUBERNETES = Path.of("deploy/kubernetes/ringleader.yaml");
+    private static final Path SIDECAR = Path.of("deploy/kubernetes/sidecar.yaml");
+    private static final Path COMPOSE = Path.of("deploy/compose/compose.yaml");
 
     private static String found(Path file, String pattern) throws IOException {
         return Pattern.compile(pattern, Pattern.DOTALL)
@@ -38,9 +40,25 @@ class DeployedFilesTest {
     }
 
     @Test
+    void theProxiesNameTheNodesOfClustersThatAcceptThem() throws Exception {
+        requireServers(COMPOSE, found(COMPOSE, "content: \\|\n(.*)"));
+        requireServers(
+                SIDECAR, found(KUBERNETES, "cluster.toml: \\|\n(.*?)\n---").replace("# allow_", "allow_"));
+    }
+
+    private static void requireServers(Path file, String cluster) throws Exception {
+        ClusterConfig config = ConfigFile.parse(cluster.replace("CHANGE ME", "0123456789abcdef"), file);
+        assertThat(config.get(Schema.ALLOW_PROXIES)).isTrue();
+        assertThat(found(file, "\"--servers\", \"(.*?)\"").split(",", -1))
+                .extracting(host -> new HostPort(host, 11211))
+                .isEqualTo(config.nodes().stream().map(NodeConfig::client).toList());
+    }
+
+    @Test
     void allNameTheReleaseThatIsBuilt() throws IOException {
         String version = found(Path.of("pom.xml"), "<version>([^<]+)");
         assertThat(found(KUBERNETES, "image: ringleader:(\\S+)")).isEqualTo(version);
+        assertThat(found(SIDECAR, "image: ringleader:(\\S+)")).isEqualTo(version);
         assertThat(found(Path.of("deploy/Containerfile"), "VERSION=(\\S+)")).isEqualTo(version);
         assertThat(found(Path.of("docs/operations.md"), "ringleader_([^_]+)_amd64.deb"))
                 .isEqualTo(version);
