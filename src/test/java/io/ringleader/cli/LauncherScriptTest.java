@@ -102,7 +102,16 @@ class LauncherScriptTest {
     }
 
     @Test
-    void onlyANodeGetsASmallestHeap() throws Exception {
+    void aProxyHasTheSerialCollectorUnlessTheUserChoosesOne() throws Exception {
+        assertThat(run(script, Map.of("JAVA_HOME", home), "proxy").output)
+                .contains("<-XX:+UseSerialGC>")
+                .doesNotContain("-Xmx");
+        assertThat(run(script, Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", "-XX:+UseG1GC"), "proxy").output)
+                .doesNotContain("Serial");
+    }
+
+    @Test
+    void onlyAServerGetsASmallestHeap() throws Exception {
         assertThat(run(script, Map.of("JAVA_HOME", home), "status").output).doesNotContain("-Xms");
     }
 
