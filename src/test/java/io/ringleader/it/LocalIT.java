@@ -6,6 +6,8 @@ import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LocalIT {
     private static final int NODES = 3;
     private static final int PEER_PORT_OFFSET = 1_000;
+    private static final int PROXY_PORT_OFFSET = 3_000;
     private static final Duration READY = Duration.ofSeconds(60);
 
     @RegisterExtension
@@ -131,9 +134,10 @@ class LocalIT {
         assertThat(rest).noneMatch(Processes::isRunning);
         assertThat(first.output().lines().filter(line -> line.contains("Stopping.")))
                 .hasSize(2);
-        assertThat(first.output()).doesNotContain("is killed", "ERROR");
+        assertThat(first.output()).doesNotContain("is killed", "ERROR", "px |");
 
-        Run second = new Run("second", "--restart");
+        String file = Files.readString(data.resolve("cluster.toml"));
+        Run second = new Run("second", "--restart", "--proxy");
         second.awaitBanner();
         for (int node = 1; node <= NODES; node++) {
             assertThat(get(node, "hello")).isEqualTo("world");
@@ -145,7 +149,32 @@ class LocalIT {
         second.awaitLine(
                 "\\*\\* \\| node 3 \\(pid \\d+\\) is back and accepts clients at 127\\.0\\.0\\.1:" + clientPort(3));
         assertThat(get(3, "without")).isEqualTo("two");
+        requireRestartOfProxy(second);
+        List<ProcessHandle> all = second.process.children().toList();
         assertThat(second.stop()).isZero();
+        assertThat(all).hasSize(NODES + 1).noneMatch(each -> Processes.isRunning(each.pid()));
+        assertThat(data.resolve("cluster.toml")).hasContent(file);
+    }
+
+    private void requireRestartOfProxy(Run run) throws IOException {
+        int port = basePort + PROXY_PORT_OFFSET;
+        kill(Long.parseLong(run.output().replaceFirst("(?s).*  proxy +127.0.0.1:" + port + " +pid (\\d+).*", "$1")));
+        run.awaitLine("(?s)The proxy \\(pid \\d+\\) ended with code 137.*This proxy has the id");
+        try (SocketClient client = new SocketClient(port)) {
+            assertThat(client.get("hello")).contains("world");
+        }
+    }
+
+    @Test
+    void theNodesServeIfThePortOfTheProxyIsInUse() throws IOException {
+        try (ServerSocket other = new ServerSocket(basePort + PROXY_PORT_OFFSET, 1, InetAddress.getLoopbackAddress())) {
+            Run run = new Run("first", "--proxy", "--nodes=1", "--partitions=2", "--base-port=" + basePort);
+            run.awaitBanner();
+            assertThat(run.output())
+                    .contains("The proxy cannot start at port " + other.getLocalPort())
+                    .containsPattern("  proxy +\\S+ +not running");
+            assertThat(set(1, "key", "value")).isEqualTo("STORED");
+        }
     }
 
     @Test

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.common.Await;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -25,13 +25,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Installs the Debian package into a directory, and starts a node with the command of its systemd unit.
+ * Installs the Debian package into a directory, and starts a node and a proxy with the commands of their systemd units.
  */
 @Timeout(240)
 class PackageIT {
     private static final List<String> TOOLS = List.of("jlink", "dpkg-deb");
 
     private static final String UNIT = "usr/lib/systemd/system/ringleader.service";
+    private static final String PROXY_UNIT = "usr/lib/systemd/system/ringleader-proxy.service";
     private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]+)[#)]");
 
     @RegisterExtension
@@ -84,6 +85,7 @@ class PackageIT {
     private void requireEnabledUntilPurge(Path root) throws IOException {
         Path wanted = Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
         Path link = Files.createSymbolicLink(wanted.resolve("ringleader.service"), root.resolve(UNIT));
+        Files.createSymbolicLink(wanted.resolve("ringleader-proxy.service"), root.resolve(PROXY_UNIT));
         Path data = Files.createDirectories(root.resolve("var/lib/ringleader/data"));
         dpkg(root, "--remove", "ringleader");
         assertThat(link).isSymbolicLink();
@@ -125,6 +127,32 @@ class PackageIT {
         }
     }
 
+    private static String replaced(String text, Map<String, String> moved) {
+        return Pattern.compile(String.join("|", moved.keySet()))
+                .matcher(text)
+                .replaceAll(place -> Matcher.quoteReplacement(moved.get(place.group())));
+    }
+
+    /** Runs the command of the unit with its variables, and waits until the process is ready. */
+    private void startUnit(Path root, String unit, Map<String, String> moved, int http) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                "env", "-u", "JAVA_HOME", "PATH=/usr/bin:/bin", "RINGLEADER_JAVA_OPTS=-Xmx128m", "RINGLEADER_NODE=1"));
+        for (String line :
+                replaced(Files.readString(root.resolve(unit)), moved).lines().toList()) {
+            String value = line.substring(line.indexOf('=') + 1);
+            if (line.startsWith("Environment=")) {
+                command.add(value.replace("\"", ""));
+            } else if (line.startsWith("ExecStart=")) {
+                command.addAll(List.of("sh", "-c", "exec " + root + value.replace(" /etc/", " " + root + "/etc/")));
+            }
+        }
+        processes.start(command, root.resolve(http + ".log"));
+        Await.until(
+                unit + " is ready",
+                Duration.ofSeconds(60),
+                () -> ProcessProxy.http(http, "/readyz").startsWith("200"));
+    }
+
     @Test
     void theNodeOfTheUnitServesWithItsOwnJava() throws Exception {
         Assumptions.assumeTrue(
@@ -146,40 +174,28 @@ class PackageIT {
                 .isEqualTo("rw-r-----");
         requireLicenses(directory);
         int http = Ports.free();
+        int proxyHttp = Ports.free();
         Map<String, String> moved = Map.of(
-                "11211", "" + Ports.free(),
-                "12211", "" + Ports.free(),
-                "13211", "" + http,
-                "/var/lib/ringleader", directory.resolve("data").toString());
-        String text = Files.readString(config);
-        for (Map.Entry<String, String> place : moved.entrySet()) {
-            text = text.replace(place.getKey(), place.getValue());
-        }
-        Files.writeString(config, text);
-        String command = Files.readAllLines(directory.resolve(UNIT)).stream()
-                .filter(line -> line.startsWith("ExecStart="))
-                .map(line -> line.substring("ExecStart=".length()))
-                .findFirst()
-                .orElseThrow()
-                .replace("${RINGLEADER_NODE}", "1")
-                .replace(" /etc/", " " + directory + "/etc/")
-                .replace("/usr/bin/", directory + "/usr/bin/");
-        processes.start(
-                List.of(
-                        "env",
-                        "-u",
-                        "JAVA_HOME",
-                        "PATH=/usr/bin:/bin",
-                        "RINGLEADER_JAVA_OPTS=-Xmx128m",
-                        "sh",
-                        "-c",
-                        "exec " + command),
-                directory.resolve("node.log"));
-
-        Await.until("the node is ready", Duration.ofSeconds(60), () -> {
-            URI ready = URI.create("http://127.0.0.1:" + http + "/readyz");
-            return ((HttpURLConnection) ready.toURL().openConnection()).getResponseCode() == 200;
-        });
+                "11211",
+                "" + Ports.free(),
+                "12211",
+                "" + Ports.free(),
+                "13211",
+                "" + http,
+                "14211",
+                "" + Ports.free(),
+                "15211",
+                "" + proxyHttp,
+                "/var/lib/ringleader",
+                directory.resolve("data").toString());
+        Files.writeString(
+                config,
+                replaced(Files.readString(config), moved).replace("[cluster]", "[cluster]\nallow_proxies = true"));
+        assertThat(directory.resolve("etc/systemd")).as("no unit is enabled").doesNotExist();
+        startUnit(directory, UNIT, moved, http);
+        startUnit(directory, PROXY_UNIT, moved, proxyHttp);
+        assertThat(run("gzip", "-dc", directory + "/usr/share/man/man1/ringleader-proxy.1.gz"))
+                .contains("servers");
         String manual = directory + "/usr/share/man/man1/ringleader-serve.1.gz";
         assertThat(isThere("man") ? run("man", "-l", manual) : run("gzip", "-dc", manual))
                 .contains("SYNOPSIS");

@@ -43,21 +43,22 @@ public final class Ports {
     }
 
     /**
-     * Returns the first of {@code count} free ports in a row. The ports that are higher by {@code offset}, and by twice
-     * {@code offset}, are free as well.
+     * Returns the first of {@code count} free ports in a row. The ports that are higher by one, two and three times
+     * {@code offset} are free as well.
      */
     public static synchronized int freeRow(int count, int offset) {
         for (int attempt = 0; attempt < TRIES; attempt++) {
-            int first = FIRST + RANDOM.nextInt(LAST - FIRST - count - 2 * offset);
+            int first = FIRST + RANDOM.nextInt(LAST - FIRST - count - 3 * offset);
             boolean free = true;
             for (int port = first; port < first + count && free; port++) {
-                free = isFree(port) && isFree(port + offset) && isFree(port + 2 * offset);
+                free = isFree(port) && isFree(port + offset) && isFree(port + 2 * offset) && isFree(port + 3 * offset);
             }
             if (free) {
                 for (int port = first; port < first + count; port++) {
                     GIVEN.add(port);
                     GIVEN.add(port + offset);
                     GIVEN.add(port + 2 * offset);
+                    GIVEN.add(port + 3 * offset);
                 }
                 return first;
             }

@@ -45,6 +45,7 @@ final class ProcessNode {
      */
     private boolean isOnLargeMachine;
 
+    private boolean allowsProxies;
     private boolean hasRealCollector;
     /** The login that begins every connection. Empty if the cluster has no users. */
     private String login = "";
@@ -74,6 +75,12 @@ final class ProcessNode {
     /** The jar for the next start. */
     ProcessNode withJar(Path other) {
         jar = other;
+        return this;
+    }
+
+    /** Accepts proxies whenever it runs the jar of this build. */
+    ProcessNode allowingProxies() {
+        allowsProxies = true;
         return this;
     }
 
@@ -142,6 +149,9 @@ final class ProcessNode {
     void start() throws IOException {
         List<String> command = ClusterSetup.serve(Processes.java(jar, heapMiB), config, id);
         command.add(1, "-XX:ActiveProcessorCount=" + (isOnLargeMachine ? 4 : 2));
+        if (allowsProxies && jar.equals(Processes.JAR)) {
+            command.add("--allow-proxies");
+        }
         if (hasRealCollector) {
             command.remove("-XX:+UseSerialGC");
             command.addAll(

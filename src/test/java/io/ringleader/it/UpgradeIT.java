@@ -70,7 +70,7 @@ class UpgradeIT {
                 "limits.item_max_bytes",
                 PAGE_BYTES));
         cluster = new ProcessCluster(processes, withCache);
-        cluster.nodes.forEach(node -> node.withJar(before));
+        cluster.nodes.forEach(node -> node.withJar(before).allowingProxies());
         cluster.start();
         awaitLeader(cluster.node(1)); // otherwise the first transfers of leaderships would delay expiry, like a step
         long setNanos = System.nanoTime();
@@ -99,6 +99,7 @@ class UpgradeIT {
             killed.start();
         });
 
+        ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
         upgrade(cluster.node(3));
         step("a new node goes back to the old release", replaced, () -> {
             assertThat(replaced.stop()).isIn(0, 143);
@@ -106,7 +107,12 @@ class UpgradeIT {
             awaitAllReplicas();
         });
         upgrade(cluster.node(3));
+        proxy.awaitReadyz(
+                "503",
+                cluster.node(1).clientPort + ": the cluster may have an older node",
+                cluster.node(2).clientPort + ": it is an older node");
         upgrade(cluster.node(2));
+        requireService(proxy);
         step("after the upgrade a node dies", cluster.node(2), () -> {
             cluster.node(2).kill();
             cluster.node(2).start();
@@ -167,6 +173,13 @@ class UpgradeIT {
         Files.move(node.data, node.data.resolveSibling("upgraded"));
         node.start();
         node.awaitLog("Install release 0.8.0 on that node");
+    }
+
+    private static void requireService(ProcessProxy proxy) throws IOException {
+        proxy.awaitReady();
+        try (SocketClient client = proxy.connect()) {
+            assertThat(client.get("long")).contains("x");
+        }
     }
 
     /** Stores more cached items than the memory holds. */

@@ -1,0 +1,55 @@
+package io.ringleader.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class ProxyCommandTest {
+    private static ProxyCommand.Addresses addresses(String... options) {
+        return CommandLine.populateCommand(new ProxyCommand(), options).addresses();
+    }
+
+    @Test
+    void aServerWithoutAPortHasThePortOfMemcached() {
+        assertThat(addresses("--servers", "a, b:5,[::1],a:11211").servers()).hasToString("[a:11211, b:5, [::1]:11211]");
+    }
+
+    @Test
+    void withoutOptionsOnlyThisMachineIsServed() {
+        assertThat(addresses("--servers=a").listen()).hasToString("127.0.0.1:11211");
+        assertThat(addresses("--servers=a").http()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --servers=a,,b             | --servers: "" has no host
+            --servers=11211            | --servers: "11211" has no host
+            --servers=a:70000          | --servers: Port 70000 is out of range
+            --servers=tcp://a          | --servers: "tcp://a" is not an address
+            --servers=0.0.0.0          | --servers: 0.0.0.0 names no machine
+            --servers=127.0.0.1        | --servers: the proxy itself would listen at 127.0.0.1:11211
+            --servers=a --listen=11211 | --listen: "11211" is not an address
+            --servers=a --http=a       | --http: "a" is not an address
+            """)
+    void aWrongAddressIsNamedWithItsOption(String options, String message) {
+        assertThatThrownBy(() -> addresses(options.split(" ", -1))).hasMessageStartingWith(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4096, 65536, 10000", "64, 65536, 2048", "4096, 1024, 720"})
+    void theHeapAndTheDescriptorsLimitTheClients(long heapMiB, long files, long clients) throws IOException {
+        assertThat(ProxyProcess.maxConnections(heapMiB << 20, Descriptors.of(files, 0, 0)))
+                .isEqualTo(clients);
+    }
+
+    @Test
+    void tooFewDescriptorsAreRefusedWithTheRemedy() {
+        assertThatThrownBy(() -> ProxyProcess.maxConnections(1 << 30, Descriptors.of(50, 0, 0)))
+                .hasMessageContaining("ulimit -n");
+    }
+}
