@@ -79,7 +79,7 @@ public final class HttpPort implements AutoCloseable {
     private final Clock clock;
     private final int requestsMax;
     private final ArrivingRequests arriving;
-    private final Routes routes;
+    private final HttpRoutes routes;
     private final HttpServer server;
     private final Lobby lobby;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -119,7 +119,7 @@ public final class HttpPort implements AutoCloseable {
     }
 
     private HttpPort(
-            IntFunction<Routes> routesForRequests,
+            IntFunction<HttpRoutes> routesForRequests,
             HostPort address,
             Clock clock,
             long descriptors,
@@ -159,7 +159,7 @@ public final class HttpPort implements AutoCloseable {
         return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), connectionsMax);
     }
 
-    /** At regular intervals, disconnects clients that do not read, and calls {@link Routes#onStep}. */
+    /** At regular intervals, disconnects clients that do not read, and calls {@link HttpRoutes#onStep}. */
     private void stepUntilClosed() {
         try {
             while (!closed.await(

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Divides the requests to a node between its {@link Site} and its {@link Events}, and keeps its {@link History}. */
-final class NodeRoutes implements Routes {
+final class NodeRoutes implements HttpRoutes {
     private final History history = new History();
     private final SharedFacts<NodeFacts> node;
     private final Site site;

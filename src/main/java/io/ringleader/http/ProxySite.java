@@ -30,7 +30,7 @@ public final class ProxySite {
         metrics = new Metrics(surroundings.version(), surroundings.commit(), surroundings.clientsMax());
     }
 
-    Routes routes() {
+    HttpRoutes routes() {
         return (path, accept, origin, writer) -> writer.send(reply(path, accept));
     }
 

@@ -3,7 +3,7 @@ package io.ringleader.http;
 import java.io.IOException;
 
 /** What an {@link HttpPort} serves. Any thread may use it. */
-interface Routes {
+interface HttpRoutes {
     /** Answers a GET or a HEAD, with the given headers Accept and Origin. The origin may be null. */
     void answer(String path, String accept, String origin, ReplyWriter writer) throws IOException, InterruptedException;
 
