@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 final class Clients {
     static final int COUNT = 6;
     static final int COMMANDS_EACH = 300;
+    private static final int ATTEMPTS_MAX = 3;
     /** An emulated processor is slow, especially on a busy host. */
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
@@ -75,14 +76,25 @@ final class Clients {
         for (int i = 0; i < COMMANDS_EACH; i++) {
             Command command = Command.draw(client, items, random);
             history.add(guest.position(), new Allowed(items, command.items()));
-            connection.send(command.request());
-            String answer = connection.line();
+            String answer = ask(connection, command.request());
             if (!answer.equals(command.answer())) {
                 throw new IOException("The node answered \"" + answer + "\" instead of \"" + command.answer() + "\".");
             }
             items = command.items();
         }
         history.add(guest.position(), new Allowed(items, items));
+    }
+
+    /** Repeats a request that had no effect, because on a busy host the guest can miss its deadlines. */
+    private static String ask(SocketClient connection, String request) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            connection.send(request);
+            String answer = connection.line();
+            if (!answer.startsWith("SERVER_ERROR not applied") || attempt == ATTEMPTS_MAX) {
+                return answer;
+            }
+            System.err.println("A client repeats a command after: " + answer);
+        }
     }
 
     /** Checks all items of a node that has started after a power cut at this position. */

@@ -33,7 +33,7 @@ public final class PowerCuts implements Callable<Integer> {
     private static final int BOOTS = 2;
     private static final Path RUN = Guest.DIRECTORY.resolve("run");
     private static final Path FILES = RUN.resolve("files");
-    /** The small limits cause many snapshots and new segments of the log. */
+    /** The long timeouts suit an emulated processor. The small limits cause many snapshots and new segments. */
     private static final String CONFIG = """
             [cluster]
             name = "power"
@@ -41,6 +41,8 @@ public final class PowerCuts implements Callable<Integer> {
             replicas = 1
             [timeouts]
             command_timeout_millis = 60000
+            election_timeout_min_millis = 5000
+            election_timeout_max_millis = 10000
             [limits]
             item_max_bytes = 65536
             snapshot_log_bytes = 65536
