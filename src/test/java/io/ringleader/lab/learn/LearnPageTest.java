@@ -31,7 +31,6 @@ class LearnPageTest {
                         " | ",
                         "[" + exercise.name() + "](../" + exercise.file() + ")",
                         exercise.section(),
-                        exercise.minutes() + " min",
                         exercise.teaches(),
                         titles)
                 + " |";

@@ -10,9 +10,6 @@ import io.ringleader.node.replica.LeaderPolicy.State;
 import io.ringleader.node.replica.LeaderPolicy.Successors;
 import io.ringleader.node.replica.LeaderRule.Fitness;
 import io.ringleader.node.replica.LeaderRule.Voter;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -22,9 +19,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs each row of the table in docs/architecture.md. Node 1 has the policy, and its log ends with entry 10. */
+/** Runs each row of a table. Node 1 has the policy, and its log ends with entry 10. */
 class LeaderPolicyTest {
     private static final long T = 500_000_000;
+    /**
+     * The state, the facts, the delay and the action. T is the shortest election timeout, and the election timer has
+     * expired unless a row says otherwise. The pause after a vote is random, and the table has the longest pause.
+     */
+    private static final String TABLE = """
+            FOLLOWING | nothing else                                                | 0 T    | CAMPAIGN
+            FOLLOWING | its timer runs                                              | always | WAIT
+            FOLLOWING | it stops, hangs or is reverted                              | always | WAIT
+            FOLLOWING | a better voter is up                                        | 2 T    | CAMPAIGN
+            FOLLOWING | a better voter is up; the leader's process has ended        | 0 T    | CAMPAIGN
+            VOTING    | nothing else                                                | always | WAIT
+            PAUSING   | its vote has taken 1 T                                      | 4 T    | CAMPAIGN
+            PAUSING   | it has stepped down                                         | 6 T    | CAMPAIGN
+            LEADING   | nothing else                                                | always | WAIT
+            LEADING   | an entry waits                                              | 6 T    | STEP_DOWN
+            LEADING   | an entry waits; it has stepped down before without a commit | 12 T   | STEP_DOWN
+            LEADING   | an entry waits; the other voters are behind                 | 20 T   | STEP_DOWN
+            LEADING   | an entry waits; a disk is slow                              | 80 T   | STEP_DOWN
+            LEADING   | an entry waits; the other disks do not work                 | always | WAIT
+            LEADING   | a better voter is up                                        | 0 T    | PROVE
+            LEADING   | the preferred leader is up                                  | 10 T   | PROVE
+            PROVING   | a better voter is up                                        | always | WAIT
+            PROVING   | a better voter is up; the successor has the proof           | 0 T    | TRANSFER
+            """;
+
     private static final Set<String> FACTS = Set.of(
             "nothing else",
             "its timer runs",
@@ -45,15 +67,14 @@ class LeaderPolicyTest {
     private List<String> facts;
     private Decision last;
 
-    static Stream<Arguments> rows() throws IOException {
-        return Files.readAllLines(Path.of("docs/architecture.md")).stream()
-                .filter(line -> line.matches("\\| `[A-Z]+` \\|.*"))
-                .map(line -> line.replace("`", "").split("\\s*\\|\\s*"))
-                .map(cells -> Arguments.of(State.valueOf(cells[1]), cells[2], cells[3], Action.valueOf(cells[4])));
+    static Stream<Arguments> rows() {
+        return TABLE.lines()
+                .map(line -> line.split("\\s*\\|\\s*"))
+                .map(cells -> Arguments.of(State.valueOf(cells[0]), cells[1], cells[2], Action.valueOf(cells[3])));
     }
 
     @Test
-    void theTableHasEachStateAndEachAction() throws IOException {
+    void theTableHasEachStateAndEachAction() {
         assertThat(rows().flatMap(row -> Arrays.stream(row.get())))
                 .contains((Object[]) State.values())
                 .contains((Object[]) Action.values());
