@@ -281,6 +281,11 @@ public final class Proxy {
         env.loop().execute(() -> onDone.accept(facts()));
     }
 
+    /** Describes what unfinished commands still hold, for a simulation; empty if they hold nothing. */
+    public String unfinished() {
+        return core == null ? "" : core.unfinished();
+    }
+
     /** Called on the loop, or by a simulation. */
     public ProxyFacts facts() {
         Map<String, Long> counters = new TreeMap<>();

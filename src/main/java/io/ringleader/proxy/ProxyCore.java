@@ -133,6 +133,12 @@ final class ProxyCore implements NodeQueries {
         new ClientDrain(services, env.clientNetwork(), coordinator::isIdle, deadlineNanos, done).begin();
     }
 
+    String unfinished() {
+        long bytes = services.memory().commands.usedBytes()
+                + services.memory().answers.usedBytes();
+        return router.unfinished() + coordinator.unfinished() + (bytes == 0 ? "" : " budgets: " + bytes + " bytes;");
+    }
+
     // ---- the commands that a proxy answers itself
 
     @Override

@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.config.NodeConfig;
+import io.ringleader.config.HostPort;
 import io.ringleader.net.ConnectionHandler;
 import java.net.InetSocketAddress;
 import java.util.function.IntFunction;
@@ -40,7 +40,7 @@ public final class ClientHost {
     }
 
     public TextClient unjudgedClient(int node, boolean logsIn) {
-        return client(cluster.configurationInForce(node).node(node).orElseThrow(), 0, TextClient.Listener.NONE, logsIn);
+        return client(addressOf(node), 0, TextClient.Listener.NONE, logsIn);
     }
 
     /** Connects a client that is outside all promises, see {@link Machine#isUnaware}. */
@@ -52,10 +52,19 @@ public final class ClientHost {
         return client;
     }
 
-    TextClient client(NodeConfig node, long patienceMillis, TextClient.Listener judge, boolean logsIn) {
+    HostPort addressOf(int server) {
+        return Proxies.isProxy(server)
+                ? cluster.proxies().get(server).address
+                : cluster.configurationInForce(server)
+                        .node(server)
+                        .orElseThrow()
+                        .client();
+    }
+
+    TextClient client(HostPort address, long patienceMillis, TextClient.Listener judge, boolean logsIn) {
         TextClient client = new TextClient(cluster.world(), patienceMillis, cluster::toString, tracing);
         client.inform(judge);
-        connect(node.client().toSocketAddress(), client);
+        connect(address.toSocketAddress(), client);
         cluster.options().login().filter(login -> logsIn).ifPresent(login -> client.send(login, answer -> {}));
         return client;
     }

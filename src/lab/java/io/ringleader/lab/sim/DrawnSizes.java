@@ -20,7 +20,9 @@ final class DrawnSizes implements Marks.Simulator {
 
     private final Set<String> smaller = new TreeSet<>();
 
-    DrawnSizes(long seed, double share, Coverage coverage) {
+    /** @param planned the sizes that are not drawn here */
+    DrawnSizes(long seed, double share, Map<String, Integer> planned, Coverage coverage) {
+        sizes.putAll(planned);
         this.seed = seed;
         this.share = share;
         this.coverage = coverage;

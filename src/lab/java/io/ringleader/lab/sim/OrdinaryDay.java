@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.check.HeapWatch;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
+import io.ringleader.lab.sim.fault.ProxyFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Caches;
 import io.ringleader.lab.sim.workload.PopularPages;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * A run with a legal file, real limits, and a load far below the capacity. First operators do their routine work, and
- * then one fault may happen. Only the nodes that the fault hits, and partitions without a quorum, may give an error.
+ * then one fault may happen. Only the servers that the fault hits, and partitions without a quorum, may give an error.
  */
 record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Coverage coverage) {
     private static final long WAIT_MAX_MILLIS = 1_000;
@@ -58,7 +59,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
 
     /** Called before the clients start. */
     void begin() {
-        answers.promise(cluster().nodes(), WAIT_MAX_MILLIS);
+        answers.promise(withProxies(cluster().nodes()), WAIT_MAX_MILLIS);
         if (plan.cache.overfills()) {
             new PopularPages(cluster(), random).run();
             coverage.saw(Sight.POPULAR_PAGES_STAYED);
@@ -76,6 +77,9 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         cluster().runMillis(WAIT_MAX_MILLIS); // the last order of a ring may be in flight
         cluster().awaitPlacement();
         Ring ring = cluster().ring().ring();
+        if (plan.proxies.count() > 0 && random.nextBoolean()) {
+            strikeProxy(ring.nodes());
+        }
         List<Integer> victims = drawVictims(ring);
         List<Integer> others =
                 ring.nodes().stream().filter(node -> !victims.contains(node)).toList();
@@ -97,7 +101,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
             cluster().runMillis(WAIT_MAX_MILLIS);
         }
         // The other clients use all partitions, so only the regulars can be judged if a partition has no quorum.
-        answers.promise(isMasked ? others : List.of(), FAILOVER_MAX_MILLIS);
+        answers.promise(isMasked ? withProxies(others) : List.of(), FAILOVER_MAX_MILLIS);
         Regulars regulars = regulars(24, others, healthy, 2);
         cluster().runMillis(random.nextInt(300));
         plan.faults.strikeForEver(plan.faultOfDay, victims);
@@ -121,6 +125,26 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         scene.heal(trouble -> true);
         cluster().runMillis(RETURN_MILLIS);
         regulars.finish();
+    }
+
+    /** Hits a proxy or one of its links. Other clients may have to wait until the transactions of this proxy have ended. */
+    private void strikeProxy(List<Integer> nodes) {
+        List<Fault> kinds = ProxyFaults.ALL.stream()
+                .filter(kind -> nodes.size() > 1 || !kind.is(Fault.Trait.MASKED))
+                .toList();
+        plan.faults.strikeForEver(
+                Draws.some(random, kinds, 1).get(0), List.of(nodes.get(random.nextInt(nodes.size()))));
+        answers.promise(withProxies(nodes), FAILOVER_MAX_MILLIS);
+        cluster().runMillis(pick(random, 100, 1_200, 4_500));
+        scene.heal(trouble -> true);
+        cluster().proxies().awaitLinks();
+    }
+
+    /** Returns all healthy proxies and these nodes. No fault of a node excuses a proxy. */
+    private List<Integer> withProxies(List<Integer> nodes) {
+        Stream<Integer> healthy = cluster().proxies().all().stream()
+                .filter(proxy -> scene.troublesOf(proxy, 0).stream().allMatch(each -> each.is(Fault.Trait.MASKED)));
+        return Stream.concat(healthy, nodes.stream()).toList();
     }
 
     /** While a transaction waits for a quorum, the finished transactions of other partitions must take no memory. */
@@ -195,7 +219,15 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     }
 
     private Regulars regulars(int count, List<Integer> nodes, List<Integer> partitions, int tempo) {
-        Regulars regulars = new Regulars(cluster(), random, count, nodes, partitions, FAILOVER_MAX_MILLIS, false);
+        List<Integer> servers = withProxies(nodes);
+        Regulars regulars = new Regulars(
+                cluster(),
+                random,
+                count + servers.size() - nodes.size(),
+                servers,
+                partitions,
+                FAILOVER_MAX_MILLIS,
+                false);
         regulars.start(tempo);
         return regulars;
     }

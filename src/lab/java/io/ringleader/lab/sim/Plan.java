@@ -96,6 +96,7 @@ final class Plan {
     final double smallShare;
 
     final CachePlan cache;
+    final ProxyPlan proxies;
     /** The checks after a disaster need room for their writes, so runs with a full memory have no disaster. */
     final boolean hasDisaster;
     /** The checks after the mistakes of operators need room, too. And no earlier flush may be waiting. */
@@ -144,16 +145,7 @@ final class Plan {
                 ? 0
                 : pick(random, 0.0, theme == Theme.SECOND_PROCESSES ? 1.0 : 0.2, 0.6);
         boolean isLight = greedy == null || (heapBytes > 0 && greedy.clients() <= 30 && !greedy.isRude());
-        load = new Answers.Load(
-                isFast && isLight,
-                syncMillis,
-                mayFill,
-                Stream.of(steady, greedy)
-                        .filter(Objects::nonNull)
-                        .mapToLong(Crowd.Habits::valueBytes)
-                        .reduce(
-                                workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : COMMAND_BYTES,
-                                Math::max));
+        load = new Answers.Load(isFast && isLight, syncMillis, mayFill, valueMaxBytes());
         cache = CachePlan.draw(random, this);
         loadsHealing = random.nextInt(3) == 0;
         hasDisaster = isLongStorm && !mayFill && random.nextInt(DISASTER_ONE_IN) == 0;
@@ -163,9 +155,17 @@ final class Plan {
                 && mode == Mode.STORM
                 && random.nextInt(isShort ? 8 : 3) == 0;
         faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random);
+        proxies = ProxyPlan.draw(random, this);
     }
 
-    /** Returns whether any fault of the run has this trait. */
+    private long valueMaxBytes() {
+        return Stream.of(steady, greedy)
+                .filter(Objects::nonNull)
+                .mapToLong(Crowd.Habits::valueBytes)
+                .reduce(workloads.contains(Workload.HISTORY) ? cluster.itemMaxBytes : COMMAND_BYTES, Math::max);
+    }
+
+    /** Returns whether any fault of the nodes has this trait. */
     boolean has(Fault.Trait trait) {
         return faults.has(trait) || (faultOfDay != null && faultOfDay.is(trait));
     }
@@ -378,7 +378,8 @@ final class Plan {
                 + (loadsHealing ? ", healing under load, " : ", ") + workloads
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
-                + (hasDisaster ? ", a disaster" : "") + (hasMistakes ? ", mistakes" : "") + "; " + faultMillis
+                + (proxies.count() == 0 ? "" : ", " + proxies) + (hasDisaster ? ", a disaster" : "")
+                + (hasMistakes ? ", mistakes" : "") + "; " + faultMillis
                 + " ms of faults: " + faults + (faultOfDay == null ? "" : ", then " + faultOfDay.name());
     }
 }

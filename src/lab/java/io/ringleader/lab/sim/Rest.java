@@ -64,6 +64,12 @@ record Rest(SimCluster cluster) {
                 }
             }
         }
+        for (int proxy : cluster.proxies().started()) {
+            String left = cluster.proxies().get(proxy).proxy.unfinished();
+            if (!left.isEmpty()) {
+                return "Proxy " + proxy + " still holds " + left;
+            }
+        }
         return "";
     }
 }

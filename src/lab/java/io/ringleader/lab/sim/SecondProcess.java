@@ -85,7 +85,8 @@ public final class SecondProcess {
     public Runnable sender(String text) {
         ClientHost host = cluster.clientHost();
         NodeConfig node = machine.config.node(machine.id).orElseThrow();
-        return () -> host.client(node, 0, TextClient.Listener.NONE, false).sendOnly(text);
+        return () ->
+                host.client(node.client(), 0, TextClient.Listener.NONE, false).sendOnly(text);
     }
 
     /** Lets clients send these commands again and again, unseen by all checks, as long as the process lives. */
@@ -93,7 +94,7 @@ public final class SecondProcess {
         if (machine.isUp()) {
             NodeConfig node = machine.config.node(machine.id).orElseThrow();
             for (String command : commands) {
-                TextClient client = cluster.clientHost().client(node, 0, TextClient.Listener.NONE, true);
+                TextClient client = cluster.clientHost().client(node.client(), 0, TextClient.Listener.NONE, true);
                 client.sendWithin(2 * PAUSE_MILLIS, command, answer -> client.close());
             }
             cluster.world().after(PAUSE_MILLIS, () -> keepBusy(commands));

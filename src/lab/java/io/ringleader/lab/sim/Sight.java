@@ -58,6 +58,8 @@ public enum Sight {
     RECOVERED("disaster: recover has finished"),
     RECOVER_INTERRUPTED("disaster: recover was interrupted"),
     LOST_NODES_RETURN("disaster: absent nodes have returned"),
+    PROXY_LOST_ID("proxies: a proxy has ended because another proxy had its id"),
+    PROXY_LOST_CLUSTER("proxies: a proxy has ended because of a disaster"),
     FLIPPED_BIT_REPAIRED("a replica with a flipped bit was replaced");
 
     private final String text;

@@ -47,6 +47,7 @@ public class SimCluster implements Target {
     public static final String CLIENTS = "clients";
 
     static final String NODE = "node";
+    static final String PROXY = "proxy";
 
     private final long seed;
     private final ClusterOptions options;
@@ -61,6 +62,7 @@ public class SimCluster implements Target {
 
     private final ArrayDeque<String> log = new ArrayDeque<>();
     private final ClientHost clients;
+    private final Proxies proxies;
     private final Tracing tracing;
     private boolean checksRaft = true;
     IntConsumer whenEndedByDisk = node -> {};
@@ -89,6 +91,7 @@ public class SimCluster implements Target {
         }
         ring = config.ringRecord();
         clients = new ClientHost(this, world, tracing);
+        proxies = new Proxies(this);
     }
 
     // ---- nodes
@@ -574,8 +577,17 @@ public class SimCluster implements Target {
         return nodes.get(random.nextInt(nodes.size()));
     }
 
-    public static String host(int id) {
-        return NODE + id;
+    @Override
+    public int anyServer(Random random) {
+        return proxies.draw(random).orElseGet(() -> anyNode(random));
+    }
+
+    public Proxies proxies() {
+        return proxies;
+    }
+
+    public static String host(int server) {
+        return (Proxies.isProxy(server) ? PROXY : NODE) + server;
     }
 
     /** Cuts the node off from all other nodes. Its clients can still reach it. */
@@ -670,11 +682,11 @@ public class SimCluster implements Target {
     }
 
     TextClient client(int id, long patienceMillis) {
-        return client(machines.get(id).configInForce.node(id).orElseThrow(), patienceMillis);
+        return clients.client(clients.addressOf(id), patienceMillis, clients.judgeAt(id), true);
     }
 
     public TextClient client(NodeConfig node, long patienceMillis) {
-        return clients.client(node, patienceMillis, clients.judgeAt(node.id()), true);
+        return clients.client(node.client(), patienceMillis, clients.judgeAt(node.id()), true);
     }
 
     public ClientHost clientHost() {
@@ -683,8 +695,7 @@ public class SimCluster implements Target {
 
     /** Connects a client other than {@link TextClient} to the node. */
     public void connect(int id, ConnectionHandler handler) {
-        NodeConfig node = configurationInForce(id).node(id).orElseThrow();
-        clients.connect(node.client().toSocketAddress(), handler);
+        clients.connect(clients.addressOf(id).toSocketAddress(), handler);
     }
 
     public VirtualWorld world() {

@@ -19,14 +19,19 @@ import java.util.TreeMap;
 public final class SimProxy {
     private static final int FIRST_PORT = 14_000;
     private static final long THREAD_DELAY_NANOS = 50_000;
-    private static final long HEAP_BYTES = 96L << 20;
+
+    public static final long HEAP_BYTES = 96L << 20;
 
     public final String host;
     public final HostPort address;
     public final VirtualProcess process;
     public final Proxy proxy;
 
+    final List<HostPort> servers;
+    final MachineClock clock;
+
     private final SimCluster cluster;
+    private boolean isStopping;
     private Optional<String> exitReason = Optional.empty();
 
     /** Starts a proxy that knows all members and the users of the cluster. The number decides its host and its address. */
@@ -40,10 +45,12 @@ public final class SimProxy {
 
     public SimProxy(SimCluster cluster, int number, List<HostPort> servers, Map<String, String> passwords) {
         this.cluster = cluster;
-        host = "proxy" + number;
+        this.servers = servers;
+        host = SimCluster.PROXY + number;
         address = new HostPort("127.0.1.1", FIRST_PORT + number);
         VirtualWorld world = cluster.world();
         process = world.process(host);
+        clock = new MachineClock(world);
         process.onLoopFailure((name, cause) -> {
             throw cluster.failure("The loop of " + host + " failed", cause);
         });
@@ -54,7 +61,7 @@ public final class SimProxy {
         proxy = new Proxy(
                 options,
                 new ProxyEnvironment(
-                        world,
+                        clock,
                         new Random(world.random().nextLong()),
                         loop,
                         network,
@@ -80,6 +87,22 @@ public final class SimProxy {
         return exitReason;
     }
 
+    /** Tells the proxy to stop in good order, as a SIGTERM does. */
+    public void stop() {
+        if (!isStopping) {
+            isStopping = true;
+            proxy.leave(process::kill);
+        }
+    }
+
+    public boolean isAwake() {
+        return process.isAlive() && !process.isStandingStill();
+    }
+
+    public RetainedHeap heap() {
+        return RetainedHeap.of(List.of(proxy, process.scheduled()));
+    }
+
     public SimProxy awaitReady() {
         cluster.runUntil(() -> proxy.facts().trouble().isEmpty(), 20_000, host + " is ready");
         return this;
@@ -94,5 +117,11 @@ public final class SimProxy {
 
     public void connect(ConnectionHandler handler) {
         cluster.clientHost().connect(address.toSocketAddress(), handler);
+    }
+
+    @Override
+    public String toString() {
+        return host + " with the links " + proxy.facts().nodes() + ": "
+                + proxy.facts().trouble().orElse("ready");
     }
 }

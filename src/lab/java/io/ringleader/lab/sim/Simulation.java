@@ -92,7 +92,7 @@ public final class Simulation {
 
     private Simulation(long seed, Ears ears, TraceRecorder recorder) {
         plan = new Plan(seed);
-        sizes = new DrawnSizes(seed, plan.smallShare, coverage);
+        sizes = new DrawnSizes(seed, plan.smallShare, plan.proxies.sizes(), coverage);
         List<NodeObserver> checks = new ArrayList<>(List.of(new SafetyChecks(coverage)));
         // The specification compares whole logs at each step, which is too slow for logs of the default length.
         if (plan.heapBytes == 0 || plan.cluster.settings.has(Schema.SNAPSHOT_LOG)) {
@@ -172,6 +172,7 @@ public final class Simulation {
                 requireDurability();
                 requireFlushUndo();
                 runLastPhase();
+                cluster.proxies().awaitLinks();
             });
         } catch (SimulationFailure e) {
             failure = Optional.of(e);
@@ -199,7 +200,12 @@ public final class Simulation {
         plan.cache.spoilFile(cluster, false);
         cluster.start().awaitLeaders().awaitVoters();
         plan.cache.spoilFile(cluster, true);
+        cluster.proxies().begin(plan.proxies, random, coverage);
+        for (int proxy : plan.clocksApart ? cluster.proxies().all() : List.<Integer>of()) {
+            cluster.proxies().get(proxy).clock.setOffsetMillis(TimeFaults.anyOffsetMillis(random));
+        }
         cluster.runMillis(CONNECTED_MILLIS + plan.cluster.lookUpsMillis());
+        cluster.proxies().awaitLinks();
         zones = new ZoneWatch(cluster);
         zones.watch();
         heaps.keepBudgets();
@@ -225,14 +231,10 @@ public final class Simulation {
         cluster.runMillis(2 * timeoutMillis);
         List<Integer> partitions =
                 IntStream.range(0, plan.cluster.partitions).boxed().toList();
-        Regulars regulars = new Regulars(
-                cluster,
-                random,
-                cluster.nodes().size(),
-                cluster.nodes(),
-                partitions,
-                timeoutMillis,
-                plan.load.mayFill());
+        List<Integer> servers = Stream.concat(cluster.nodes().stream(), cluster.proxies().all().stream())
+                .toList();
+        Regulars regulars =
+                new Regulars(cluster, random, servers.size(), servers, partitions, timeoutMillis, plan.load.mayFill());
         regulars.start(1);
         cluster.runMillis(CONNECTED_MILLIS);
         regulars.finish();
@@ -349,6 +351,7 @@ public final class Simulation {
         if (cluster.ring().version() > 1) {
             coverage.saw(Sight.ANOTHER_RING);
         }
+        cluster.proxies().awaitLinks();
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
         for (int node : cluster.nodes()) {
@@ -373,7 +376,8 @@ public final class Simulation {
         if (plan.workloads.contains(Workload.OWN_KEYS) && cluster.nodes().size() > 1) {
             List<Integer> nodes = Draws.some(random, cluster.nodes(), 2);
             scene.disturb("a node is cut off from its peers");
-            if (new ImpatientClients(cluster, random).run(nodes.get(0), nodes.get(1)) > 0) {
+            int cutOff = cluster.proxies().draw(random).orElse(nodes.get(0));
+            if (new ImpatientClients(cluster, random).run(cutOff, nodes.get(1)) > 0) {
                 coverage.saw(Sight.GAVE_UP);
             }
             cluster.awaitEqualReplicas();
@@ -409,6 +413,10 @@ public final class Simulation {
         cluster.awaitLeaders().awaitVoters();
         cluster.runMillis(plan.cluster.lookUpsMillis()); // now each node can reach all others
         scene.disturb("start of all nodes");
+        cluster.proxies().awaitLinks();
+        for (int proxy : Draws.some(random, cluster.proxies().started(), 1)) {
+            clients.forEach(each -> each.verify(proxy));
+        }
         clients.forEach(each -> cluster.nodes().forEach(each::verify));
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();

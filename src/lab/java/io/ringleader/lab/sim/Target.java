@@ -11,7 +11,12 @@ public interface Target {
 
     int anyNode(Random random);
 
-    /** Opens a connection to the node. */
+    /** Returns a node or a proxy, for a client that needs no certain node. */
+    default int anyServer(Random random) {
+        return anyNode(random);
+    }
+
+    /** Opens a connection to the node or proxy. */
     TextClient client(int node);
 
     /** Opens a connection for the final reads at the node, see {@link TextClient#repeatingReads}. */

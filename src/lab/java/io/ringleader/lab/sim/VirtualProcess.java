@@ -44,7 +44,7 @@ public final class VirtualProcess {
 
     private LoopFailureHandler failureHandler = VirtualProcess::rethrow;
     private boolean alive = true;
-    /** Whether connections from the host of the checked clients are refused, see {@link Machine#isUnaware}. */
+    /** Whether connections of the checked clients and their proxies are refused, see {@link Machine#isUnaware}. */
     boolean refusesClients;
     /** How long the process needs to look up the address of a host. */
     private long lookUpNanos;
@@ -69,6 +69,10 @@ public final class VirtualProcess {
 
     public String host() {
         return host;
+    }
+
+    boolean hasCheckedClients() {
+        return host.equals(SimCluster.CLIENTS) || host.startsWith(SimCluster.PROXY);
     }
 
     /**

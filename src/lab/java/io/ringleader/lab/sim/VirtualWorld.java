@@ -372,7 +372,7 @@ public final class VirtualWorld implements Clock, World {
         }
         if (listener == null
                 || !listener.process().isAlive()
-                || (listener.process().refusesClients && process.host().equals(SimCluster.CLIENTS))
+                || (listener.process().refusesClients && process.hasCheckedClients())
                 || links.of(process.host(), listener.process().host()).rejects) {
             loop.execute(() -> {
                 handler.onRefused();

@@ -7,11 +7,12 @@ import java.util.stream.LongStream;
 final class Seeds {
     private Seeds() {}
 
-    /** Returns the seeds of short runs whose clients record a history. */
+    /** Returns the seeds of short runs without proxies whose clients record a history. */
     static LongStream withHistory() {
         return LongStream.iterate(1, seed -> seed + 1).filter(seed -> {
             Plan plan = new Plan(seed);
             return plan.isShort
+                    && plan.proxies.count() == 0
                     && plan.workloads.contains(Workload.HISTORY)
                     && plan.workloads.size() <= 2
                     && plan.tempo == 1

@@ -3,12 +3,14 @@ package io.ringleader.lab.sim.check;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
+import io.ringleader.node.session.NodeCommands;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,12 @@ public final class Answers {
     /** These commands wait for disks or for each other, so the command timeout does not apply. */
     private static final Pattern UNTIMED =
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
+
+    /** A proxy refuses these commands. */
+    private static final Pattern OF_ONE_NODE = Pattern.compile("stats (raft|memory|conns|transactions|ring|detail)");
+
+    private static final Pattern PROXY_NOT_READY = Pattern.compile(
+            "this proxy (serves nothing now|is stopping|reaches no node|waits for an id|was not ready)|no partition has answered this proxy");
 
     /** A trouble is a reason for a lack of memory, or for a very late answer, until this long after its end. */
     private static final long UNREST_MILLIS = 10_000;
@@ -93,9 +101,10 @@ public final class Answers {
         return commits * (COMMIT_MILLIS + 2 * load.syncMillis);
     }
 
-    /** From now on, these nodes must serve each command within this time, as long as they are in the ring. */
+    /** From now on, these servers must serve each command within this time. A node must do so only while it is in the ring. */
     public void promise(List<Integer> nodes, long millis) {
-        promised = nodes.stream().collect(Collectors.toMap(node -> node, cluster::starts));
+        promised = nodes.stream()
+                .collect(Collectors.toMap(node -> node, node -> Proxies.isProxy(node) ? 0 : cluster.starts(node)));
         waitMaxMillis = millis;
     }
 
@@ -132,23 +141,31 @@ public final class Answers {
 
     private final class Judge implements TextClient.Listener {
         private final int node;
+        private final boolean isProxy;
+
+        /** How long a command may wait for a proxy that is not ready yet. */
+        private final long startMillis;
+
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
         private int silent;
         private boolean hasBegunTransaction;
 
         /** A node closes the connection if a command without an answer fails, and after some errors. */
-        private boolean mayBeClosed = cluster.options().settings.get(Schema.CLIENT_IDLE) > 0;
+        private boolean mayBeClosed;
 
         private boolean isTimed = true;
 
         Judge(int node) {
             this.node = node;
+            isProxy = Proxies.isProxy(node);
+            startMillis = isProxy && !cluster.proxies().started().contains(node) ? Schema.COMMAND.fallback() : 0;
+            mayBeClosed = !isProxy && cluster.options().settings.get(Schema.CLIENT_IDLE) > 0;
         }
 
         @Override
         public void sent(String text, boolean isAnswered) {
             silent += countSilent(text);
-            mayBeClosed |= silent > 0;
+            mayBeClosed |= silent > 0 && (!isProxy || text.length() > cluster.options().itemMaxBytes);
             hasBegunTransaction |= text.startsWith("begin");
             if (isAnswered) {
                 waiting.add(new Asked(text, silent, cluster.nowMillis()));
@@ -176,8 +193,9 @@ public final class Answers {
 
         @Override
         public void lost() {
-            if (!waiting.isEmpty() && !mayBeClosed && isPromised()) {
-                throw failure("A connection is closed on an ordinary day", waiting.peek(), TextClient.LOST);
+            if ((isProxy || !waiting.isEmpty()) && !mayBeClosed && isPromised()) {
+                Asked asked = waiting.isEmpty() ? new Asked("", 0, cluster.nowMillis()) : waiting.peek();
+                throw failure("A connection is closed on an ordinary day", asked, TextClient.LOST);
             }
             waiting.clear();
         }
@@ -185,9 +203,10 @@ public final class Answers {
         /** Suppose operators have removed the node and added it again: the promise was for its earlier process. */
         private boolean isPromised() {
             return promised.containsKey(node)
-                    && promised.get(node) == cluster.starts(node)
-                    && cluster.isUp(node)
-                    && cluster.ring().has(node);
+                    && (isProxy
+                            || (promised.get(node) == cluster.starts(node)
+                                    && cluster.isUp(node)
+                                    && cluster.ring().has(node)));
         }
 
         private void judge(Asked asked, String answer, long waitedMillis) {
@@ -198,7 +217,7 @@ public final class Answers {
             judgedStrictly += isPromised ? 1 : 0;
             if (error.isEmpty()) {
                 acknowledged++;
-            } else if (!asked.command.startsWith("backup")) {
+            } else if (!asked.command.startsWith("backup") && !isSentToNodes(asked, error)) {
                 mayBeClosed = true;
                 if (!exceedsLimit(asked, error) && (isPromised || !isUnavailable(asked.command, error))) {
                     throw failure(
@@ -211,6 +230,12 @@ public final class Answers {
                 throw failure(
                         "An answer is late", asked, answer.substring(lastLine) + " after " + waitedMillis + " ms");
             }
+        }
+
+        private boolean isSentToNodes(Asked asked, String error) {
+            return isProxy
+                    && error.equals(NodeCommands.ONLY_AT_NODES)
+                    && OF_ONE_NODE.matcher(asked.command).lookingAt();
         }
 
         private long promisedMillis(Asked asked) {
@@ -240,6 +265,7 @@ public final class Answers {
             return (UNAVAILABLE.matcher(error).matches() && !error.startsWith(OVERTAKEN))
                     || error.equals("busy, too many transactions are open")
                     || error.equals("too many open connections")
+                    || (isProxy && PROXY_NOT_READY.matcher(error).lookingAt())
                     || error.startsWith("this node serves nothing now")
                     || (error.equals("this node is stopping") && command.startsWith("version"));
         }
@@ -253,7 +279,7 @@ public final class Answers {
                     asked.command.startsWith("gat") || (hasBegunTransaction && asked.command.startsWith("get"));
             int commands =
                     isByKey ? asked.command.trim().split(" ").length - (asked.command.startsWith("gat") ? 2 : 1) : 1;
-            return waitedMillis
+            return waitedMillis - startMillis
                             > (2 * Math.max(1 + answer.length() / wholeGetBytes(), commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
                     && troublesOf(asked).stream()
@@ -262,12 +288,12 @@ public final class Answers {
         }
 
         private List<Trouble> troublesOf(Asked asked) {
-            return scene.harmSince(asked.sentMillis - UNREST_MILLIS);
+            return scene.harmAt(node, asked.sentMillis - UNREST_MILLIS);
         }
 
         private SimulationFailure failure(String check, Asked asked, String answer) {
-            return cluster.failure(check + ": node " + node + " answers \"" + brief(answer) + "\" to \""
-                    + brief(asked.command) + "\". Recent troubles: " + troublesOf(asked));
+            return cluster.failure(check + (isProxy ? ": proxy " : ": node ") + node + " answers \"" + brief(answer)
+                    + "\" to \"" + brief(asked.command) + "\". Recent troubles: " + troublesOf(asked));
         }
     }
 

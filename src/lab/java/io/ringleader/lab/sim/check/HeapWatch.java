@@ -4,6 +4,7 @@ import io.ringleader.budget.Budget;
 import io.ringleader.config.Limits;
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.MemoryShares;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Requires that no node needs more heap than it has, and that no heap keeps growing. */
+/** Requires that no node or proxy needs more heap than it has, and that no heap keeps growing. */
 public final class HeapWatch {
     private static final long LOOK_MILLIS = 15;
     private static final long BUDGETS_MILLIS = 200;
@@ -98,6 +99,13 @@ public final class HeapWatch {
                             + " bytes, and needs " + heap.bytes() + " for " + heap.largest());
                 }
                 requireCounted(node, heap, heapBytes / UNCOUNTED_SHARE);
+            }
+        }
+        for (int proxy : cluster.proxies().started()) {
+            RetainedHeap heap = cluster.proxies().get(proxy).heap();
+            if (heap.bytes() - heap.inputBytes() > SimProxy.HEAP_BYTES / 100 * USABLE_PERCENT) {
+                throw cluster.failure(
+                        "A proxy needs more heap than it has: " + heap.bytes() + " for " + heap.largest());
             }
         }
         awaitTraffic(
@@ -180,6 +188,14 @@ public final class HeapWatch {
                         .forEach((field, bytes) -> sizes.put(
                                 field + " of node " + id,
                                 new Size(bytes, OF_DATA.matcher(field).matches() ? allBytes : waitingBytes)));
+            }
+        }
+        for (int proxy : cluster.proxies().all()) {
+            SimProxy process = cluster.proxies().get(proxy);
+            if (process.isAwake()) {
+                process.heap()
+                        .byField()
+                        .forEach((field, bytes) -> sizes.put(field + " of proxy " + proxy, new Size(bytes, 0)));
             }
         }
         return sizes;

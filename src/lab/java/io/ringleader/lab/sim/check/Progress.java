@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>every node of the core must serve reads and writes of every partition,
  *   <li>so must every healthy node that reaches a voter in the core, directly or through one other node,
+ *   <li>so must every healthy proxy that has started,
  *   <li>and terms must stop growing.
  * </ul>
  */
@@ -188,6 +189,9 @@ public final class Progress {
                     probe(node, partition);
                 }
             }
+            for (int proxy : healthyProxies()) {
+                probe(proxy, partition);
+            }
         }
         cluster.runMillis(PAUSE_MILLIS);
         cluster.runUntil(() -> underWay == 0, Hit.FOREVER, "all probes have ended");
@@ -205,6 +209,14 @@ public final class Progress {
             return rafts.stream()
                     .anyMatch(each -> each.lastIndex() < commitIndex || each.lastApplied() + REPLAYED < commitIndex);
         });
+    }
+
+    /** A proxy has links only to members, so it needs a member in the core. */
+    private List<Integer> healthyProxies() {
+        return cluster.proxies().started().stream()
+                .filter(proxy -> scene.troublesOf(proxy, Long.MAX_VALUE).isEmpty()
+                        && core.stream().anyMatch(this::isMember))
+                .toList();
     }
 
     private List<Integer> up() {

@@ -96,10 +96,11 @@ public final class Disaster {
         Map<String, String> items = clients.requireItems(best, "The best remaining replica is not used");
         // A reverted partition that needs no recovery gives its cas ids again.
         items.putAll(clients.overwrite(snapshots.isEmpty() ? Set.copyOf(partitions()) : recovered));
-        bringBackAbsent();
+        Contents written = new Contents(items, items, items);
+        bringBackAbsent(written);
         cluster.awaitLeaders().awaitPlacement();
         cluster.awaitEqualReplicas();
-        clients.requireItems(new Contents(items, items, items), "A recovery does not last");
+        clients.requireItems(written, "A recovery does not last");
         cluster.requireNothingLeftBehind();
         requireRefusal();
     }
@@ -167,6 +168,7 @@ public final class Disaster {
                 + ", and " + absent + " stay down");
         clients.stop();
         cluster.endRaftChecks();
+        cluster.proxies().onDisaster();
         victims.forEach(cluster::crash);
         cluster.heal();
         for (int node : victims) {
@@ -231,7 +233,7 @@ public final class Disaster {
     }
 
     /** The absent nodes start together. Sometimes they first reach only each other, and may elect leaders. */
-    private void bringBackAbsent() {
+    private void bringBackAbsent(Contents written) {
         if (absent.isEmpty()) {
             return;
         }
@@ -241,6 +243,11 @@ public final class Disaster {
         }
         absent.forEach(cluster::start);
         cluster.runMillis(random.nextLong(2 * CONNECTED_MILLIS));
+        if (!cluster.proxies().started().isEmpty()) {
+            clients.usesOnlyProxies = true;
+            clients.requireItems(written, "A proxy serves from both sides of a recovery");
+            clients.usesOnlyProxies = false;
+        }
         cluster.heal();
         coverage.saw(Sight.LOST_NODES_RETURN);
     }

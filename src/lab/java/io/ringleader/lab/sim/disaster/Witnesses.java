@@ -42,6 +42,8 @@ final class Witnesses {
     /** The longest pause between two commands of a client. */
     int pauseMaxMillis = 300;
 
+    boolean usesOnlyProxies;
+
     Witnesses(SimCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
@@ -52,7 +54,7 @@ final class Witnesses {
 
     void start() {
         for (int client = 0; client < CLIENTS; client++) {
-            write(cluster.clientHost().unjudgedClient(cluster.anyNode(random)));
+            write(cluster.clientHost().unjudgedClient(cluster.anyServer(random)));
         }
     }
 
@@ -154,16 +156,18 @@ final class Witnesses {
         some.forEach(key -> written.put(key, value));
     }
 
-    /** Sends the command to random nodes until the answer is no error. */
+    /** Sends the command to random servers until the answer is no error. */
     String insist(String command) {
         long timeoutMillis = cluster.options().commandTimeoutMillis;
         long endMillis = cluster.nowMillis() + SERVES_MILLIS + cluster.options().slowWorkMillis();
         while (true) {
-            int node = Draws.some(
-                            random,
-                            cluster.nodes().stream().filter(cluster::isUp).toList(),
-                            1)
-                    .get(0);
+            List<Integer> usable = usesOnlyProxies
+                    ? cluster.proxies().started()
+                    : cluster.nodes().stream().filter(cluster::isUp).toList();
+            int node = cluster.proxies()
+                    .draw(random)
+                    .filter(cluster.proxies().started()::contains)
+                    .orElseGet(() -> Draws.some(random, usable, 1).get(0));
             TextClient client = cluster.clientHost().unjudgedClient(node);
             List<String> answers = new ArrayList<>();
             client.send(command, answers::add);

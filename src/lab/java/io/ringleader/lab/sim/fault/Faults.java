@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -138,13 +139,26 @@ public final class Faults {
         planned.add(new Planned(MachineCopies.REVERTED, millis / 6));
     }
 
-    /** Returns the names under which {@link Coverage} counts the kinds of faults. */
-    public static List<String> expectedCoverage() {
-        return ALL.stream().map(fault -> PREFIX + fault.name()).toList();
+    /** Adds a few kinds of faults of proxies. Each kind happens a few times within this time. */
+    public void addFaultsOfProxies(Random random, long millis, boolean lacksIds) {
+        if (lacksIds) {
+            planned.add(new Planned(ProxyFaults.REFUSED, millis / 2));
+        }
+        for (Fault kind : Draws.some(random, ProxyFaults.ALL, pick(random, 0, 1, 2, 3, 5))) {
+            planned.add(new Planned(kind, millis / pick(random, 1, 2, 4)));
+        }
     }
 
+    /** Returns the names under which {@link Coverage} counts the kinds of faults. */
+    public static List<String> expectedCoverage() {
+        return Stream.concat(ALL.stream(), ProxyFaults.ALL.stream())
+                .map(fault -> PREFIX + fault.name())
+                .toList();
+    }
+
+    /** Returns whether any fault of the nodes has this trait. */
     public boolean has(Fault.Trait trait) {
-        return planned.stream().anyMatch(each -> each.fault.is(trait));
+        return planned.stream().anyMatch(each -> each.fault.is(trait) && ALL.contains(each.fault));
     }
 
     public boolean changeSettings() {
@@ -179,11 +193,11 @@ public final class Faults {
         });
     }
 
-    /** Called when a client has sent a command to the node. */
+    /** Called when a client has sent a command to the node or proxy. */
     public void commandSent(int node) {
         Fault fault = waiting.poll();
         if (fault != null) {
-            soon(fault, scene.reseed("command").nextBoolean() ? node : anyVictim(), 5_000);
+            soon(fault, scene.reseed("command").nextBoolean() && !Proxies.isProxy(node) ? node : anyVictim(), 5_000);
         }
     }
 
@@ -292,6 +306,10 @@ public final class Faults {
 
     private void hit(Fault fault, List<Integer> victims, long millis) {
         SimCluster cluster = scene.cluster();
+        if (ProxyFaults.ALL.contains(fault)) {
+            tryToHit(new Hit(scene, fault, scene.oneOf(cluster.proxies().all()), victims, 0, millis));
+            return;
+        }
         scene.heal(trouble -> trouble.is(Fault.Trait.ALONE));
         List<Integer> rest =
                 cluster.nodes().stream().filter(node -> !victims.contains(node)).toList();
@@ -301,16 +319,21 @@ public final class Faults {
                     cluster.nodes().stream().filter(other -> other != node).toList();
             List<Integer> others = splits ? rest : Draws.some(scene.random(), all, 1);
             Hit hit = new Hit(scene, fault, node, others, anyPartition(), millis);
-            if (cluster.nodes().contains(node) && fault.isPossible().test(hit)) {
-                cluster.note(hit.toString());
-                scene.record(hit);
-                fault.effect().accept(hit);
-                coverage.saw(PREFIX + fault.name());
-                if (fault.is(Fault.Trait.GLOBAL)) {
-                    return;
-                }
+            if (cluster.nodes().contains(node) && tryToHit(hit) && fault.is(Fault.Trait.GLOBAL)) {
+                return;
             }
         }
+    }
+
+    private boolean tryToHit(Hit hit) {
+        boolean isPossible = hit.fault().isPossible().test(hit);
+        if (isPossible) {
+            scene.cluster().note(hit.toString());
+            scene.record(hit);
+            hit.fault().effect().accept(hit);
+            coverage.saw(PREFIX + hit.fault().name());
+        }
+        return isPossible;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.fault;
 
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.List;
 import java.util.Random;
@@ -67,6 +68,9 @@ public record Hit(Scene scene, Fault fault, int node, List<Integer> others, int 
 
     @Override
     public String toString() {
-        return fault.name() + " at node " + node + (millis == FOREVER ? " for ever" : " for " + millis + " ms");
+        return fault.name()
+                + (Proxies.isProxy(node) ? " at proxy " : " at node ")
+                + node
+                + (millis == FOREVER ? " for ever" : " for " + millis + " ms");
     }
 }

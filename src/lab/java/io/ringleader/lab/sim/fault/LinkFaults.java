@@ -18,6 +18,7 @@ final class LinkFaults {
     static final Fault CUT = between("cut", LinkFaults::cutBothWays).and(MASKED);
 
     static final Fault ONE_WAY_CUT = Fault.of("cut in one direction", LinkFaults::cutOneWay, MASKED);
+    static final Fault RESET = between("connection reset", (hit, other) -> reset(hit, SimCluster.host(other)));
 
     static final List<Fault> ALL = List.of(
             CUT,
@@ -25,7 +26,7 @@ final class LinkFaults {
             Fault.of("node cut off", LinkFaults::isolate, MASKED),
             between("connections refused", LinkFaults::reject),
             between("clogged link", LinkFaults::clog),
-            between("connection reset", (hit, other) -> reset(hit, SimCluster.host(other))),
+            RESET,
             Fault.of("connection of a client reset", hit -> reset(hit, SimCluster.CLIENTS)),
             Fault.ofProcess("too many clients", LinkFaults::flood)
                     .onlyIf(hit -> hit.cluster().config().limits().maxConnections() == Draws.FEW_CONNECTIONS),
@@ -63,7 +64,7 @@ final class LinkFaults {
     }
 
     /** A firewall resets and refuses connections. For each of the two nodes, the other process seems to have ended. */
-    private static void reject(Hit hit, int other) {
+    static void reject(Hit hit, int other) {
         VirtualWorld world = hit.cluster().world();
         int low = Math.min(hit.node(), other);
         int high = Math.max(hit.node(), other);

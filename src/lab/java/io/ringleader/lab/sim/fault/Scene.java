@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.fault;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.FaultAtlas;
 import io.ringleader.lab.sim.MachineSnapshot;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,6 +128,22 @@ public final class Scene {
         return troubles.stream()
                 .filter(trouble -> trouble.endedMillis >= millis && !trouble.is(Fault.Trait.HARMLESS))
                 .toList();
+    }
+
+    /** Returns the troubles of this proxy and its links that have lasted at some moment since this time. */
+    public List<Trouble> troublesOf(int proxy, long millis) {
+        return troubles.stream()
+                .filter(trouble -> trouble.endedMillis >= millis && trouble.hit.node() == proxy)
+                .toList();
+    }
+
+    /** Like {@link #harmSince}, for the clients of this server. The troubles of a proxy harm only its own clients. */
+    public List<Trouble> harmAt(int server, long millis) {
+        List<Trouble> harm = new ArrayList<>(harmSince(millis));
+        if (Proxies.isProxy(server)) {
+            harm.addAll(troublesOf(server, millis));
+        }
+        return harm;
     }
 
     /** Returns the troubles that are a reason for errors, and that still last. */

@@ -7,6 +7,7 @@ import io.ringleader.cli.backup.RunningCluster;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.MachineSnapshot;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
@@ -242,6 +243,9 @@ final class Backups extends PausingClients<SimCluster> {
     /** A transaction must succeed at the latest when all holds are over. */
     @Override
     public void verify(int node) {
+        if (Proxies.isProxy(node)) {
+            return;
+        }
         long deadlineMillis = cluster.nowMillis() + WAIT_MILLIS;
         for (String answer = ""; !answer.equals("STORED"); cluster.runMillis(AGAIN_MILLIS)) {
             ages.look(); // a restart may just have set the time back

@@ -84,7 +84,7 @@ public final class Caches extends PausingClients<SimCluster> {
 
     @Override
     void begin(int number) {
-        TextClient client = random.nextInt(8) == 0 ? reconnect(number, cluster.anyNode(random)) : connected(number);
+        TextClient client = random.nextInt(8) == 0 ? reconnect(number, cluster.anyServer(random)) : connected(number);
         int[] left = {pick(random, 1, 4, 12)};
         Runnable done = () -> {
             if (--left[0] == 0) {

@@ -25,7 +25,7 @@ final class Client implements Conversation.Listener {
     private final MixedWorkload workload;
     private final int number;
     /**
-     * This client always connects to this node, as long as the node is in use; 0 if the client connects to any node.
+     * Without a proxy, this client connects to this node, as long as the node is in use; 0 for any node.
      */
     private final int home;
 
@@ -54,8 +54,9 @@ final class Client implements Conversation.Listener {
         int node = nodes.contains(home) ? home : nodes.get(workload.draw.below(nodes.size()));
         conversation = new Conversation(dialect, this);
         silent = 0;
-        judge = cluster.clientHost().judgeAt(node);
-        cluster.connect(node, conversation);
+        int server = cluster.proxies().draw(workload.random).orElse(node);
+        judge = cluster.clientHost().judgeAt(server);
+        cluster.connect(server, conversation);
     }
 
     boolean isAnswered() {
@@ -135,6 +136,11 @@ final class Client implements Conversation.Listener {
         } else {
             conversation.breakOff();
         }
+    }
+
+    @Override
+    public void lost() {
+        judge.lost();
     }
 
     @Override

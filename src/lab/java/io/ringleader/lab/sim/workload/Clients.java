@@ -32,6 +32,6 @@ public interface Clients {
 
     boolean isAnswered();
 
-    /** Makes the final checks at this node. All nodes must be up, and no command may be under way. */
+    /** Makes the final checks at this node or proxy. All nodes must be up, and no command may be under way. */
     default void verify(int node) {}
 }

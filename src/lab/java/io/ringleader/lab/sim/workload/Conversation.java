@@ -28,6 +28,9 @@ final class Conversation implements ConnectionHandler {
 
         /** Called for each piece of an answer, before {@link #answered}. */
         default void arrived(Piece piece) {}
+
+        /** Called if the connection ends although the client has not closed it. */
+        default void lost() {}
     }
 
     private final Dialect dialect;
@@ -158,6 +161,9 @@ final class Conversation implements ConnectionHandler {
     @Override
     public void onClosed(String reason) {
         closed = true;
+        if (!leaving) {
+            listener.lost();
+        }
         while (!waiting.isEmpty()) {
             Sent sent = waiting.poll();
             listener.answered(

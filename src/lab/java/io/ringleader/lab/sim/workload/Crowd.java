@@ -134,7 +134,7 @@ public final class Crowd extends PausingClients<SimCluster> {
     private final String prefix;
     private final List<String> keys = new ArrayList<>();
     private final List<TextClient> rude = new ArrayList<>();
-    /** If this is not 0, all clients use this node while it is up. */
+    /** If this is not 0, all clients use this server while it is up. */
     private final int home;
     /** Whether all sets have a short time to live, so that other commands often meet items that are due. */
     private final boolean expires;
@@ -149,7 +149,7 @@ public final class Crowd extends PausingClients<SimCluster> {
         super(cluster, random, habits.clients);
         this.habits = habits;
         prefix = name + "k".repeat(habits.keyBytes);
-        home = random.nextBoolean() ? cluster.anyNode(random) : 0;
+        home = random.nextBoolean() ? cluster.anyServer(random) : 0;
         expires = habits.fillPercent == 0 && random.nextBoolean();
         trafficBytes = habits.trafficBytes;
     }
@@ -190,8 +190,9 @@ public final class Crowd extends PausingClients<SimCluster> {
             return;
         }
         if (clients[client] == null || clients[client].isClosed()) {
-            clients[client] = cluster.client(
-                    cluster.nodes().contains(home) && cluster.isUp(home) ? home : cluster.anyNode(random));
+            boolean isHomeUp = cluster.proxies().started().contains(home)
+                    || (cluster.nodes().contains(home) && cluster.isUp(home));
+            clients[client] = cluster.client(isHomeUp ? home : cluster.anyServer(random));
         }
         TextClient asking = clients[client];
         if (habits.isRude && client % 3 == 1 && oneIn(3)) { // so the clients become rude at different times
@@ -229,7 +230,7 @@ public final class Crowd extends PausingClients<SimCluster> {
 
     private void blunder(int client, String text) {
         trafficBytes -= text.length() + habits.valueBytes;
-        int node = cluster.anyNode(random);
+        int node = cluster.anyServer(random);
         TextClient careless = cluster.clientHost().unjudgedClient(node, !oneIn(4));
         careless.sendOnly(text);
         cluster.world().after(random.nextInt(pick(random, 3, 50)), () -> {

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
@@ -15,6 +16,9 @@ public final class ImpatientClients {
     private static final int PATIENCE_MILLIS = 500;
     private static final int SETTLE_MILLIS = 200;
 
+    /** A proxy resets a silent link no earlier than this, even with short election timeouts. */
+    private static final int LINK_RESET_MILLIS = 1_600;
+
     private final SimCluster cluster;
     private final Random random;
     private final List<String> keys = new ArrayList<>();
@@ -27,7 +31,7 @@ public final class ImpatientClients {
         this.random = random;
     }
 
-    /** Cuts the first node off for a while. Returns how many keys the clients have overwritten at the other node. */
+    /** Cuts a node or proxy off for a while. Returns how many keys the clients have overwritten at the other node. */
     public int run(int cutOff, int other) {
         cluster.isolate(cutOff);
         for (int i = 0; i < CLIENTS; i++) {
@@ -35,7 +39,8 @@ public final class ImpatientClients {
             addPatiently(cutOff);
         }
         // The node discards what it has sent to its peers after three election timeouts.
-        cluster.runMillis(Math.max(4 * cluster.options().electionTimeoutMillis, 2 * PATIENCE_MILLIS) + SETTLE_MILLIS);
+        long leastMillis = Proxies.isProxy(cutOff) ? LINK_RESET_MILLIS : 2 * PATIENCE_MILLIS;
+        cluster.runMillis(Math.max(4 * cluster.options().electionTimeoutMillis, leastMillis) + SETTLE_MILLIS);
         cluster.heal();
         long maxMillis = 4 * cluster.options().commandTimeoutMillis + 10_000;
         cluster.runUntil(() -> busyClients == 0, maxMillis, "the clients of a node that was cut off are answered");

@@ -41,7 +41,7 @@ final class KeyLists extends PausingClients<SimCluster> {
     void begin(int client) {
         int node = cluster.anyNode(random);
         String key = "listed" + random.nextInt(100);
-        TextClient writer = cluster.client(cluster.anyNode(random));
+        TextClient writer = cluster.client(cluster.anyServer(random));
         writer.send(TextClient.set(key, 0, "x"), answer -> {
             writer.close();
             if (answer.equals("STORED")) {

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayDeque;
@@ -65,7 +66,7 @@ final class LibraryClient {
         values = plan.values;
         random = cluster.world().random();
         keys = values.newKeys(KEYS);
-        node = cluster.anyNode(random);
+        node = cluster.anyServer(random);
     }
 
     List<String> keys() {
@@ -112,7 +113,7 @@ final class LibraryClient {
         }
 
         activeMillis = cluster.nowMillis();
-        isUnread = cluster.isStalled(node, "client");
+        isUnread = Proxies.isProxy(node) ? !cluster.proxies().get(node).isAwake() : cluster.isStalled(node, "client");
         open.addAll(pipeline);
         TextClient used = connection;
         for (Call call : pipeline) {
@@ -215,7 +216,7 @@ final class LibraryClient {
 
     /** Sends one command on a new connection to a random node. A node that does not answer in time counts as lost. */
     private void ask(String command, Consumer<String> answer) {
-        node = cluster.anyNode(random);
+        node = cluster.anyServer(random);
         TextClient once = cluster.client(node);
         once.sendWithin(plan.patienceMillis(), command, text -> {
             once.close();

@@ -34,7 +34,7 @@ public final class MixedWorkload implements Clients {
     final SimCluster cluster;
     final Coverage coverage;
     final Mix mix;
-    private final Random random;
+    final Random random;
     final Draw draw;
     private final Keys keys;
     private final Requests requests;

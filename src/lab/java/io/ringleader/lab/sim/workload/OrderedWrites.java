@@ -65,7 +65,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         } else if (row.isReady() && !clients[WRITER].isClosed()) {
             write(clients[WRITER]);
         } else {
-            beginRow(reconnect(WRITER, cluster.anyNode(random)));
+            beginRow(reconnect(WRITER, cluster.anyServer(random)));
         }
     }
 
@@ -127,7 +127,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         }
         int reader = random.nextInt(readers.length);
         if (readers[reader] == null || readers[reader].isClosed()) {
-            readers[reader] = cluster.client(cluster.anyNode(random));
+            readers[reader] = cluster.client(cluster.anyServer(random));
         }
         readers[reader].send("get " + of.key(place), answer -> {
             if (answer.startsWith("VALUE ")) {

@@ -5,11 +5,13 @@ import static io.ringleader.lab.sim.Draws.pick;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.NodeFaults;
+import io.ringleader.lab.sim.fault.ProxyFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
 import java.util.ArrayList;
@@ -75,7 +77,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
     @Override
     void begin(int client) {
         if (random.nextInt(3) == 0) {
-            values.look(cluster.anyNode(random), owners.get(client).keys());
+            values.look(cluster.anyServer(random), owners.get(client).keys());
         } else {
             owners.get(client).act();
         }
@@ -112,14 +114,16 @@ final class OwnKeys extends PausingClients<SimCluster> {
      * thread, such a pause may even begin while a batch is on its way to the socket, and nothing stops the batch.
      */
     private boolean hadOnlyLongPause(Overwritten write) {
-        List<Trouble> troubles = scene.harmSince(write.sentMillis - UNREST_MILLIS).stream()
+        List<Trouble> troubles = scene.harmAt(write.node, write.sentMillis - UNREST_MILLIS).stream()
                 .filter(each -> each.beganMillis <= write.nowMillis)
                 .toList();
         long longMillis = write.isUnread ? patienceMillis() : 2 * cluster.options().commandTimeoutMillis + 3_000;
-        Predicate<Trouble> isPause = each -> each.hit.fault() == NodeFaults.PAUSED && each.hit.node() == write.node;
+        boolean isProxy = Proxies.isProxy(write.node);
+        Predicate<Trouble> isPause = each ->
+                each.hit.fault() == (isProxy ? ProxyFaults.FROZEN : NodeFaults.PAUSED) && each.hit.node() == write.node;
         Predicate<Trouble> mayDelay = each -> !write.isUnread
                 || (each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(write.node)));
-        return (write.isUnread || cluster.options().loopThreads > 1)
+        return (write.isUnread || (!isProxy && cluster.options().loopThreads > 1))
                 && troubles.stream().filter(mayDelay).allMatch(isPause)
                 && troubles.stream()
                         .filter(isPause)

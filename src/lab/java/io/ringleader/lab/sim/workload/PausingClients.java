@@ -52,10 +52,10 @@ abstract class PausingClients<T extends Target> implements Clients {
         }
     }
 
-    /** Returns the connection of the client. If it has none, connects to any node. */
+    /** Returns the connection of the client. If it has none, connects to any server. */
     final TextClient connected(int client) {
         return clients[client] == null || clients[client].isClosed()
-                ? reconnect(client, cluster.anyNode(random))
+                ? reconnect(client, cluster.anyServer(random))
                 : clients[client];
     }
 

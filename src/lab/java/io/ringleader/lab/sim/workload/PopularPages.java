@@ -28,8 +28,8 @@ public record PopularPages(SimCluster cluster, Random random) {
         long memoryBytes = cluster.config().limits().memoryBytes();
         String value = "7".repeat((int) (memoryBytes / PAGES));
         int pagesOfRound = PAGES * cluster.nodes().size() / cluster.ring().replicas() * 3 / 2 / ROUNDS;
-        TextClient writer = cluster.client(cluster.anyNode(random));
-        TextClient reader = cluster.client(cluster.anyNode(random));
+        TextClient writer = cluster.client(cluster.anyServer(random));
+        TextClient reader = cluster.client(cluster.anyServer(random));
         List<String> popular = IntStream.range(0, POPULAR)
                 .mapToObj(page -> Caches.PREFIX + "popular" + page)
                 .toList();

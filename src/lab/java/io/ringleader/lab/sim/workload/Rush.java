@@ -30,7 +30,7 @@ public final class Rush {
     public Rush(SimCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
-        node = cluster.anyNode(random);
+        node = cluster.anyServer(random);
         valueBytes = (int) cluster.options().itemMaxBytes / pick(random, 1, 1, 2, 8);
     }
 

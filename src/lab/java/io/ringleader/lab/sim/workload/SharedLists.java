@@ -62,7 +62,7 @@ final class SharedLists extends PausingClients<SimCluster> {
     @Override
     void begin(int client) {
         if (clients[client] == null || clients[client].isClosed() || random.nextInt(10) == 0) {
-            reconnect(client, anyNode());
+            reconnect(client, anyServer());
         }
         Wish wish = new Wish(now());
         switch (random.nextInt(4)) {
@@ -70,6 +70,10 @@ final class SharedLists extends PausingClients<SimCluster> {
             case 1 -> converse(client, wish);
             default -> oneRequest(client, wish);
         }
+    }
+
+    private int anyServer() {
+        return cluster.proxies().draw(random).orElseGet(this::anyNode);
     }
 
     /** Returns a random node that is up. If no node is up, returns any node. */
@@ -131,7 +135,7 @@ final class SharedLists extends PausingClients<SimCluster> {
                 return;
             }
             afterPause(() -> {
-                reconnect(client, anyNode());
+                reconnect(client, anyServer());
                 insist(client, wish, request, times + 1);
             });
         });

@@ -165,7 +165,7 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
                 rest(client);
             } else {
                 afterPause(() -> {
-                    reconnect(client, cluster.anyNode(random));
+                    reconnect(client, cluster.anyServer(random));
                     insist(client, group, request, holds, false);
                 });
             }

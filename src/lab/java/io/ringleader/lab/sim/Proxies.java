@@ -1,0 +1,192 @@
+package io.ringleader.lab.sim;
+
+import io.ringleader.config.HostPort;
+import io.ringleader.config.RingRecord;
+import io.ringleader.proxy.ProxyFacts;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Supervises the proxies of a run, and restarts each proxy that exits. Requires that no incarnation is lent twice, and
+ * that each exit has a cause.
+ *
+ * <p>A <i>server</i> is a node or a proxy. Proxies have the numbers from 101, whatever ids they borrow.
+ */
+public final class Proxies {
+    private static final int FIRST = 101;
+    private static final long LOOK_MILLIS = 50;
+    private static final long READY_MILLIS = 20_000;
+
+    /** Most clients wait until their proxy is ready, as in a pod. */
+    private static final int EARLY_ONE_IN = 10;
+
+    private final SimCluster cluster;
+    private final Map<Integer, SimProxy> latest = new TreeMap<>();
+
+    /** The processes that have not been ready yet. */
+    private final Set<SimProxy> starting = new HashSet<>();
+
+    private final Set<SimProxy> withoutId = new HashSet<>();
+
+    /** By incarnation: the id that was lent with it. */
+    private final Map<Long, Integer> lent = new HashMap<>();
+
+    private ProxyPlan plan = ProxyPlan.NONE;
+    private Coverage coverage;
+    private boolean hadDisaster;
+
+    Proxies(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public static boolean isProxy(int server) {
+        return server >= FIRST;
+    }
+
+    /** Starts the proxies of the plan. Some of them know only one node. */
+    void begin(ProxyPlan newPlan, Random random, Coverage counts) {
+        plan = newPlan;
+        coverage = counts;
+        for (int proxy = FIRST; proxy < FIRST + plan.count(); proxy++) {
+            start(proxy, Draws.some(random, members(), Draws.pick(random, 1, Integer.MAX_VALUE)));
+        }
+        if (plan.count() > 0) {
+            supervise();
+        }
+    }
+
+    // ---- for clients and checks
+
+    public List<Integer> all() {
+        return List.copyOf(latest.keySet());
+    }
+
+    /** Returns the latest process of the proxy. */
+    public SimProxy get(int proxy) {
+        return latest.get(proxy);
+    }
+
+    /** Returns the proxies that run, and have been ready since their start. */
+    public List<Integer> started() {
+        return latest.keySet().stream()
+                .filter(proxy -> get(proxy).process.isAlive() && !starting.contains(get(proxy)))
+                .toList();
+    }
+
+    /** Draws the proxy for a new connection; empty if the client uses a node. Without proxies, uses no random number. */
+    public Optional<Integer> draw(Random random) {
+        if (latest.isEmpty() || random.nextInt(100) >= plan.percent()) {
+            return Optional.empty();
+        }
+        return Draws.some(random, random.nextInt(EARLY_ONE_IN) == 0 ? all() : started(), 1).stream()
+                .findFirst();
+    }
+
+    /** Waits until as many proxies as the ids allow are ready and reach all members. All members must be up. */
+    public void awaitLinks() {
+        long endMillis = cluster.nowMillis() + READY_MILLIS + cluster.options().slowWorkMillis();
+        while (started().size() < Math.min(plan.count(), plan.ids())
+                || !started().stream().allMatch(this::isLinked)) {
+            if (cluster.nowMillis() > endMillis) {
+                throw cluster.failure("Proxies do not get ready: " + latest.values());
+            }
+            cluster.runMillis(LOOK_MILLIS);
+        }
+    }
+
+    private boolean isLinked(int proxy) {
+        ProxyFacts facts = get(proxy).proxy.facts();
+        return facts.trouble().isEmpty()
+                && cluster.ring().nodeIds().stream()
+                        .allMatch(node -> facts.nodes().getOrDefault(node, false));
+    }
+
+    // ---- the supervisor
+
+    /** Starts a new process, which knows all members. Kills the old process if it still runs. */
+    public void restart(int proxy) {
+        SimProxy old = get(proxy);
+        old.process.kill();
+        latest.values().forEach(this::look);
+        old.exitReason().ifPresent(reason -> requireCause(old, reason));
+        starting.remove(old);
+        withoutId.remove(old);
+        start(proxy, members());
+    }
+
+    private void start(int proxy, List<HostPort> servers) {
+        ClusterOptions options = cluster.options();
+        cluster.world().setPowered(SimCluster.host(proxy), true);
+        latest.put(proxy, new SimProxy(cluster, proxy, servers, options.logsIn ? options.passwords : Map.of()));
+        starting.add(get(proxy));
+        withoutId.add(get(proxy));
+    }
+
+    /** Kills the proxy without resetting its connections. */
+    public void losePower(int proxy) {
+        cluster.world().setPowered(SimCluster.host(proxy), false);
+        get(proxy).process.kill();
+    }
+
+    private List<HostPort> members() {
+        return cluster.ring().nodes().stream().map(RingRecord.Member::client).toList();
+    }
+
+    private void supervise() {
+        for (int proxy : all()) {
+            look(get(proxy));
+            if (get(proxy).exitReason().isPresent() || needsOtherServers(get(proxy))) {
+                restart(proxy);
+            }
+        }
+        cluster.world().after(LOOK_MILLIS, this::supervise);
+    }
+
+    /** A proxy that was away while all its nodes were replaced cannot find the cluster. */
+    private boolean needsOtherServers(SimProxy process) {
+        return process.isAwake()
+                && Collections.disjoint(process.servers, members())
+                && !process.proxy.facts().nodes().containsValue(true);
+    }
+
+    private void look(SimProxy process) {
+        if (!starting.contains(process)) {
+            return;
+        }
+        ProxyFacts facts = process.proxy.facts();
+        if (facts.id() != 0 && withoutId.remove(process)) {
+            cluster.note(process.host + " has the id " + facts.id() + " and the incarnation " + facts.incarnation());
+            if (lent.put(facts.incarnation(), facts.id()) != null) {
+                throw cluster.failure("An incarnation is lent twice: " + facts.incarnation());
+            }
+        }
+        if (facts.trouble().isEmpty()) {
+            starting.remove(process);
+        }
+    }
+
+    /** From now on, a proxy may exit because its cluster has other data. */
+    public void onDisaster() {
+        hadDisaster = true;
+    }
+
+    private void requireCause(SimProxy process, String reason) {
+        ProxyFacts facts = process.proxy.facts();
+        boolean hasHeir = lent.entrySet().stream()
+                .anyMatch(each -> each.getValue() == facts.id() && each.getKey() > facts.incarnation());
+        if (hasHeir && reason.contains("its id")) {
+            coverage.saw(Sight.PROXY_LOST_ID);
+        } else if (hadDisaster && (reason.contains("was recovered") || reason.contains("other data"))) {
+            coverage.saw(Sight.PROXY_LOST_CLUSTER);
+        } else {
+            throw cluster.failure("A proxy exits without a cause: " + process.host + " says: " + reason);
+        }
+    }
+}
