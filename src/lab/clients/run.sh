@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Starts clusters of three nodes, and calls there what each client library offers. Prints a table.
 # Then restarts, kills, pauses and cuts off nodes while the libraries work. Prints a table for each round, and one for lock libraries.
-#   --rounds=regex   only these rounds of failover/rounds.py
+#   --rounds=regex   only these rounds; failover/run.py --help has more options
 #   --write    also puts the verdicts under faults into docs/clients.md
 # ONLY=regex: only the faults, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.

@@ -5,8 +5,7 @@ require 'rack/attack'
 require 'rack/mock'
 
 $stdout.sync = true
-CACHE = ActiveSupport::Cache.lookup_store(:mem_cache_store, "#{ARGV[0]}:11211",
-                                          namespace: 'app', socket_timeout: 6, socket_max_failures: 1, down_retry_delay: 0.5)
+CACHE = ActiveSupport::Cache.lookup_store(:mem_cache_store, "#{ARGV[0]}:11211", namespace: 'app', socket_timeout: 6)
 Rack::Attack.cache.store = CACHE
 PERIOD = 29 * 86_400 # so that a period of the limit hardly ever ends during a run
 login = lambda do |env|

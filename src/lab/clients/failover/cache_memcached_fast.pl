@@ -7,8 +7,6 @@ my $cache;
 if ($ARGV[0] eq 'defaults') {
     $cache = Cache::Memcached::Fast->new({ servers => ['127.0.0.1:11211'] });
 } else {
-    # page: begin
-    $cache = Cache::Memcached::Fast->new({ servers => ['127.0.0.1:11211'], io_timeout => 6 });    # HAProxy: the client has no failover
-    # page: end
+    $cache = Cache::Memcached::Fast->new({ servers => ['127.0.0.1:11211'], io_timeout => 6 });
 }
 trial::serve($cache);

@@ -27,6 +27,7 @@ class Client:
     # For each use, what goes wrong with the recipe. The table shows it even if a run was lucky, and the test tolerates it.
     flaws: dict[str, set[str]] = field(default_factory=dict)
     silent_flaws: dict[str, set[str]] = field(default_factory=dict)  # the same, but only if a node hangs or is cut off
+    default_flaws: dict[str, set[str]] = field(default_factory=dict)  # the same with the default settings, even through the proxy
 
     def file_name(self) -> str:
         return (self.settings or self.script).rpartition(".")[0]
@@ -98,6 +99,10 @@ def perl(module: str) -> str:
 SESSIONS, SETS = ("sessions",), ("sets",)
 LOSES_SESSIONS = {"sessions": {"lost", "undone"}}  # a failed read looks like a miss, and a failed write like a success
 HIDES_ERRORS = {"locks": {"refused"}}  # add returns the same for an error as for a key that exists
+# With noreply, each write counts as acknowledged at once, even a refused add. Commands of other connections overtake the write.
+NEVER_WAITS = {"sets": {"lost", "undone", "failed"}, "locks": {"lost", "failed"}, "counters": {"failed"}}
+# After a timeout of 100 ms, the write does not count as given up, so it may still take effect after a newer write.
+HARDLY_WAITS = {"sets": {"undone", "failed"}, "locks": {"failed"}, "counters": {"failed"}}
 CLIENTS = [
     Client("Django", "django_client.py", python("django, pymemcache", "django.__version__"), prefix=":1:", uses=USES, flaws=LOSES_SESSIONS),
     Client("Flask-Caching", "flask_caching_client.py", debian("python3-flask-caching"), prefix="flask_cache_"),
@@ -132,7 +137,7 @@ CLIENTS = [
     Client("Symfony Cache", "symfony_cache.php", debian("php-symfony-cache"), prefix=None, uses=SETS, flaws={"sets": {"lost", "undone"}}),
     Client("php-memcached", "php_memcached_client.php", php("memcached")),
     Client("PECL memcache", "php_memcache_client.php", php("memcache"), flaws=HIDES_ERRORS),
-    Client("pymemcache", "pymemcache_client.py", python("pymemcache", "pymemcache.__version__")),
+    Client("pymemcache", "pymemcache_client.py", python("pymemcache", "pymemcache.__version__"), default_flaws=NEVER_WAITS),
     Client("pylibmc", "pylibmc_client.py", python("pylibmc", "pylibmc.__version__")),
     Client("python-memcached", "python_memcached_client.py", python("memcache", "memcache.__version__"), flaws=HIDES_ERRORS),
     Client("Dalli", "dalli_client.rb", ruby("dalli", "Dalli::VERSION")),
@@ -142,7 +147,7 @@ CLIENTS = [
     Client("memcache-client", "memcache_client_client.js", npm("memcache-client")),
     Client("spymemcached", "Spymemcached.java", jar("spymemcached")),
     Client("xmemcached", "Xmemcached.java", jar("xmemcached")),
-    Client("gomemcache", "gomemcache.go", debian("golang-github-bradfitz-gomemcache-dev")),
+    Client("gomemcache", "gomemcache.go", debian("golang-github-bradfitz-gomemcache-dev"), default_flaws=HARDLY_WAITS),
     Client("Cache::Memcached", "cache_memcached.pl", perl("Cache::Memcached"), flaws=HIDES_ERRORS),
     Client("Cache::Memcached::Fast", "cache_memcached_fast.pl", perl("Cache::Memcached::Fast")),
     Client("libmemcached", "libmemcached.c", debian("libmemcached-dev")),

@@ -1,4 +1,5 @@
-"""Three real nodes, and HAProxy in front of them."""
+"""Three real nodes, and the proxy or HAProxy in front of them."""
+import contextlib
 import itertools
 import os
 import shutil
@@ -7,11 +8,17 @@ import socket
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 
 from clients import ROOT, SCRIPTS, WORK
 
 PORT = int(os.environ.get("PORT", "21431"))
 KEYS_PER_GET = 200
+SERVERS = ",".join(f"127.0.1.{node}:{PORT}" for node in (1, 2, 3))
+FRONT_ENDS = {
+    "proxy": [str(ROOT / "bin/ringleader"), "proxy", "--servers", SERVERS, "--listen", f"127.0.0.1:{PORT}"],
+    "haproxy": ["haproxy", "-f", "haproxy.cfg"],
+}
 
 
 class Cluster:
@@ -21,7 +28,7 @@ class Cluster:
         shutil.rmtree(WORK / "data", ignore_errors=True)
         (WORK / "data").mkdir(parents=True)
         self.config = WORK / "data/cluster.toml"
-        text = f'[cluster]\nname = "clients"\npartitions = {partitions}\n' + settings
+        text = f'[cluster]\nname = "clients"\nallow_proxies = true\npartitions = {partitions}\n' + settings
         for node in (1, 2, 3):
             text += f'[[node]]\nid = {node}\nclient = "127.0.1.{node}:{PORT}"\npeer = "127.0.1.{node}:{PORT + 1}"\n'
             text += f'data = "node{node}"\n'
@@ -41,16 +48,15 @@ class Cluster:
         self.nodes[node].wait()
 
     def await_node(self, node: int) -> None:
-        """Waits until the node serves all partitions."""
-        keys = " ".join(f"probe{number}" for number in range(100))
+        await_service(f"127.0.1.{node}", f"node{node}")
+
+    def await_caught_up(self) -> None:
+        """Waits until all replicas are caught up, as a rolling restart does."""
         for _ in range(240):
-            try:
-                if ask(node, f"get {keys}\r\n".encode()) == b"END\r\n":
-                    return
-            except OSError:
-                pass
+            if all(value == "true" for node in self.nodes for name, value in stats(node, "raft").items() if name.endswith(":caught_up")):
+                return
             time.sleep(0.25)
-        sys.exit(f"Node {node} does not serve; see {WORK}/node{node}.log.")
+        sys.exit(f"The replicas do not catch up; see the logs in {WORK}.")
 
     def stop(self) -> None:
         for node in self.nodes.values():
@@ -59,8 +65,21 @@ class Cluster:
             node.wait()
 
 
-def ask(node: int, command: bytes) -> bytes:
-    with socket.create_connection((f"127.0.1.{node}", PORT), timeout=10) as connection:
+def await_service(host: str, name: str) -> None:
+    """Waits until a node or a front end serves all partitions."""
+    keys = " ".join(f"probe{number}" for number in range(100))
+    for _ in range(240):
+        try:
+            if ask(host, f"get {keys}\r\n".encode()) == b"END\r\n":
+                return
+        except OSError:
+            pass
+        time.sleep(0.25)
+    sys.exit(f"{name} does not serve; see {WORK}/{name}.log.")
+
+
+def ask(host: str, command: bytes) -> bytes:
+    with socket.create_connection((host, PORT), timeout=10) as connection:
         connection.sendall(command)
         answer = b""
         while not answer.endswith(b"\r\n"):
@@ -71,11 +90,11 @@ def ask(node: int, command: bytes) -> bytes:
         return answer
 
 
-def stats(node: int) -> dict[str, str]:
+def stats(node: int, group: str = "") -> dict[str, str]:
     with socket.create_connection((f"127.0.1.{node}", PORT), timeout=10) as connection:
-        connection.sendall(b"stats\r\n")
+        connection.sendall(f"stats {group}\r\n".encode())
         lines = itertools.takewhile(lambda line: line.startswith("STAT "), connection.makefile())
-        return {line.split()[1]: line.split()[2] for line in lines}
+        return {line.split()[1]: line.split(" ")[2].strip() for line in lines}
 
 
 def read_all(keys: list[str]) -> dict[str, str]:
@@ -101,16 +120,14 @@ def create_counters(keys: list[str]) -> None:
     sys.exit(f"Node 2 does not store the counters; see {WORK}/node2.log.")
 
 
-class LoadBalancer:
-    """HAProxy with the file in deploy."""
-
-    def __init__(self) -> None:
-        self.process = None
-        if shutil.which("haproxy"):
-            with open(WORK / "haproxy.log", "w") as log:
-                self.process = subprocess.Popen(["haproxy", "-f", "haproxy.cfg"], cwd=SCRIPTS, stdout=log, stderr=log)
-
-    def stop(self) -> None:
-        if self.process:
-            self.process.terminate()
-            self.process.wait()
+@contextlib.contextmanager
+def front_end(name: str) -> Iterator[None]:
+    """Runs one of FRONT_ENDS at 127.0.0.1."""
+    if not shutil.which(FRONT_ENDS[name][0]):
+        sys.exit(f"{name} is not installed. As root, this command tries to install it.")
+    with open(WORK / f"{name}.log", "a") as log, subprocess.Popen(FRONT_ENDS[name], cwd=SCRIPTS, stdout=log, stderr=log) as process:
+        try:
+            await_service("127.0.0.1", name)
+            yield
+        finally:
+            process.terminate()

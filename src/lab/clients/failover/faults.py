@@ -51,11 +51,17 @@ class Faults:
                     print(f"{time.strftime('%X')} node {node}: {name}", flush=True)
                     getattr(self, name)(node)
                     self.cluster.await_node(node)
+                    self.cluster.await_caught_up()
                     time.sleep(HEALTHY_SECONDS)
 
     def restart(self, node: int) -> None:
         self.cluster.nodes[node].terminate()
         self.cluster.nodes[node].wait()
+        self.cluster.start(node)
+
+    def kill(self, node: int) -> None:
+        self.cluster.kill(node)
+        time.sleep(DEAD_SECONDS)
         self.cluster.start(node)
 
     def kill_deaf(self, node: int) -> None:
@@ -73,11 +79,15 @@ class Faults:
         finally:
             self.cluster.nodes[node].send_signal(signal.SIGCONT)
 
-    def cut(self, node: int) -> None:
+    def cut_completely(self, node: int) -> None:
+        """Cuts the node off from its peers and from the front end."""
+        self.cut(node, (PEER_PORT, PORT))
+
+    def cut(self, node: int, ports: tuple[int, ...] = (PEER_PORT,)) -> None:
         """Cuts the node off from its peers, but not from its clients."""
         # All nodes dial from the same address. So the rules name the connections of this node, and let no node dial.
         rules = [f"tcp dport {PEER_PORT} tcp flags syn"]
-        rules += [f"ip {end}addr 127.0.1.{node} tcp {end}port {PEER_PORT}" for end in "sd"]
+        rules += [f"ip {end}addr 127.0.1.{node} tcp {end}port {port}" for end in "sd" for port in ports]
         sockets = subprocess.check_output(["ss", "-tnpH", f"dport = :{PEER_PORT}"], text=True)
         for port, peer in re.findall(rf":(\d+) +\S*(127\.0\.1\.\d)\S* .*pid={self.cluster.nodes[node].pid},", sockets):
             rules.append(f"ip daddr {peer} tcp dport {PEER_PORT} tcp sport {port}")

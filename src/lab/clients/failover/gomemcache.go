@@ -14,10 +14,8 @@ func client(settings string) *memcache.Client {
 	if settings == "defaults" {
 		return memcache.New("127.0.0.1:11211")
 	}
-	// page: begin
-	cache := memcache.New("127.0.0.1:11211") // HAProxy: the client has no failover
+	cache := memcache.New("127.0.0.1:11211")
 	cache.Timeout = 6 * time.Second
-	// page: end
 	return cache
 }
 

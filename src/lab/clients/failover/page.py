@@ -1,4 +1,4 @@
-"""Keeps docs/clients.md in step with what is tried: its settings are lines of these scripts, its table is what a run has shown."""
+"""Keeps the manual in step with what is tried: its settings are lines of these scripts, its table is what a run has shown."""
 import re
 import textwrap
 from pathlib import Path
@@ -17,7 +17,7 @@ def settings(file: str) -> str:
 def write_settings() -> None:
     """Behind a comment that names a script stands a block of code: it becomes what the script has."""
     block = re.compile(r"(<!-- settings: (\S+) -->\n```\w*\n).*?^```$", re.DOTALL | re.MULTILINE)
-    for page in (PAGE, PAGE.with_name("locks.md")):
+    for page in (PAGE.with_name("haproxy.md"), PAGE.with_name("locks.md")):
         page.write_text(block.sub(lambda found: f"{found[1]}{settings(found[2])}\n```", page.read_text()))
 
 

@@ -2,13 +2,14 @@
 """Disturbs each of three nodes while client libraries and frameworks work, and counts the wrong results.
 
 All clients work at the same time, in each round of rounds.py. The exit code is 1 if a client has a wrong result that
-docs/clients.md does not admit, or hardly works.
+the manual does not admit, or hardly works.
 
 PORT: clients' port of the nodes (21431); their peers have the next one.
 """
 import argparse
 import collections
 import contextlib
+import dataclasses
 import os
 import queue
 import random
@@ -21,7 +22,7 @@ from concurrent.futures import ThreadPoolExecutor
 sys.dont_write_bytecode = True
 import page  # noqa: E402
 from clients import CLIENTS, IDLE_SECONDS, SCRIPTS, USES, WORK, Client, prepare  # noqa: E402
-from cluster import PORT, Cluster, create_counters, read_all  # noqa: E402
+from cluster import PORT, Cluster, create_counters, front_end, read_all  # noqa: E402
 from faults import Faults, enter_own_network  # noqa: E402
 from process import Process  # noqa: E402
 from rounds import ROUNDS, Round  # noqa: E402
@@ -31,7 +32,8 @@ THREADS = 4
 LONGEST_PAUSE_SECONDS = 0.3
 REST_SECONDS = IDLE_SECONDS + 3  # also two timeouts: a library may send an old command when it has been idle for one
 LEAST_KEYS_OF_USER = 10
-PARTITIONS = 64  # a node has only a few batches in flight for each partition
+# The proxy gets the default. Behind HAProxy, a fault must hit many writes, and a partition has only a few batches in flight.
+PARTITIONS = {"proxy": 16, "haproxy": 64}
 HEADER = "| client | version | sessions | sets | locks | counters | failed | longest wait, s | wrong |"
 
 
@@ -123,6 +125,8 @@ class Trial:
             if user.use in uses:
                 for (result, _), count in user.wrong.items():
                     counts[result] += count
+        if self.setup.front == "proxy" and self.failed and set(uses) & set(self.client.uses):
+            counts["failed"] = self.failed
         return counts
 
     def has_worked(self, use: str) -> bool:
@@ -141,24 +145,20 @@ class Trial:
         return "token" if flaws else "yes"
 
     def page_verdict(self) -> str:
-        """Names the uses that are not safe."""
-        verdicts = {use: self.verdict(use) for use in self.client.uses}
-        if set(verdicts.values()) == {"**no**"}:
-            return "**no**"
-        return ", ".join(each if each == "token" else f"**no {use}**" for use, each in verdicts.items() if each != "yes") or "yes"
+        return "yes" if all(self.verdict(use) == "yes" for use in self.client.uses) else "**no**"
 
     def summary(self) -> str:
         wrong = self.wrong(*USES)
         return ", ".join(f"{wrong[result]} {result}" for result in WRONG_RESULTS if wrong[result]) or "0"
 
 
-def try_together(clients: list[Client], setup: Round, has_own_network: bool) -> list[Trial]:
+def try_together(clients: list[Client], setup: Round, reads: str, has_own_network: bool) -> list[Trial]:
     with contextlib.ExitStack() as running:
-        cluster = Cluster(partitions=PARTITIONS)
+        cluster = Cluster(f'reads = "{reads}"\n', PARTITIONS[setup.front])
         running.callback(cluster.stop)
         for node in (2, 3):
             cluster.await_node(node)
-        running.callback(setup.front().stop)
+        running.enter_context(front_end(setup.front))
         trials = []
         for client in clients:
             trials.append(running.enter_context(contextlib.closing(Trial(client, setup))))
@@ -192,11 +192,17 @@ def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     arguments.add_argument("--only", default="", metavar="REGEX", help="clients whose names have this in them")
     arguments.add_argument("--rounds", default="", metavar="REGEX", help=f"some of: {', '.join(each.name for each in ROUNDS)}")
-    arguments.add_argument("--write", action="store_true", help="put the settings and the verdicts into docs/clients.md")
+    arguments.add_argument("--reads", default="index", choices=("index", "local", "lease"), help="cluster.reads of the nodes")
+    arguments.add_argument("--timeouts", action="store_true", help="give the clients their timeout of 6 s instead of their defaults")
+    arguments.add_argument("--write", action="store_true", help="put the settings and the verdicts into the manual")
     options = arguments.parse_args()
     rounds = [each for each in ROUNDS if re.search(options.rounds, each.name)]
     if not rounds:
         arguments.error(f"No round matches '{options.rounds}'. The rounds are: {', '.join(each.name for each in ROUNDS)}.")
+    if options.write and (options.timeouts or options.reads != "index"):
+        arguments.error("The manual shows the verdicts without --timeouts and --reads, so leave out these options or --write.")
+    if options.timeouts:
+        rounds = [dataclasses.replace(each, settings="timeout") if each.settings == "defaults" else each for each in rounds]
     os.environ["PATH"] += ":/usr/sbin"  # for nft and haproxy
     prepare(SCRIPTS, PORT)
     versions = {client.name: client.find_version(SCRIPTS).partition("+")[0] for client in CLIENTS if re.search(options.only, client.name)}
@@ -209,14 +215,15 @@ def main() -> None:
     has_own_network = enter_own_network()
     if not has_own_network:
         print("No node is cut off, and kills hit fewer writes: the full test needs nftables, iproute2 and a network namespace.")
+    if options.write:
+        page.write_settings()
     failures = []
     for setup in rounds:
         print(f"\nRound {setup.name}, with the clients' {setup.settings}:", flush=True)
-        trials = try_together(clients, setup, has_own_network)
+        trials = try_together(clients, setup, options.reads, has_own_network)
         print("", HEADER, re.sub(r"[^|]+", " --- ", HEADER), *(row(versions[each.client.name], each) for each in trials), sep="\n")
         failures += [f"{trial.client.name} in {setup.name}" for trial in trials if not trial.passes()]
-        if options.write:
-            page.write_settings()
+        if options.write and setup.column:
             for trial in trials:
                 page.write_cell(trial.client.name, "version", versions[trial.client.name])
                 page.write_cell(trial.client.name, setup.column, trial.page_verdict())

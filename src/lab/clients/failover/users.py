@@ -8,6 +8,7 @@ framework also reads "visit COOKIE": it counts in this session, and answers "val
     undone    an older set has replaced an acknowledged set
     doubled   one incr has counted twice
     refused   the add of a new key was refused without an error
+    failed    a command got an error or a false miss, although it went through the proxy
 
 A user soon moves on to another key, so that no later write hides a wrong result.
 """
@@ -18,7 +19,7 @@ import threading
 import time
 from collections.abc import Callable
 
-WRONG_RESULTS = ("lost", "undone", "doubled", "refused")
+WRONG_RESULTS = ("lost", "undone", "doubled", "refused", "failed")
 UNDISTURBED_SECONDS = 0.25
 COUNTERS = 1000
 LOCKS_PER_RIVAL = 8

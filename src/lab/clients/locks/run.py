@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Shows whether lock libraries keep their locks while servers are killed: first with memcached, then with Ringleader.
+"""Shows whether lock libraries keep their locks while servers are killed: first with memcached, then with Ringleader behind each front end.
 
 For each library, a holder takes 20 locks. Then servers are killed and started again, while a rival keeps asking for the same
 locks. At the end, the holder releases its locks, and the rival must get them. The exit code is 1 unless Ringleader passes.
@@ -18,7 +18,7 @@ HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "failover"))
 from clients import ENVIRONMENT, JARS, ROOT, SCRIPTS, WORK, Client, copy, debian, jar  # noqa: E402
-from cluster import PORT, Cluster, LoadBalancer  # noqa: E402
+from cluster import FRONT_ENDS, PORT, Cluster, front_end  # noqa: E402
 from process import Process  # noqa: E402
 
 LOCKS = 20
@@ -126,9 +126,8 @@ def with_memcached():
         processes[0].wait()
 
 
-def with_ringleader():
+def with_ringleader(front):
     cluster = Cluster()
-    balancer = LoadBalancer()
 
     def kill():
         for nodes in ([1], [2], [3], [1, 2, 3]):
@@ -142,10 +141,10 @@ def with_ringleader():
             time.sleep(BACK_SECONDS)
 
     try:
-        time.sleep(BACK_SECONDS)
-        return contested("ringleader", kill)
+        with front_end(front):
+            time.sleep(BACK_SECONDS)
+            return contested(front, kill)
     finally:
-        balancer.stop()
         cluster.stop()
 
 
@@ -161,14 +160,15 @@ def main():
     versions = [library.find_version(SCRIPTS).partition("+")[0] for library in LIBRARIES]
     if any(library.name == "ShedLock" for library in LIBRARIES):
         subprocess.run(f"javac -proc:none -d . -cp '{JARS}' *.java", shell=True, cwd=SCRIPTS, env=ENVIRONMENT, check=True)
-    before, now = with_memcached(), with_ringleader()
+    before, now = with_memcached(), {front: with_ringleader(front) for front in FRONT_ENDS}
     table = "| library | memcached: locks with two holders | Ringleader: locks with two holders | attempts of the rival |"
     table += " free after the release |\n| --- | --- | --- | --- | --- |\n"
-    for library, version, theirs, ours in zip(LIBRARIES, versions, before, now):
-        table += f"| {library.name} {version} | {theirs.taken_twice} of {LOCKS} | {ours.taken_twice} of {LOCKS} |"
-        table += f" {ours.attempts} | {ours.passed_on} of {LOCKS} |\n"
+    for front, results in now.items():
+        for library, version, theirs, ours in zip(LIBRARIES, versions, before, results):
+            table += f"| {library.name} {version}, {front} | {theirs.taken_twice} of {LOCKS} | {ours.taken_twice} of {LOCKS} |"
+            table += f" {ours.attempts} | {ours.passed_on} of {LOCKS} |\n"
     print(table, end="")
-    sys.exit(any(ours.taken_twice or ours.passed_on < LOCKS for ours in now))
+    sys.exit(any(ours.taken_twice or ours.passed_on < LOCKS for ours in sum(now.values(), [])))
 
 
 if __name__ == "__main__":

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that docs/clients.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
+/** Checks that docs/clients.md, docs/haproxy.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
 class ClientsPageTest {
     private static final Path SCRIPTS = Path.of("src/lab/clients/failover");
     private static final Pattern BLOCK =
@@ -31,7 +31,7 @@ class ClientsPageTest {
 
     static Stream<Arguments> applications() throws IOException {
         return APPLICATION
-                .matcher(Files.readString(Path.of("docs/clients.md")))
+                .matcher(Files.readString(Path.of("docs/haproxy.md")))
                 .results()
                 .map(row -> Arguments.of(row.group(1), row.group(2)));
     }
@@ -44,6 +44,24 @@ class ClientsPageTest {
                         .results()
                         .map(code -> code.group(1))
                         .toList());
+    }
+
+    static Stream<Arguments> timeouts() throws IOException {
+        return Pattern.compile("(?m)^\\| ([^|]+) \\|.* `(.+)` \\|$")
+                .matcher(found(Files.readString(Path.of("docs/clients.md")), "failover: begin(.*)failover: end"))
+                .results()
+                .map(row -> Arguments.of(row.group(1), row.group(2)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("timeouts")
+    void theTimeoutOfAClientIsInItsProgram(String client, String setting) throws IOException {
+        String clients = Files.readString(SCRIPTS.resolve("clients.py"));
+        String entry = "Client\\(\\s*\"" + Pattern.quote(client) + "\",";
+        String file = client.startsWith("PHP sessions")
+                ? found(clients, entry + ".*?(\\w+)\\.ini") + "_timeout.ini"
+                : found(clients, entry + "\\s*\"(.*?)\"");
+        assertThat(Files.readString(SCRIPTS.resolve(file))).contains(setting);
     }
 
     /** Returns the texts in double quotes within the first group of the pattern. */
@@ -64,7 +82,7 @@ class ClientsPageTest {
                 .group(1);
     }
 
-    /** The keys have the forms of the releases that the page names. Each begins with a text from the recipe. */
+    /** The keys have the forms of Django 6.0, Laravel 13.26, Rails 8.1 and Symfony 7.4. Each begins with a text from the recipe. */
     @ParameterizedTest(name = "{0}: {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Django  | KEY_PREFIX": "(.*?)"                 | :1:views.decorators.cache.cache_page | true
@@ -92,7 +110,7 @@ class ClientsPageTest {
     }
 
     static Stream<Arguments> blocks() throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("docs/clients.md")) + Files.readString(Path.of("docs/locks.md")))
+        return BLOCK.matcher(Files.readString(Path.of("docs/haproxy.md")) + Files.readString(Path.of("docs/locks.md")))
                 .results()
                 .map(block -> Arguments.of(block.group(1), block.group(2)));
     }
