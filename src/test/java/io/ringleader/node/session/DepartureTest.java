@@ -126,13 +126,14 @@ class DepartureTest extends SessionHarness {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aQuitCountsEvenIfItWaitsForMemory(boolean isBinary) {
+    @ValueSource(strings = {"quit\r\n", "quit\n", "binary"})
+    void aQuitCountsEvenIfItWaitsForMemory(String quit) {
+        boolean isBinary = quit.equals("binary");
         String binaryDelete = "\200\4\0\1" + "\0".repeat(7) + "\1" + "\0".repeat(12) + "k";
         client.says(isBinary ? binaryDelete : delete);
         ClientSide.exhaust(side.services.memory().commands);
         side.world.runMillis(400);
-        client.says(isBinary ? binaryDelete + "\200\7" + "\0".repeat(22) : delete + "quit\r\n");
+        client.says(isBinary ? binaryDelete + "\200\7" + "\0".repeat(22) : delete + quit);
         client.endsInput();
         assertThat(commands(repeated())).isOne();
     }
