@@ -128,8 +128,7 @@ final class MemoryBackup {
         for (NodeReport replica : before.sources(partition)) {
             NodeTarget node = cluster.nodes().get(before.nodes().indexOf(replica));
             // Free the previous partition, so that the heap grows only to the size of the largest partition. Otherwise
-            // the
-            // kernel might kill a node in the same container, and with it the last copy of the items.
+            // the kernel might kill a node in the same container, and with it the last copy of the items.
             node.outside().shrinkHeap();
             try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS)) {
                 long aheadMillis = numberAfter("STATE ", connection.ask("backup " + partition + " state"));
