@@ -32,6 +32,7 @@ trap "kill $! 2>/dev/null" EXIT
 failures() {
     LC_ALL=C sed -nE '/^seed = /p; /^\[ERROR\] (Failures|Errors): *$/,/^\[ERROR\] Tests run: .*Skipped: [0-9]+$/p' "$log" | grep -a . ||
         grep -aE '^\[(ERROR|WARNING)\]' "$log" || tail -n 40 "$log"
+    grep -a '^\[ERROR\] Failed to execute goal' "$log" || true # one of two Mavens may have crashed without a summary
     echo "$log has the whole output, with stack traces and logs."
 }
 
