@@ -226,6 +226,7 @@ final class Comparison implements Callable<Integer> {
         Stream<Ringleader> clusters = Stream.of(
                 new Ringleader(3),
                 Ringleader.withReadLeases(3),
+                Ringleader.withManyPartitions(3),
                 Ringleader.withOneLeader(3),
                 Ringleader.withClientsAtLeader(3),
                 new Ringleader(1),

@@ -163,6 +163,9 @@ record Load(String name, Kind kind, int connections, int pipeline, List<Quantity
         if (candidate instanceof Ringleader cluster && cluster.hasReadLeases()) {
             return kind == Kind.NINE_GETS_TO_ONE_SET;
         }
+        if (candidate instanceof Ringleader cluster && cluster.hasManyPartitions()) {
+            return family() == Kind.SETS;
+        }
         return !hasAllThreads
                 && switch (kind) {
                     case SETS, NINE_GETS_TO_ONE_SET -> true;

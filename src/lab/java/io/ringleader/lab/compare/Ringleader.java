@@ -38,6 +38,8 @@ final class Ringleader extends Candidate {
         SPREAD(""),
         /** Spread leaders, and each replica answers gets by itself. */
         READ_LEASES(", read leases"),
+        /** Spread leaders, with the partitions of a cluster that may grow. */
+        MANY_PARTITIONS(", 64 partitions"),
         /** All nodes have the same address, so one node leads all partitions. */
         ONE_LEADER(", one leader"),
         /** All clients use the node that leads, as clients of Redis use the primary. */
@@ -104,6 +106,10 @@ final class Ringleader extends Candidate {
         return new Ringleader(nodes, Arrangement.READ_LEASES, Map.of("cluster.reads", "\"local\""), "", PROGRAM);
     }
 
+    static Ringleader withManyPartitions(int nodes) {
+        return new Ringleader(nodes, Arrangement.MANY_PARTITIONS, Map.of("cluster.partitions", 64), "", PROGRAM);
+    }
+
     static Ringleader withOneLeader(int nodes) {
         return new Ringleader(nodes, Arrangement.ONE_LEADER, Map.of(), "", PROGRAM);
     }
@@ -128,6 +134,10 @@ final class Ringleader extends Candidate {
 
     boolean hasReadLeases() {
         return arrangement == Arrangement.READ_LEASES;
+    }
+
+    boolean hasManyPartitions() {
+        return arrangement == Arrangement.MANY_PARTITIONS;
     }
 
     private boolean hasOneLeader() {

@@ -48,13 +48,15 @@ final class Rounds {
     }
 
     /**
-     * The other products take turns with the first kind of cluster, and with the cluster that has read leases. Each further
+     * The other products take turns with the first kind of cluster, also with read leases or 64 partitions. Each further
      * kind of cluster is measured afterwards, because all clusters together would need too much memory.
      */
     void run(int rounds) throws InterruptedException {
         Map<String, List<Candidate>> groups = new LinkedHashMap<>();
         for (Candidate each : candidates) {
-            Candidate first = each instanceof Ringleader cluster && !cluster.hasReadLeases() ? each : candidates.get(0);
+            boolean isLater =
+                    each instanceof Ringleader cluster && !cluster.hasReadLeases() && !cluster.hasManyPartitions();
+            Candidate first = isLater ? each : candidates.get(0);
             groups.computeIfAbsent(first.shape(), shape -> new ArrayList<>()).add(each);
         }
         for (List<Candidate> together : groups.values()) {
