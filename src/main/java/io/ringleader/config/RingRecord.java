@@ -111,6 +111,11 @@ public record RingRecord(
         return new RingRecord(version, partitions, otherReplicas, virtualNodes, loadFactor, layout, others);
     }
 
+    /** The same record with another load factor. */
+    public RingRecord withLoadFactor(double other) {
+        return new RingRecord(version, partitions, replicas, virtualNodes, other, layout, nodes);
+    }
+
     /** The same record with another layout. */
     public RingRecord withLayout(Layout other) {
         return new RingRecord(version, partitions, replicas, virtualNodes, loadFactor, other, nodes);

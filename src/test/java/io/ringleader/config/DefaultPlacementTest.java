@@ -24,7 +24,7 @@ class DefaultPlacementTest {
     private static final int NODES_MAX = 12;
     private static final int REPLICAS = 3;
 
-    private static Ring ring(int nodes, int partitions, Layout layout) {
+    private static Ring ring(int nodes, int partitions, double loadFactor, Layout layout) {
         Map<Integer, String> zoneOf = IntStream.rangeClosed(1, nodes)
                 .boxed()
                 .collect(Collectors.toMap(Function.identity(), node -> "zone" + node));
@@ -34,7 +34,7 @@ class DefaultPlacementTest {
                 partitions,
                 REPLICAS,
                 128,
-                Schema.LOAD_FACTOR.fallback(),
+                loadFactor,
                 layout);
     }
 
@@ -48,35 +48,39 @@ class DefaultPlacementTest {
         return (double) moved * after.nodes().size() / (before.partitions() * REPLICAS);
     }
 
-    private static double worst(int partitions, Layout layout, ToDoubleFunction<Ring> measure) {
+    private static double worst(int partitions, double loadFactor, Layout layout, ToDoubleFunction<Ring> measure) {
         return IntStream.rangeClosed(NODES_MIN, NODES_MAX)
-                .mapToDouble(nodes -> measure.applyAsDouble(ring(nodes, partitions, layout)))
+                .mapToDouble(nodes -> measure.applyAsDouble(ring(nodes, partitions, loadFactor, layout)))
                 .max()
                 .orElseThrow();
     }
 
-    private static String row(int partitions, Layout layout) {
+    private static String row(int partitions, double loadFactor, Layout layout) {
         double worstMoved = IntStream.range(NODES_MIN, NODES_MAX)
-                .mapToDouble(nodes -> moved(ring(nodes, partitions, layout), ring(nodes + 1, partitions, layout)))
+                .mapToDouble(nodes -> moved(
+                        ring(nodes, partitions, loadFactor, layout), ring(nodes + 1, partitions, loadFactor, layout)))
                 .max()
                 .orElseThrow();
         return String.format(
                 Locale.ROOT,
-                "| %d | %s | %.2f | %.2f | %.2f |%n",
+                "| %d | %.1f | %s | %.2f | %.2f | %.2f |%n",
                 partitions,
+                loadFactor,
                 layout.word(),
-                worst(partitions, layout, Ring::replicaImbalance),
-                worst(partitions, layout, Ring::leadershipImbalance),
+                worst(partitions, loadFactor, layout, Ring::replicaImbalance),
+                worst(partitions, loadFactor, layout, Ring::leadershipImbalance),
                 worstMoved);
     }
 
     @Test
     void theDocumentsTellHowEvenlyPartitionsLie() throws IOException {
+        double usual = Schema.LOAD_FACTOR.fallback();
         StringBuilder table = new StringBuilder();
         for (int partitions : new int[] {ClusterConfig.DEFAULT_PARTITIONS, 64, 256}) {
-            table.append(row(partitions, Layout.SPREAD));
+            table.append(row(partitions, usual, Layout.SPREAD));
         }
-        table.append(row(64, Layout.COPYSETS));
+        table.append(row(64, 1, Layout.SPREAD));
+        table.append(row(64, usual, Layout.COPYSETS));
         assertThat(Files.readString(Path.of("docs", "configuration.md"))).contains(table);
     }
 }

@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests nodes that join and leave a simulated cluster. */
 class ClusterRingTest {
@@ -80,6 +82,31 @@ class ClusterRingTest {
         assertThat(cluster.rafts(4)).isNotEmpty();
         awaitEmpty(cluster, 4);
         cluster.runUntil(() -> saysThatItMayBeStopped(cluster, 4), 5_000, "it may be stopped");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aLoadFactorOfOneEvensOutARunningCluster(int zones) {
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+            options.nodes = 6;
+            options.zones = zones;
+            options.partitions = 16;
+            options.loadFactor = 1.1;
+        });
+        List<String> keys =
+                IntStream.range(0, 16).mapToObj(each -> cluster.keyOf(each, 99)).toList();
+        keys.forEach(key -> cluster.set(1, key, key));
+        assertThat(cluster.nodes()).anyMatch(node -> cluster.rafts(node).size() > 8);
+        List<SteadyWriter> writers = IntStream.range(0, 16)
+                .mapToObj(each -> new SteadyWriter(cluster, 1, each, 200))
+                .toList();
+
+        cluster.apply(cluster.ring().withVersion(2).withLoadFactor(1));
+        cluster.awaitPlacement();
+
+        assertThat(cluster.nodes()).allMatch(node -> cluster.rafts(node).size() == 8);
+        assertThat(writers).allMatch(writer -> writer.longestWaitMillis() < 1_000);
+        assertThat(keys.stream().map(cluster.client(6)::value)).isEqualTo(keys);
     }
 
     @Test

@@ -60,6 +60,8 @@ public final class CheckCommand extends Subcommand {
                         plural(config.replicas()));
         printNodes(config, ring);
         config.nodes().forEach(this::printListening);
+        out().println();
+        UsableMemory.describe(config.ringRecord()).forEach(out()::println);
         out().printf(
                         Locale.ROOT,
                         "%nThe fullest node holds %.2f times the mean of partitions; no node may hold more than %d.%n",

@@ -156,6 +156,7 @@ public record RingChange(
                     size(holding.bytesDuring()));
         }
         table.print(out);
+        UsableMemory.describe(after).forEach(out::println);
         out.flush();
     }
 

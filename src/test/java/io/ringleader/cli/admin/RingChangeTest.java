@@ -51,6 +51,15 @@ class RingChangeTest {
     }
 
     @Test
+    void aNewNodeThatAddsNoMemoryIsNamedButIsNoProblem() {
+        RingChange change = RingChange.of(BEFORE, ring(2, 4, 4), List.of(node(1, 8 * GIB), node(4, 8 * GIB)));
+        StringWriter text = new StringWriter();
+        change.print(new PrintWriter(text));
+        assertThat(text.toString()).contains("can use 64 %", "without them: [4].", "load_factor = 1.0");
+        assertThat(change.problems()).isEmpty();
+    }
+
+    @Test
     void aNodeWithTooLittleMemoryIsNamed() {
         assertThat(problems(ring(2, 4, 4), node(1, 8 * GIB), node(2, 8 * GIB), node(3, 8 * GIB), node(4, GIB)))
                 .singleElement()
