@@ -129,6 +129,50 @@ class DocumentedCommandsIT {
     }
 
     @Test
+    void theDocumentedWayToMorePartitionsKeepsItemsAndChangesCasIds() throws IOException {
+        List<String> commands = lines(section("docs/operations.md", "### More partitions"), "bin/ringleader");
+        assertThat(commands).hasSize(2);
+        Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
+        ProcessCluster shop = ProcessCluster.started(processes, Map.of("cluster.name", "\"shop\""));
+        List<String> keys = List.copyOf(shop.keyOfEachPartition("key").values());
+        String casId;
+        try (SocketClient client = shop.node(1).connect()) {
+            for (String key : keys) {
+                assertThat(client.set(key, key)).isEqualTo("STORED");
+            }
+            casId = client.command("ms lock 1 ME T600 c\r\nx").substring("HD c".length());
+        }
+        for (ProcessNode node : shop.nodes) {
+            node.stop();
+            Path home = Files.createDirectory(directory.resolve("node" + node.id));
+            Files.createSymbolicLink(home.resolve("data"), node.data);
+        }
+        type(commands.get(0));
+
+        ProcessCluster next = ProcessCluster.alone(
+                        processes,
+                        Map.of(
+                                "cluster.name",
+                                "\"new\"",
+                                "cluster.partitions",
+                                64,
+                                "limits.snapshot_log_bytes",
+                                1 << 20))
+                .start();
+        Files.copy(next.directory.resolve("cluster.toml"), directory.resolve("new.toml"));
+        type(commands.get(1));
+
+        try (SocketClient client = next.node(1).connect()) {
+            for (String key : keys) {
+                assertThat(client.get(key)).contains(key);
+            }
+            assertThat(client.command("md lock C" + casId))
+                    .as("the release of a held lock")
+                    .isEqualTo("EX");
+        }
+    }
+
+    @Test
     void theDocumentedBackupsAndRestoresWork() throws IOException {
         String backups = section("docs/operations.md", "## Backups")
                 + section("docs/disasters.md", "## Backups of directories")
