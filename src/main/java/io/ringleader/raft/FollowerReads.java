@@ -63,16 +63,34 @@ final class FollowerReads {
     }
 
     void request(long readId, long nowNanos) {
+        if (admit(readId)) {
+            waiting.add(new Waiting(readId, nowNanos));
+            askWanted = true;
+        }
+    }
+
+    /** Adds a read whose read index the leader has sent in a {@link TermReport}. */
+    void awaitCommit(long readId, long readIndex, long nowNanos) {
+        state.commitTo(Math.min(readIndex, sharedIndex()));
+        if (admit(readId)) {
+            Waiting read = new Waiting(readId, nowNanos);
+            read.readIndex = readIndex;
+            read.answeredNanos = nowNanos;
+            waiting.add(read);
+        }
+    }
+
+    /** Refuses the read and returns false, unless it may wait at this follower. */
+    private boolean admit(long readId) {
         refuseIfLeaderChanged();
         boolean mayAsk = state.leader() != HardState.NOBODY && state.isVoter();
         if (!mayAsk || waiting.size() >= MAX_WAITING) {
             state.effects().refuseRead(readId);
-            return;
+            return false;
         }
         leaderTerm = state.term();
         leader = state.leader();
-        waiting.add(new Waiting(readId, nowNanos));
-        askWanted = true;
+        return true;
     }
 
     boolean isIdle() {

@@ -21,7 +21,11 @@ enum Budget {
     /** A node learns which replica another node has. */
     MEETINGS,
     /** A disk is lost for good, and the server with it. */
-    LOSSES;
+    LOSSES,
+    /** A node reports its term for a read of another node. The report may arrive at any later time. */
+    REPORTS,
+    /** A node receives a term report, and reads with it. */
+    REPORTED_READS;
 
     private static final int BITS = 4;
     static final int MAX = (1 << BITS) - 1;

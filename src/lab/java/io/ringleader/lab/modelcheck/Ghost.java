@@ -4,6 +4,7 @@ import io.ringleader.lab.modelcheck.Facts.Life;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.HardState;
+import io.ringleader.raft.TermReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,10 +16,15 @@ import java.util.List;
  * @param leaders the leader of each term, from term 1
  * @param votes for each term and node, the candidate that the node has voted for, according to its disk
  * @param committed the entries known to be committed, from index 1
- * @param reads for each read, the highest index that was committed when the read arrived. The number of the read is its
- *     place in the list
+ * @param reads the number of a read is its place in the list
  */
-record Ghost(List<Long> leaders, List<Long> votes, List<Committed> committed, List<Integer> reads) {
+record Ghost(List<Long> leaders, List<Long> votes, List<Committed> committed, List<Read> reads) {
+    /**
+     * @param mustSee the highest index that was committed when the read arrived
+     * @param report the term report that was made for the read; null if there is none
+     */
+    record Read(int mustSee, TermReport report) {}
+
     /**
      * @param knownInTerm the term of the first node that knew that the entry was committed
      * @param configuration the voters from this entry on
@@ -40,9 +46,9 @@ record Ghost(List<Long> leaders, List<Long> votes, List<Committed> committed, Li
         return new Ghost(nobody, Collections.nCopies(terms * bounds.servers(), HardState.NOBODY), List.of(), List.of());
     }
 
-    Ghost asked() {
-        List<Integer> more = new ArrayList<>(reads);
-        more.add(committed.size());
+    Ghost asked(TermReport report) {
+        List<Read> more = new ArrayList<>(reads);
+        more.add(new Read(committed.size(), report));
         return new Ghost(leaders, votes, committed, more);
     }
 
@@ -54,7 +60,7 @@ record Ghost(List<Long> leaders, List<Long> votes, List<Committed> committed, Li
     Ghost after(int node, Facts[] all, List<Effects.Read> served) {
         Facts now = all[node];
         for (Effects.Read read : served) {
-            int mustSee = reads.get((int) read.readId());
+            int mustSee = reads.get((int) read.readId()).mustSee();
             require(
                     read.readIndex() >= mustSee,
                     "Stale read: node " + (node + 1) + " serves a read at index " + read.readIndex() + ", and "

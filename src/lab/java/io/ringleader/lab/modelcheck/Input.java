@@ -18,6 +18,10 @@ enum Input {
     PROPOSE,
     /** The argument is the number of the read. */
     READ,
+    /** The argument is the node that has a read, and asks for a term report. */
+    REPORT,
+    /** The argument is the number of a {@link ModelNode.ReportedRead}. */
+    REPORTED_READ,
     /** The argument is the target. */
     TRANSFER,
     SNAPSHOT,

@@ -6,6 +6,7 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.InvariantViolation;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
+import io.ringleader.raft.TermReport;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ final class ModelChecker {
         SNAPSHOT_INSTALLED,
         READ_SERVED,
         READ_SERVED_BY_FOLLOWER,
+        READ_SERVED_BY_REPORT,
         HANDED_OVER,
         /** A node uses a joint configuration. */
         JOINT,
@@ -215,6 +217,9 @@ final class ModelChecker {
             step(node, Input.READ.with(ghost().reads().size()), NO_MESSAGE, Budget.FOLLOWER_READS);
             expandElections(node, now);
         }
+        if (allows(Budget.REPORTED_READS)) {
+            expandReports(node);
+        }
         if (allows(Budget.MEETINGS)) {
             meet(node);
         }
@@ -240,6 +245,21 @@ final class ModelChecker {
         step(node, Input.QUIET.with(0), NO_MESSAGE, null);
         if (mayBegin) {
             step(node, Input.TIMEOUT.with(0), NO_MESSAGE, null);
+        }
+    }
+
+    private void expandReports(int node) {
+        for (int asker = 1; asker <= nodes; asker++) {
+            if (asker != node + 1) {
+                step(node, Input.REPORT.with(asker), NO_MESSAGE, Budget.REPORTS);
+            }
+        }
+        for (int readId = 0; readId < ghost().reads().size(); readId++) {
+            TermReport report = ghost().reads().get(readId).report();
+            if (report != null && report.to() == node + 1) {
+                int read = nodeStates.newsNumber(new ModelNode.ReportedRead(readId, report));
+                step(node, Input.REPORTED_READ.with(read), NO_MESSAGE, Budget.REPORTED_READS);
+            }
         }
     }
 
@@ -290,7 +310,9 @@ final class ModelChecker {
         for (int i = 0; i < nodes; i++) {
             facts[i] = nodeStates.facts(i == node ? transition.next() : from.state()[i]);
         }
-        Ghost before = Input.of(input) == Input.READ ? ghost().asked() : ghost();
+        // A read that arrives just before its report must see the most, so earlier arrivals need no check.
+        boolean readArrives = Input.of(input) == Input.READ || Input.of(input) == Input.REPORT;
+        Ghost before = readArrives ? ghost().asked(transition.report()) : ghost();
         Ghost after = before.after(node, facts, transition.reads());
         int ghost = after == ghost() ? ClusterState.ghost(from.state(), nodes) : number(after);
         long counters = ClusterState.counters(from.state(), nodes);
@@ -303,6 +325,9 @@ final class ModelChecker {
             next[nodes + 2] = ghost;
             if (add(next, node, input)) {
                 note(nodeStates.facts(from.state()[node]), facts[node], transition);
+                note(
+                        Reached.READ_SERVED_BY_REPORT,
+                        budget == Budget.REPORTED_READS && !transition.reads().isEmpty());
                 requireRecovery(next, node, input);
             }
         }
@@ -440,6 +465,8 @@ final class ModelChecker {
             case SILENCE -> "sees an election timeout pass without hearing from anybody";
             case PROPOSE -> "is given a command";
             case READ -> "is asked for read " + argument;
+            case REPORT -> "reports its term for a read of node " + argument;
+            case REPORTED_READ -> "is asked for " + nodeStates.subject(input);
             case TRANSFER -> "is told to hand over to node " + argument;
             case SNAPSHOT -> "takes a snapshot";
             case RECONNECT -> "has a new connection to node " + argument;

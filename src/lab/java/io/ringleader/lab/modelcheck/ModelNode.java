@@ -19,6 +19,7 @@ import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.Role;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.raft.StepObserver;
+import io.ringleader.raft.TermReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,8 +47,11 @@ final class ModelNode {
      */
     private static final Pattern TIMER = Pattern.compile(", timeout in \\d+( \\(delayed\\))?");
 
-    /** The result of an input. */
-    record Output(List<Message> sent, List<Effects.Read> reads) {}
+    /** The result of an input. The report is null unless the input asks for it. */
+    record Output(List<Message> sent, List<Effects.Read> reads, TermReport report) {}
+
+    /** A read, and a report that another node has made after its arrival. */
+    record ReportedRead(int readId, TermReport report) {}
 
     /**
      * The change of voters that the owner of a leader asks for.
@@ -108,10 +112,11 @@ final class ModelNode {
 
     /**
      * @param subject the object that the argument of the input stands for: a message, a {@link Change}, a {@link
-     *     ReplicaStatus}; null for other inputs
+     *     ReplicaStatus}, a {@link ReportedRead}; null for other inputs
      */
     Output take(int input, Object subject) {
         int argument = Input.argument(input);
+        TermReport report = null;
         switch (Input.of(input)) {
             case RECEIVE -> receive((Message) subject);
             case TIMEOUT -> pass(ELECTION_MAX, true);
@@ -121,6 +126,8 @@ final class ModelNode {
             case SILENCE -> pass(ELECTION_MIN + 1, true);
             case PROPOSE -> raft.propose(new byte[] {(byte) raft.term()});
             case READ -> raft.read(argument, now);
+            case REPORT -> report = raft.reportTerm(argument);
+            case REPORTED_READ -> read((ReportedRead) subject);
             case TRANSFER -> raft.transferLeadership(argument, now);
             case SNAPSHOT -> takeSnapshot();
             case RECONNECT -> raft.reconnected(argument);
@@ -134,10 +141,16 @@ final class ModelNode {
         if (raft != null) {
             pump();
         }
-        Output output = new Output(sent, reads);
+        Output output = new Output(sent, reads, report);
         sent = new ArrayList<>();
         reads = new ArrayList<>();
         return output;
+    }
+
+    private void read(ReportedRead read) {
+        if (raft.read(read.readId(), read.report(), now)) {
+            reads.add(new Effects.Read(read.readId(), raft.lastApplied()));
+        }
     }
 
     private void receive(Message message) {

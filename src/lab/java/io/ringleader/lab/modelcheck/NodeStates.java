@@ -5,6 +5,7 @@ import io.ringleader.raft.Effects;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.Message.InstallSnapshot;
 import io.ringleader.raft.ReplicaStatus;
+import io.ringleader.raft.TermReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ final class NodeStates {
      *
      * @param failure the exception of the node; null if there was none
      */
-    record Transition(int next, int[] sent, List<Effects.Read> reads, RuntimeException failure) {}
+    record Transition(int next, int[] sent, List<Effects.Read> reads, TermReport report, RuntimeException failure) {}
 
     private static final class NodeState {
         final int node;
@@ -50,7 +51,7 @@ final class NodeStates {
     private final Map<String, Integer> stateNumbers = new HashMap<>();
     private final List<Message> messages = new ArrayList<>();
     private final Map<String, Integer> messageNumbers = new HashMap<>();
-    /** The news that a node gets about other servers: each {@link ModelNode.Change} and each {@link ReplicaStatus}. */
+    /** The news that a node gets about other servers, see {@link #newsNumber}. */
     private final List<Object> news = new ArrayList<>();
 
     private final Map<Object, Integer> newsNumbers = new HashMap<>();
@@ -80,7 +81,7 @@ final class NodeStates {
         return StableStorage.created(node <= bounds.voters() ? bounds.first() : Configuration.NONE);
     }
 
-    /** The number of a {@link ModelNode.Change} or {@link ReplicaStatus}. */
+    /** The number of a {@link ModelNode.Change}, {@link ModelNode.ReportedRead} or {@link ReplicaStatus}. */
     int newsNumber(Object piece) {
         Integer known = newsNumbers.putIfAbsent(piece, news.size());
         if (known != null) {
@@ -113,7 +114,7 @@ final class NodeStates {
         int argument = Input.argument(input);
         return switch (Input.of(input)) {
             case RECEIVE -> messages.get(argument);
-            case CHANGE, MEET -> news.get(argument);
+            case CHANGE, MEET, REPORTED_READ -> news.get(argument);
             default -> null;
         };
     }
@@ -127,9 +128,10 @@ final class NodeStates {
         try {
             ModelNode.Output output = take(node, input);
             int[] sent = output.sent().stream().mapToInt(this::messageNumber).toArray();
-            return new Transition(number(node, states.get(state).node, state, input), sent, output.reads(), null);
+            return new Transition(
+                    number(node, states.get(state).node, state, input), sent, output.reads(), output.report(), null);
         } catch (RuntimeException e) {
-            return new Transition(state, new int[0], List.of(), e);
+            return new Transition(state, new int[0], List.of(), null, e);
         }
     }
 

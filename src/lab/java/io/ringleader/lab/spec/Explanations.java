@@ -62,6 +62,13 @@ final class Explanations {
                     : List.of(NOTHING);
         } else if (step instanceof Step.ReadAsked asked) {
             return one(Reading.askRead(asked.readId(), now));
+        } else if (step instanceof Step.TermReported reported) {
+            return one(Reading.reportTerm(reported.report()));
+        } else if (step instanceof Step.ReadConfirmed read) {
+            Action confirm = Reading.confirmRead(read, history.reports.mustSee(read.report()));
+            return read.served()
+                    ? List.of(List.of(confirm, Reading.serveRead(read.readId(), read.readIndex())))
+                    : one(confirm);
         } else if (step instanceof Step.TransferBegun transfer) {
             return transfer.begun() ? one(Replicating.beginTransfer(transfer.target())) : List.of(NOTHING);
         } else if (step instanceof Step.Reconnected reconnected) {

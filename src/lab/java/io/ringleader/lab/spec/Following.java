@@ -41,8 +41,13 @@ record Following(long firstAsk, long lastAsk, SortedMap<Long, Read> reads) {
     }
 
     Following withRead(long readId, long mustSee) {
+        return withRead(readId, mustSee, UNKNOWN);
+    }
+
+    /** Adds a read whose read index is known from a term report. A leader keeps such a read here, too. */
+    Following withRead(long readId, long mustSee, long readIndex) {
         SortedMap<Long, Read> more = new TreeMap<>(reads);
-        more.put(readId, new Read(lastAsk, mustSee, UNKNOWN));
+        more.put(readId, new Read(lastAsk, mustSee, readIndex));
         return new Following(firstAsk, lastAsk, more);
     }
 

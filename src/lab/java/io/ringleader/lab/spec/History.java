@@ -18,6 +18,8 @@ final class History {
     /** An entry as its leader created it, with the term of the previous entry. */
     record Created(Entry entry, long termBefore) {}
 
+    final TermReports reports = new TermReports();
+
     private final TreeMap<Long, Long> leaderOfTerm = new TreeMap<>();
     /** For each term and each voter: the candidate that the voter has voted for. */
     private final TreeMap<Long, Map<Long, Long>> votesInTerm = new TreeMap<>();

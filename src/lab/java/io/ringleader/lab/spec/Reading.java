@@ -6,6 +6,9 @@ import static io.ringleader.lab.spec.Outcome.next;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.Message.ReadIndex;
 import io.ringleader.raft.Message.ReadIndexReply;
+import io.ringleader.raft.Step;
+import io.ringleader.raft.TermReport;
+import java.util.OptionalLong;
 
 /** Linearizable reads without log entries, at the leader and at followers (thesis §6.4). */
 final class Reading {
@@ -159,11 +162,58 @@ final class Reading {
      * its own entries up to the leader's commit index.
      */
     static Action handleReadIndexReply(ReadIndexReply reply) {
-        return new Action("HandleReadIndexReply", server -> {
-            Log log = server.log();
-            long shared = log.lastTerm() == server.currentTerm() ? log.lastIndex() : 0;
-            return next(server.committedTo(Math.min(reply.readIndex(), shared))
-                    .with(server.following().answered(reply.ask(), reply.readIndex())));
+        return new Action(
+                "HandleReadIndexReply",
+                server -> next(committedLikeLeader(server, reply.readIndex())
+                        .with(server.following().answered(reply.ask(), reply.readIndex()))));
+    }
+
+    private static Server committedLikeLeader(Server server, long leadersCommitIndex) {
+        Log log = server.log();
+        long shared = log.lastTerm() == server.currentTerm() ? log.lastIndex() : 0;
+        return server.committedTo(Math.min(leadersCommitIndex, shared));
+    }
+
+    // ---- by a term report
+
+    /** Any server may report its term. Only a leader may add a read index. */
+    static Action reportTerm(TermReport report) {
+        return new Action("ReportTerm", server -> {
+            if (report.from() != server.id() || report.term() != server.currentTerm()) {
+                return disabled("this is not its id and its term");
+            }
+            return report.readIndex() == TermReport.NONE || mayGiveIndex(server, report.to(), report.readIndex())
+                    ? next(server)
+                    : disabled("it cannot give this read index to server " + report.to());
         });
+    }
+
+    /**
+     * A server in the term of the report takes the leader's commit index as the read index.
+     *
+     * @param mustSee see {@link TermReports#mustSee}
+     */
+    static Action confirmRead(Step.ReadConfirmed read, OptionalLong mustSee) {
+        TermReport report = read.report();
+        return new Action("ConfirmRead", server -> {
+            if (mustSee.isEmpty() || report.to() != server.id() || report.term() != server.currentTerm()) {
+                return disabled("no server has made this report for it in its current term");
+            }
+            boolean isProven = server.isLeader()
+                    ? mayGiveIndex(server, report.from(), read.readIndex())
+                    : report.readIndex() != TermReport.NONE && report.readIndex() == read.readIndex();
+            Following waiting = server.following().withRead(read.readId(), mustSee.getAsLong(), read.readIndex());
+            return isProven
+                    ? next(committedLikeLeader(server, read.readIndex()).with(waiting))
+                    : disabled("the report does not prove the read index " + read.readIndex());
+        });
+    }
+
+    /** The index must be the commit index of a leader that knows what is committed, and is a majority with the follower. */
+    private static boolean mayGiveIndex(Server server, long follower, long readIndex) {
+        return server.isLeader()
+                && readIndex == server.commitIndex()
+                && readIndex >= server.leading().firstIndex()
+                && Membership.isMajority(server.configuration(), voter -> voter == server.id() || voter == follower);
     }
 }

@@ -86,6 +86,8 @@ public final class TraceValidator implements StepObserver {
         Server before = servers.get(raft.id());
         if (step instanceof Step.Received received) {
             mustHaveBeenSent(received.message(), before);
+        } else if (step instanceof Step.TermReported reported) {
+            history.reports.add(reported.report(), history.committedIndex());
         }
         Comparison.News news = news(node, pending);
         List<List<Action>> candidates =

@@ -68,6 +68,8 @@ public enum Feature {
     PROTECTING_RESTARTS(12),
 
     // ---- release 0.8.0
+    /** One question to a node confirms the reads of many partitions. */
+    READ_ROUNDS(13),
     /** Nodes accept links from proxies, and settle the transactions of proxies. */
     PROXIES(13);
 

@@ -21,11 +21,17 @@ record Backpressure(GroupCommit groupCommit, ApplyQueue applyQueue, Unsynced uns
         } else if (message instanceof InstallSnapshot) {
             return !applyQueue.hangs();
         } else if (message instanceof ReadIndex) {
-            // The follower then passes its reads to this leader. Suppose the follower has received its last time stamp
-            // 8 s late, and no newer stamp is committed: the follower would show items for 8 s after their expiry.
-            return !group.proposals.awaitsCommitFor(diskHangsNanos);
+            return givesReadIndex(group, diskHangsNanos);
         }
         return !(message instanceof AppendEntries append) || unsynced.admit(group.partition, append);
+    }
+
+    /**
+     * Returns false if followers must pass their reads to this leader. Suppose a follower has received its last time stamp
+     * 8 s late, and no newer stamp is committed: the follower would show items for 8 s after their expiry.
+     */
+    static boolean givesReadIndex(PartitionGroup group, long diskHangsNanos) {
+        return !group.proposals.awaitsCommitFor(diskHangsNanos);
     }
 
     /**

@@ -71,6 +71,10 @@ public final class RaftFactory {
                 0);
     }
 
+    long drawFirstRound() {
+        return timeouts.nextLong() >>> 2;
+    }
+
     long newServer() {
         return servers.getAsLong();
     }

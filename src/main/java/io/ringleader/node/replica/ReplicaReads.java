@@ -15,6 +15,7 @@ import io.ringleader.node.apply.ResultSender;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Raft;
+import io.ringleader.raft.TermReport;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.ReadKeys;
 import java.util.HashMap;
@@ -23,7 +24,8 @@ import java.util.OptionalLong;
 
 /**
  * Passes reads to the store as soon as the store will not return old values: at once by a
- * {@linkplain ReadLeases read lease}, or otherwise when Raft has found their read index.
+ * {@linkplain ReadLeases read lease}, or otherwise when Raft has found their read index, if possible from
+ * {@link ReadRounds}.
  */
 public final class ReplicaReads {
     /** If more entries and keys than this wait to be applied, a read index is faster than a search for the keys. */
@@ -35,6 +37,7 @@ public final class ReplicaReads {
     private final Clock clock;
     private final HealthReports health;
     private final ApplyQueue applyQueue;
+    private final ReadRounds rounds;
     private final OtherNodes others;
     private final ResultSender sender;
 
@@ -50,6 +53,7 @@ public final class ReplicaReads {
             Clock clock,
             HealthReports health,
             ApplyQueue applyQueue,
+            ReadRounds rounds,
             RaftLinks links) {
         this.self = self;
         this.groups = groups;
@@ -57,6 +61,7 @@ public final class ReplicaReads {
         this.clock = clock;
         this.health = health;
         this.applyQueue = applyQueue;
+        this.rounds = rounds;
         others = links.others();
         sender = links.resultSender();
     }
@@ -183,8 +188,36 @@ public final class ReplicaReads {
             // reads of each node here.
             group.proposals.keepEarly(request).ifPresent(this::refuseAsBusy);
         } else {
-            group.read(new ReadWork(request, group.proposals.timeMillis()), clock.monotonicNanos());
-            groups.touch(group);
+            ReadWork read = new ReadWork(request, group.proposals.timeMillis());
+            long nowNanos = clock.monotonicNanos();
+            if (!leases.equals(Leases.NONE) || !rounds.add(group, read, nowNanos)) {
+                group.read(read, nowNanos);
+                groups.touch(group);
+            }
+        }
+    }
+
+    /** Called when another node has asked for term reports, or has sent them. */
+    public void onReadRound(int node, ReadRound message) {
+        if (message instanceof ReadRound.Question question) {
+            rounds.answer(node, question);
+        } else if (message instanceof ReadRound.Answer answer) {
+            long nowNanos = clock.monotonicNanos();
+            for (ReadRound.Reported reported : answer.partitions()) {
+                onReport(reported.partition(), answer.round(), reported.report(), nowNanos);
+            }
+        }
+    }
+
+    private void onReport(int partition, long round, TermReport report, long nowNanos) {
+        PartitionGroup group = rounds.replica(partition, report.to());
+        while (group != null && rounds.coversOldest(group, round)) {
+            ReadWork read = group.inRounds.poll().read();
+            if (group.read(read, report, nowNanos)) {
+                passToStore(read, group.raft.lastApplied());
+            } else {
+                groups.touch(group);
+            }
         }
     }
 
@@ -204,6 +237,9 @@ public final class ReplicaReads {
                 refuse(group.takeRead(readId).request(), group.leader());
             }
         }
+        while (!effects.roleChanges().isEmpty() && !group.inRounds.isEmpty()) {
+            refuse(group.inRounds.poll().read().request(), group.leader()); // as Raft does when the leader changes
+        }
     }
 
     /**
@@ -213,11 +249,7 @@ public final class ReplicaReads {
      */
     private void serve(PartitionGroup group, Effects.Read ready) {
         if (group.cursor.has(ready.readIndex())) {
-            ReadWork read = group.takeServed(ready.readId());
-            applyQueue.add(store -> {
-                require(store.appliedIndex(group.partition) >= ready.readIndex(), "a read sees its read index");
-                store.reads.serve(read);
-            });
+            passToStore(group.takeServed(ready.readId()), ready.readIndex());
             return;
         }
         BatchRequest request = group.takeRead(ready.readId()).request();
@@ -226,6 +258,13 @@ public final class ReplicaReads {
         } else {
             refuse(request, group.leader());
         }
+    }
+
+    private void passToStore(ReadWork read, long readIndex) {
+        applyQueue.add(store -> {
+            require(store.appliedIndex(read.request().partition()) >= readIndex, "a read sees its read index");
+            store.reads.serve(read);
+        });
     }
 
     private void refuseAsBusy(BatchRequest request) {

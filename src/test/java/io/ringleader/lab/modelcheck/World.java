@@ -9,6 +9,8 @@ import static io.ringleader.lab.modelcheck.Budget.MEETINGS;
 import static io.ringleader.lab.modelcheck.Budget.PROPOSALS;
 import static io.ringleader.lab.modelcheck.Budget.READS;
 import static io.ringleader.lab.modelcheck.Budget.RECONNECTS;
+import static io.ringleader.lab.modelcheck.Budget.REPORTED_READS;
+import static io.ringleader.lab.modelcheck.Budget.REPORTS;
 import static io.ringleader.lab.modelcheck.Budget.SILENCES;
 import static io.ringleader.lab.modelcheck.Budget.SNAPSHOTS;
 import static io.ringleader.lab.modelcheck.Budget.TICKS;
@@ -41,6 +43,10 @@ enum World {
             Bounds.of(3, 2, 1).with(FOLLOWER_READS, 1),
             195_102,
             Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED_BY_FOLLOWER)),
+    REPORTS_OF_THREE(
+            withReport(Bounds.of(3, 2, 1).withLeader().with(PROPOSALS, 1)),
+            39_903,
+            Set.of(Reached.TWO_LEADERS, Reached.READ_SERVED_BY_REPORT, Reached.READ_SERVED_BY_FOLLOWER)),
     CRASHES_OF_THREE(
             Bounds.of(3, 2, 1).with(CRASHES, 1),
             354_891,
@@ -79,6 +85,10 @@ enum World {
             changeOfThree().with(MEETINGS, 1).with(TICKS, 1),
             103_197,
             Set.of(Reached.CHANGE_TAKEN_BACK, Reached.VOTERS_CHANGED, Reached.SERVER_DELETED)),
+    LARGE_CHANGE_REPORTS(
+            withReport(changeOfThree()),
+            671_265,
+            Set.of(Reached.CHANGE_TAKEN_BACK, Reached.VOTERS_CHANGED, Reached.READ_SERVED_BY_REPORT)),
     LARGE_TRANSFERS(
             Bounds.of(3, 2, 1).with(TRANSFERS, 1).with(RECONNECTS, 1),
             676_992,
@@ -122,6 +132,10 @@ enum World {
                 bounds.maxInFlight(),
                 events,
                 states);
+    }
+
+    private static Bounds withReport(Bounds bounds) {
+        return bounds.with(REPORTS, 1).with(REPORTED_READS, 1);
     }
 
     private static Bounds changeOfThree() {

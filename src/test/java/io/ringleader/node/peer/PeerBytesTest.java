@@ -13,11 +13,13 @@ import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
 import io.ringleader.node.replica.MemoryShares;
+import io.ringleader.node.replica.ReadRound;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.raft.TermReport;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import java.lang.reflect.InvocationHandler;
@@ -111,6 +113,10 @@ class PeerBytesTest {
         messages.put(
                 "CacheUses",
                 out -> CacheCodec.write(out, new CacheMessage.Uses(1, new byte[] {1, 2, 3, 4, 5, 6, 7, 8})));
+        ReadRound question = new ReadRound.Question(8, List.of(new ReadRound.Asked(1, FROM, TO)));
+        messages.put("ReadQuestion", out -> ReadRoundCodec.write(out, question));
+        ReadRound answer = new ReadRound.Answer(8, List.of(new ReadRound.Reported(1, new TermReport(FROM, TO, 5, 6))));
+        messages.put("ReadAnswer", out -> ReadRoundCodec.write(out, answer));
         return messages;
     }
 
@@ -151,6 +157,8 @@ class PeerBytesTest {
         Unreached           3c000000020000000200000004
         CacheKept           4400000004000000000000003c0000001a0000000200000002613a00000001620000000100000003613a73
         CacheUsage          420000000100000000000000280000000000000029
+        ReadQuestion        480000000000000008000000010000000100000000000700030000000000090002
+        ReadAnswer          49000000000000000800000001000000010000000000070003000000000009000200000000000000050000000000000006
         CacheUses           4300000001000000080102030405060708
         """;
 

@@ -10,6 +10,7 @@ import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
 import io.ringleader.node.replica.LeaseNote;
 import io.ringleader.node.replica.MemoryShares;
+import io.ringleader.node.replica.ReadRound;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
@@ -77,6 +78,9 @@ public class PeerCodecBenchmark {
 
         @Override
         public void onLeaseNote(int node, int partition, LeaseNote note) {}
+
+        @Override
+        public void onReadRound(int node, ReadRound message) {}
 
         @Override
         public void onRequest(BatchRequest request) {

@@ -13,17 +13,20 @@ import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;
 import io.ringleader.node.replica.LeaseNote;
+import io.ringleader.node.replica.ReadRound;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.ReplicaStatus;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.raft.TermReport;
 import io.ringleader.store.command.ByteWriter;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -123,6 +126,11 @@ class PeerCodecTest {
                 Combinators.combine(l, b, l, l).as((t, x, ct, ci) -> new Message.Removed(FROM, SELF, t, x, ct, ci)),
                 Combinators.combine(l, l, b, l, l).as(ReplicaStatus::new),
                 Combinators.combine(l, l, point).as(LeaseNote::new),
+                l.map(round ->
+                        new ReadRound.Question(round, Collections.nCopies(2, new ReadRound.Asked(3, FROM, SELF)))),
+                Combinators.combine(l, l, any)
+                        .as((round, t, i) -> new ReadRound.Answer(
+                                round, List.of(new ReadRound.Reported(3, new TermReport(FROM, SELF, t, i))))),
                 Combinators.combine(l, l).as(ClusterBootstrap.NewNode::new),
                 Combinators.combine(
                                 any,
@@ -165,6 +173,8 @@ class PeerCodecTest {
             PeerCodec.writeRelayed(out, relayed.target(), relayed.request());
         } else if (message instanceof BatchResult response) {
             PeerCodec.write(out, response);
+        } else if (message instanceof ReadRound round) {
+            ReadRoundCodec.write(out, round);
         } else if (message instanceof LeaseNote note) {
             PeerCodec.write(out, partition, note);
         } else if (message instanceof ReplicaStatus replica) {

@@ -123,7 +123,7 @@ class RaftHostTest extends RaftHostHarness {
         long round = sent(Message.Heartbeat.class).stream()
                 .mapToLong(Message.Heartbeat::readRound)
                 .max()
-                .orElseThrow();
+                .orElse(0);
         deliver("2>1 HeartbeatReply t" + group.raft.term() + " round " + round);
         return sent(Message.ReadIndexReply.class).stream().anyMatch(reply -> reply.ask() == ask);
     }

@@ -244,7 +244,15 @@ public final class RaftLoopSchedule {
         public void announceHealth(Health health) {}
 
         @Override
+        public boolean knowsReadRounds(int node) {
+            return false;
+        }
+
+        @Override
         public void send(long server, int partition, LeaseNote note) {}
+
+        @Override
+        public void send(int node, ReadRound message) {}
 
         @Override
         public void send(int partition, Message message) {

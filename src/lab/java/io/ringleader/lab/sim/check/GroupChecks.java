@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Sight;
+import io.ringleader.lab.spec.TermReports;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Raft;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ final class GroupChecks {
     private final Ledger ledger;
     private final Map<Long, Promises> promises = new TreeMap<>();
     private final Map<Long, Long> leaderOfTerm = new HashMap<>();
+    final TermReports reports = new TermReports();
 
     GroupChecks(int partition, Coverage coverage) {
         this.coverage = coverage;

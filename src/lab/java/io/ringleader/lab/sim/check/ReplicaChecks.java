@@ -78,6 +78,13 @@ final class ReplicaChecks implements StepObserver {
             }
         } else if (step instanceof Step.ReadAsked asked) {
             readMustSee.put(asked.readId(), ledger.committedIndex());
+        } else if (step instanceof Step.TermReported reported) {
+            group.reports.add(reported.report(), ledger.committedIndex());
+        } else if (step instanceof Step.ReadConfirmed read) {
+            group.reports.mustSee(read.report()).ifPresent(index -> readMustSee.put(read.readId(), index));
+            if (read.served()) {
+                served(raft, new Effects.Read(read.readId(), read.readIndex()));
+            }
         } else if (step instanceof Step.SnapshotLoaded) {
             coverage.saw(Sight.SNAPSHOT_INSTALLED);
         } else if (step instanceof Step.SnapshotTaken) {
@@ -201,21 +208,24 @@ final class ReplicaChecks implements StepObserver {
     }
 
     /** Checks that a read sees every entry that any node had committed when the read began (§8 of the Raft paper). */
+    private void served(Raft raft, Effects.Read read) {
+        Long mustSee = readMustSee.remove(read.readId());
+        ledger.require(
+                mustSee != null && read.readIndex() >= mustSee && read.readIndex() <= ledger.committedIndex(),
+                "Linearizable reads",
+                () -> "node " + node + " serves " + read + ", but must see " + mustSee);
+        ledger.require(
+                read.readIndex() <= raft.commitIndex(),
+                "Linearizable reads",
+                () -> "node " + node + " serves " + read + ", but has committed up to " + raft.commitIndex());
+        if (!raft.isLeader()) {
+            coverage.saw(Sight.READ_AT_FOLLOWER);
+        }
+    }
+
     private void reads(Raft raft, Effects pending) {
         for (; readsSeen < pending.reads().size(); readsSeen++) {
-            Effects.Read read = pending.reads().get(readsSeen);
-            Long mustSee = readMustSee.remove(read.readId());
-            ledger.require(
-                    mustSee != null && read.readIndex() >= mustSee && read.readIndex() <= ledger.committedIndex(),
-                    "Linearizable reads",
-                    () -> "node " + node + " serves " + read + ", but must see " + mustSee);
-            ledger.require(
-                    read.readIndex() <= raft.commitIndex(),
-                    "Linearizable reads",
-                    () -> "node " + node + " serves " + read + ", but has committed up to " + raft.commitIndex());
-            if (!raft.isLeader()) {
-                coverage.saw(Sight.READ_AT_FOLLOWER);
-            }
+            served(raft, pending.reads().get(readsSeen));
         }
         for (; refusedSeen < pending.refusedReads().size(); refusedSeen++) {
             readMustSee.remove(pending.refusedReads().get(refusedSeen));
