@@ -43,6 +43,9 @@ final class Leadership {
 
     /** Asks the policy, and lets time pass in Raft. This is the only place where a replica begins an election by its timer. */
     Action tick(boolean mayProve, long nowNanos) {
+        if (raft.isLeader() && !policy.leads()) {
+            return Action.WAIT; // elected in this burst: the policy learns of it at the end of the burst
+        }
         Decision decision = Decision.WAIT;
         if (raft.isLeader() && keepsLeading()) {
             policy.onStored(raft.lastIndex(), nowNanos);
