@@ -208,7 +208,7 @@ public final class Proxy {
     private void onResult(BatchResult result) {
         if (result.status() == BatchResult.Status.STALE && result.higherIncarnation() > ticket.incarnation()) {
             Marks.reached("a partition has fenced off a proxy");
-            exit("another proxy has taken over its id");
+            exit("it was silent for too long, and the cluster or another proxy has taken over its id");
         } else {
             core.router.onBatchResult(result);
         }
