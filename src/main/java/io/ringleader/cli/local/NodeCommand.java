@@ -59,7 +59,8 @@ final class NodeCommand {
         builder.command().addAll(arguments);
         builder.environment()
                 .computeIfPresent(
-                        "RINGLEADER_JAVA_OPTS", (name, flags) -> flags.replaceAll("(^|\\s)-((java)?agent|Xms)\\S*", ""));
+                        "RINGLEADER_JAVA_OPTS",
+                        (name, flags) -> flags.replaceAll("(^|\\s)-((java)?agent|Xms)\\S*", ""));
         return builder;
     }
 
