@@ -136,8 +136,12 @@ public final class Proxy {
         }
         view = view == null ? new ClusterView(node) : view;
         boolean isNew = dialler.to(node.id()) != link;
-        if (!node.origin().equals(view.origin) || (isNew && view.mayBeReverted(node))) {
-            onStranger(link, node.origin().clusterId() == view.origin.clusterId());
+        if (node.origin().clusterId() != view.origin.clusterId()) {
+            onStranger(link);
+        } else if (!node.origin().equals(view.origin) || (isNew && view.mayBeReverted(node))) {
+            // The proxy does not exit, because its successor would serve the old data while the other nodes are down.
+            link.close(
+                    "it has an earlier state of the cluster, or acts as a copy. To use it anyway, restart this proxy");
         } else if (!isNew || dialler.adopt(link)) {
             view.adopt(node);
             if (core != null) {
@@ -149,16 +153,13 @@ public final class Proxy {
         }
     }
 
-    private void onStranger(DialledLink link, boolean isSameCluster) {
-        link.close(isSameCluster ? "it has an earlier state of the cluster" : "it belongs to another cluster");
+    private void onStranger(DialledLink link) {
+        link.close("it belongs to another cluster");
         boolean isNamed = options.servers().contains(link.address);
-        // Nodes that have missed a recovery must not win just because the recovered nodes are down.
-        boolean isSuperseded = isSameCluster
-                && view.origin.recovery().isAfter(link.node().origin().recovery());
-        if (isNamed && ticket == null && !isSameCluster) {
+        if (isNamed && ticket == null) {
             exit("--servers names nodes of two clusters. " + link.address + " does not belong with "
                     + view.withNewestRing().addresses().values());
-        } else if (isNamed && !isSuperseded && ticksWithoutLinks > STRANGERS_TICKS) {
+        } else if (isNamed && ticksWithoutLinks > STRANGERS_TICKS) {
             exit("its cluster does not answer, and " + link.address + " has other data now");
         }
     }

@@ -10,6 +10,7 @@ import io.ringleader.config.RingOrder;
 import io.ringleader.config.Schema;
 import io.ringleader.config.SettingsOrder;
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
@@ -282,6 +283,27 @@ class ProxyTest {
         assertThat(proxy.client().ask("get k")).startsWith("SERVER_ERROR");
         cluster.runMillis(5_000);
         assertThat(proxy.exitReason().orElseThrow()).contains("other data");
+    }
+
+    @Test
+    void aProxyWaitsOutAFormerSingleNodeWithAnOldRing() {
+        OneThreadCluster cluster = allowing(23, options -> {
+            options.nodes = 1;
+            options.spares = 2;
+        });
+        TextClient client = new SimProxy(cluster, 1).client();
+        client.ask(TextClient.set("k", 0, "old"));
+        MemoryDisk old = cluster.disk(1).copy(1);
+        cluster.apply(3, 1, 2, 3);
+        cluster.awaitPlacement();
+        client.ask(TextClient.set("k", 0, "new"));
+        cluster.nodes().forEach(cluster::kill);
+        cluster.replaceDisk(1, old);
+        cluster.start(1);
+        cluster.runMillis(7_000);
+        assertThat(client.ask("get k")).startsWith("SERVER_ERROR");
+        cluster.start().runMillis(3_000);
+        assertThat(client.value("k")).isEqualTo("new");
     }
 
     @Test
