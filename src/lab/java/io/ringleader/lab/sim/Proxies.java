@@ -101,6 +101,13 @@ public final class Proxies {
         }
     }
 
+    /** Waits for the second in which a process closes all connections after a long freeze, see {@code StopDetector}. */
+    void awaitEndOfFreezes() {
+        if (plan.count() > 0) {
+            cluster.runMillis(1_000);
+        }
+    }
+
     private boolean isLinked(int proxy) {
         ProxyFacts facts = get(proxy).proxy.facts();
         return facts.trouble().isEmpty()

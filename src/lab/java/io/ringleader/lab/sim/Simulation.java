@@ -351,6 +351,7 @@ public final class Simulation {
         if (cluster.ring().version() > 1) {
             coverage.saw(Sight.ANOTHER_RING);
         }
+        cluster.proxies().awaitEndOfFreezes();
         cluster.proxies().awaitLinks();
         cluster.awaitEqualReplicas();
         cluster.requireNothingLeftBehind();
