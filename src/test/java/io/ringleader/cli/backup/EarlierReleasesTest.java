@@ -20,6 +20,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,20 @@ class EarlierReleasesTest {
         Map<String, String> items = new TreeMap<>();
         BackupReader.read(new ByteArrayInputStream(backup), item -> items.put(text(item.key()), text(item)));
         return items;
+    }
+
+    /** Returns the time from the start of the backup until the item expires. */
+    private static Duration timeToLive(String key, byte[] backup) throws IOException {
+        Map<String, Long> expiries = new TreeMap<>();
+        BackupReader.Summary summary = BackupReader.read(
+                new ByteArrayInputStream(backup), item -> expiries.put(text(item.key()), item.expiresAtMillis()));
+        return Duration.ofMillis(expiries.get(key) - summary.wallMillis());
+    }
+
+    private byte[] backUpData() throws IOException {
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        new StoppedCluster(List.of(directory.resolve("data"))).backUp(backup, new PrintWriter(new StringWriter()));
+        return backup.toByteArray();
     }
 
     private static String text(ItemRecord item) {
@@ -68,12 +83,19 @@ class EarlierReleasesTest {
                 .containsEntry("two", "2 0 0")
                 .containsEntry("three", "3 0 0");
 
-        ByteArrayOutputStream again = new ByteArrayOutputStream();
-        new StoppedCluster(List.of(directory.resolve("data"))).backUp(again, new PrintWriter(new StringWriter()));
-        Map<String, String> found = items(again.toByteArray());
-        // the time of the partition has not advanced since the node was stopped
-        assertThat(found.remove("later")).startsWith("x 0 2147").isNotEqualTo("x 0 2147000000000");
+        Map<String, String> found = items(backUpData());
+        assertThat(found.remove("later")).startsWith("x 0 ");
         assertThat(found).isEqualTo(items);
+    }
+
+    /** The time of a partition stands still while its nodes are down. The node was stopped right after kept.backup. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void anItemKeepsTheTimeToLiveThatItHadWhenItsNodeStopped(Path release) throws IOException {
+        KeptFiles.unpack(release, directory);
+        Duration atTheStop = timeToLive("later", Files.readAllBytes(directory.resolve("kept.backup")));
+
+        assertThat(timeToLive("later", backUpData())).isCloseTo(atTheStop, Duration.ofMinutes(1));
     }
 
     @ParameterizedTest
@@ -84,9 +106,7 @@ class EarlierReleasesTest {
         Map<String, String> items = items(Files.readAllBytes(directory.resolve("kept.backup")));
         assertThat(items).containsKeys("plain", "page:last");
 
-        ByteArrayOutputStream again = new ByteArrayOutputStream();
-        new StoppedCluster(List.of(directory.resolve("data"))).backUp(again, new PrintWriter(new StringWriter()));
-        assertThat(items(again.toByteArray())).isEqualTo(items);
+        assertThat(items(backUpData())).isEqualTo(items);
     }
 
     /** Checks the archive itself. Only entries after the last snapshot count, because a node applies no others. */
