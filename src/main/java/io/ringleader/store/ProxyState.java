@@ -49,7 +49,12 @@ public final class ProxyState {
 
     /** Returns how much heap can become free. A hold does not name its sender, so the few holds of nodes count, too. */
     public long bytes() {
-        return duplicates.freeableBytes() + transactions.proxyBytes();
+        return duplicates.freeableBytes() + transactionBytes();
+    }
+
+    /** Returns the part of {@link #bytes} that records of transactions and holds take. */
+    public long transactionBytes() {
+        return transactions.proxyBytes();
     }
 
     /** Returns a batch for each channel whose results can become free. */

@@ -23,6 +23,7 @@ import io.ringleader.store.command.TransactionId;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Limits the heap of the {@link ProxyState} of all partitions of this node. Above the limit, leaders cut the batches of proxies
@@ -112,11 +113,16 @@ public final class ProxyLeftovers {
         }
     }
 
-    private void measure() {
+    private long sum(ToLongFunction<ProxyState> size) {
         long bytes = 0;
         for (PartitionStore store : stores.stores()) {
-            bytes += store.memory().ofProxies().bytes();
+            bytes += size.applyAsLong(store.memory().ofProxies());
         }
+        return bytes;
+    }
+
+    private void measure() {
+        long bytes = sum(ProxyState::bytes);
         isFull = bytes > limitBytes;
         isMeasuring = isFull;
         if (isFull) {
@@ -129,6 +135,8 @@ public final class ProxyLeftovers {
     }
 
     private void sweep() {
+        // Forgetting a refusal ends its proxy, which may be healthy. So refusals stay if results fill the limit.
+        boolean mustForget = isFull && sum(ProxyState::transactionBytes) > limitBytes / 2;
         Set<Found> now = new LinkedHashSet<>();
         for (PartitionStore store : stores.stores()) {
             int partition = store.partition();
@@ -138,7 +146,7 @@ public final class ProxyLeftovers {
             state.holdersExpiredAt(oldMillis).stream()
                     .filter(holder -> TransactionHolds.isOfSession(holder, 0)) // a backup releases its own hold
                     .forEach(holder -> askIfLeading(partition, out -> TransactionCommands.hold(out, holder, 0)));
-            if (isFull) {
+            if (mustForget) {
                 state.afterRefusals(oldMillis).forEach(next -> forgetRefusals(partition, state, next));
             }
         }

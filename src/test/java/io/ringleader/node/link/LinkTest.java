@@ -158,8 +158,7 @@ class LinkTest {
                 .hasSizeLessThanOrEqualTo(link.described.sizes().resultMaxBytes());
     }
 
-    @Test
-    void theResultsOfVanishedProxiesAreLimitedAndThenFreed() {
+    private void leaveTooManyResults() {
         cluster.set(1, name, "v".repeat(VALUE_BYTES));
         for (int proxy = 0; proxy < 10; proxy++) {
             ManualLink each = ManualLink.identified(cluster);
@@ -168,6 +167,11 @@ class LinkTest {
             }
             each.connection.close("killed");
         }
+    }
+
+    @Test
+    void theResultsOfVanishedProxiesAreLimitedAndThenFreed() {
+        leaveTooManyResults();
         long limitBytes = cluster.config().limits().proxyStateMaxBytes();
         assertThat(memory("results_bytes")).isBetween(limitBytes, limitBytes + 3 * VALUE_BYTES);
         assertThat(write(out -> CommandWriter.withNumber(out, Op.TOUCH, key, 0, key.length, 0))
@@ -202,6 +206,16 @@ class LinkTest {
 
         cluster.runMillis(3 * cluster.options().commandTimeoutMillis);
         assertThat(write(gat).answered()).isEqualTo(1);
+    }
+
+    @Test
+    void theResultsOfVanishedProxiesDoNotEndAProxyWithOneRefusedTransaction() {
+        write(prepare(link.transaction(1), 0, 1)); // partition 1 never gets its part, so the leaders refuse it
+        cluster.runMillis(cluster.options().commandTimeoutMillis * 5 / 2);
+        leaveTooManyResults();
+        cluster.runMillis(3 * cluster.options().commandTimeoutMillis);
+        Encodable forget = out -> TransactionCommands.forget(out, link.transaction(1), true);
+        assertThat(link.ask(link.writes(1, 0, List.of(forget))).status()).isEqualTo(BatchResult.Status.OK);
     }
 
     @Test

@@ -117,7 +117,11 @@ final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
 
     BatchResult ask(LinkMessage.Ask request) {
         send(request);
-        return await(LinkMessage.Answer.class).result();
+        BatchResult result;
+        do { // the results of a leader's sweep arrive here, too
+            result = await(LinkMessage.Answer.class).result();
+        } while (result.requestId() != request.request().id());
+        return result;
     }
 
     TransactionId transaction(long number) {
