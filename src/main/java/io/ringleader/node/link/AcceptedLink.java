@@ -197,10 +197,14 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         long bytes = ENVELOPE_BYTES
                 + result.results().length
                 + (long) Long.BYTES * (result.changes().length + result.writers().length);
+        if (bytes > owner.outputMaxBytes) { // a value from before item_max_bytes was lowered
+            fail(result.requestId(), BatchResult.Status.TOO_LARGE);
+            return;
+        }
         long totalBytes = pendingBytes + bytes;
         releaseUnused();
         boolean isShort = bytes <= OpenRequests.REQUEST_BYTES;
-        boolean mayClaim = isShort || pendingBytes < services.outputMaxBytes();
+        boolean mayClaim = isShort || (pendingBytes < services.outputMaxBytes() && totalBytes <= owner.outputMaxBytes);
         if (totalBytes <= UNCLAIMED_BYTES || (mayClaim && output.growNow(totalBytes, Budget.ANY)) || isShort) {
             if (bytes + UNCLAIMED_BYTES >= keptBytes && !output.isWaiting()) {
                 keptBytes = 0;
@@ -265,7 +269,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         if (takesBacklog || (input != null && input.isWaiting())) {
             frames.forgetSilence(); // this node does not read now
         } else if (frames.isDead(owner.sizes.electionMaxMillis())) {
-            drop("the proxy is silent");
+            refuse("The proxy is silent.");
         } else if (input != null
                 && inputPace.checkStalled(frames.arrivedBytes(), nowNanos, services.memory().commands)) {
             refuse("The proxy does not finish its batch.");

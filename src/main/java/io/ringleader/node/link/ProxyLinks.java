@@ -36,6 +36,9 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     private static final String TAKEN =
             "the cluster has not heard from this proxy for too long, and has given its id away";
 
+    /** The network closes a connection with much more output than this. */
+    final long outputMaxBytes;
+
     final NodeDescription.Sizes sizes;
     final ByteWriter scratch = ByteWriter.keeping(64 << 10);
 
@@ -82,6 +85,8 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         this.commits = commits;
         this.bridge = bridge;
         sizes = NodeDescription.Sizes.of(config);
+        outputMaxBytes =
+                config.limits().connectionOutputMaxBytes() + config.limits().itemMaxBytes();
         check = new BatchCheck(services.router(), sizes);
         ids = new IdPool(isOfNode, random);
         open = new OpenRequests(services.memory().answers);
