@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The items that one client may find after a power cut at each position of the disk's record. Only this client writes
- * its keys, with one command at a time. So the items must be as after its last acknowledged command, or as after the
+ * its keys, with one command at a time. So the items must include all its acknowledged commands, and may include the
  * command in flight.
  */
 final class History {
