@@ -357,7 +357,7 @@ final class BinaryProtocol implements Protocol {
         return true;
     }
 
-    static boolean endsWithQuit(ByteBuffer in) {
+    static boolean mayEndWithQuit(ByteBuffer in) {
         int at = in.limit() - BinaryPacket.HEADER_BYTES;
         if (at < in.position() || in.get(at) != BinaryPacket.REQUEST) {
             return false;

@@ -23,14 +23,6 @@ public interface Protocol {
     }
 
     /**
-     * Returns whether the last bytes of the input are those of a {@code quit}, in either protocol. They could also be the
-     * end of a value, which only {@link #consume} can tell.
-     */
-    static boolean endsWithQuit(ByteBuffer in) {
-        return TextProtocol.endsWithQuit(in) || BinaryProtocol.endsWithQuit(in);
-    }
-
-    /**
      * Passes complete requests to the handler, until there are no more or the handler does not accept one. Moves the
      * position of {@code in} behind the bytes that are no longer needed. These include dropped bytes, such as a value
      * that is too large, or everything after quit or close.

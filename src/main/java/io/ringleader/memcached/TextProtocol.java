@@ -168,7 +168,7 @@ public final class TextProtocol implements Protocol {
         return at;
     }
 
-    static boolean endsWithQuit(ByteBuffer in) {
+    static boolean mayEndWithQuit(ByteBuffer in) {
         if (in.remaining() <= QUIT.length || in.get(in.limit() - 1) != '\n') {
             return false;
         }

@@ -2,11 +2,12 @@ package io.ringleader.proxy;
 
 import io.ringleader.config.Schema;
 import io.ringleader.loop.Clock;
-import io.ringleader.memcached.Protocol;
+import io.ringleader.memcached.QuitSearch;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
+import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.ClientStats;
-import io.ringleader.node.session.Departure;
+import io.ringleader.node.session.StopDetector;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -16,13 +17,14 @@ import java.util.function.Supplier;
  * A client that has connected before the proxy can serve. Its input stays in the buffer of the connection, until a session
  * takes over the connection or the command timeout is over.
  */
-final class EarlyClient implements ConnectionHandler {
+final class EarlyClient implements ConnectionHandler, StopDetector.Client {
     /** Up to this much input, the connection is read, so that the proxy notices a client that gives up. */
     private static final int WATCHED_MAX_BYTES = 1 << 20;
 
-    private static final long TIMEOUT_NANOS = Schema.COMMAND.fallback() * Clock.NANOS_PER_MILLI;
+    static final long TIMEOUT_NANOS = Schema.COMMAND.fallback() * Clock.NANOS_PER_MILLI;
 
     private final Clock clock;
+    private final StopDetector stops;
     private final Set<EarlyClient> all;
     private final ClientStats stats;
     private Connection connection;
@@ -34,11 +36,18 @@ final class EarlyClient implements ConnectionHandler {
     private String refusal;
 
     private boolean isEnding;
-    private boolean endsWithQuit;
+
+    /** False after a {@code quit}, and if the end of the input cannot arrive because the connection is not read. */
+    private boolean mayGiveUp;
+
+    // When the oldest unanswered input arrived and when the input ended, without the pauses of this process
+    private long sinceAwakeNanos;
+    private OptionalLong endAwakeNanos = OptionalLong.empty();
 
     /** @param all the open connections without a session; this object adds and removes itself */
-    EarlyClient(Clock clock, Set<EarlyClient> all, ClientStats stats) {
+    EarlyClient(Clock clock, StopDetector stops, Set<EarlyClient> all, ClientStats stats) {
         this.clock = clock;
+        this.stops = stops;
         this.all = all;
         this.stats = stats;
     }
@@ -51,6 +60,9 @@ final class EarlyClient implements ConnectionHandler {
 
     @Override
     public int onBytes(ByteBuffer in) {
+        if (stops.closeIfStopped(clock.monotonicNanos())) {
+            return 0;
+        }
         if (refusal != null) {
             boolean mayGoOn = new RefusingHandler(refusal, stats).answer(in, connection);
             refusal = null;
@@ -59,19 +71,27 @@ final class EarlyClient implements ConnectionHandler {
                 connection.closeAfterOutput();
             }
         } else {
-            sinceNanos = OptionalLong.of(sinceNanos.orElseGet(clock::monotonicNanos));
-            endsWithQuit = Protocol.endsWithQuit(in);
-            connection.setReading(in.remaining() <= WATCHED_MAX_BYTES);
+            if (sinceNanos.isEmpty()) {
+                sinceNanos = OptionalLong.of(clock.monotonicNanos());
+                sinceAwakeNanos = awakeNanos();
+            }
+            boolean isWatched = in.remaining() <= WATCHED_MAX_BYTES;
+            mayGiveUp = isWatched && !QuitSearch.endsWithQuit(in);
+            connection.setReading(isWatched);
         }
         return 0;
     }
 
-    private boolean hasWaited(long nanos) {
-        return sinceNanos.isPresent() && clock.monotonicNanos() - sinceNanos.getAsLong() >= nanos;
+    private long awakeNanos() {
+        return stops.awake.read(clock.monotonicNanos());
+    }
+
+    private boolean isLate() {
+        return sinceNanos.isPresent() && clock.monotonicNanos() - sinceNanos.getAsLong() >= TIMEOUT_NANOS;
     }
 
     void refuseIfLate(Supplier<String> reason) {
-        if (hasWaited(TIMEOUT_NANOS)) {
+        if (isLate()) {
             refuse(reason.get());
         }
     }
@@ -93,19 +113,27 @@ final class EarlyClient implements ConnectionHandler {
     }
 
     /** Lets a session serve the client, unless its commands are too old. */
-    void handOver(ConnectionHandler session) {
-        if (hasWaited(TIMEOUT_NANOS)) {
+    void handOver(ClientSession session) {
+        if (isLate()) {
             end("this proxy was not ready in time");
         } else {
+            long waitedNanos = endAwakeNanos.orElseGet(this::awakeNanos) - sinceAwakeNanos;
+            session.continueWait(sinceNanos.isPresent() && mayGiveUp ? waitedNanos : 0, endAwakeNanos.isPresent());
             connection.handOver(session);
         }
     }
 
-    /** Drops the commands of a client that has given up, by the rule of {@link Departure}. */
+    /** Keeps the commands, because the session decides whether their client has given up. */
     @Override
     public boolean onInputEnded() {
         isEnding = true;
-        return sinceNanos.isPresent() && (endsWithQuit || !hasWaited(Departure.WAIT_NANOS));
+        endAwakeNanos = OptionalLong.of(awakeNanos());
+        return sinceNanos.isPresent();
+    }
+
+    @Override
+    public void drop(String reason) {
+        connection.close(reason);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.ringleader.node.link.LinkMessage;
 import io.ringleader.node.link.NodeDescription;
 import io.ringleader.node.routing.ResultDispatcher;
 import io.ringleader.node.session.ClientStats;
+import io.ringleader.node.session.StopDetector;
 import io.ringleader.store.command.ChannelIds;
 import java.io.IOException;
 import java.util.BitSet;
@@ -51,6 +52,9 @@ public final class Proxy {
     private final Dialler dialler;
     private final ClientStats stats = new ClientStats();
     private final Set<EarlyClient> early = new LinkedHashSet<>();
+    /** Watches the early clients. The sessions have a detector with the command timeout of the nodes. */
+    private final StopDetector earlyStops;
+
     private Map<String, String> passwords;
 
     // Each is null until its step is done.
@@ -69,6 +73,7 @@ public final class Proxy {
         this.env = env;
         passwords = options.passwords();
         dialler = new Dialler(options, env, new Events());
+        earlyStops = new StopDetector(env.loop(), env.clock(), EarlyClient.TIMEOUT_NANOS);
     }
 
     /**
@@ -80,8 +85,11 @@ public final class Proxy {
         env.clientNetwork()
                 .listen(
                         options.listen().toSocketAddress(),
-                        () -> isServing ? core.newSession() : new EarlyClient(env.clock(), early, stats));
-        env.loop().execute(this::tick);
+                        () -> isServing ? core.newSession() : new EarlyClient(env.clock(), earlyStops, early, stats));
+        env.loop().execute(() -> {
+            earlyStops.start(early);
+            tick();
+        });
     }
 
     private void tick() {
@@ -100,8 +108,14 @@ public final class Proxy {
             dialler.links().forEach(link -> used.or(link.usedIds()));
             dialler.links().forEach(link -> link.send(new LinkMessage.Borrow(used)));
         }
-        if (!isServing && !isStopping && core != null && core.trouble().isEmpty()) {
+        boolean wasFrozen = earlyStops.closeIfStopped(env.clock().monotonicNanos());
+        if (!isServing
+                && !isStopping
+                && !wasFrozen
+                && core != null
+                && core.trouble().isEmpty()) {
             isServing = true;
+            earlyStops.end();
             log.info("This proxy has the id {}, and serves memcached clients at {}", ticket.id(), options.listen());
             List.copyOf(early).forEach(client -> client.handOver(core.newSession()));
         }

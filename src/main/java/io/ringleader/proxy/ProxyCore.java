@@ -10,7 +10,6 @@ import io.ringleader.config.Settings;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.memcached.StatsWriter;
-import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.node.link.NodeDescription;
 import io.ringleader.node.routing.Readiness;
@@ -111,7 +110,7 @@ final class ProxyCore implements NodeQueries {
                 List.of());
     }
 
-    ConnectionHandler newSession() {
+    ClientSession newSession() {
         return new ClientSession(services, this);
     }
 

@@ -120,6 +120,25 @@ class ProxyTest {
         assertThat(client.ask(TextClient.set("k", 0, value + "v"))).contains("too large");
     }
 
+    @Test
+    void anOldValueThatIsTooLargeForALinkFailsOnlyItsGet() {
+        OneThreadCluster cluster = allowing(25, options -> {
+            options.nodes = 1;
+            options.settings = options.settings.with(Schema.ITEM_MAX, 10L << 20);
+            options.useDefaults(1L << 30);
+        });
+        cluster.set(1, "large", "v".repeat(10 << 20));
+        cluster.kill(1);
+        cluster.configure(1, cluster.options().changed(options -> {
+            options.settings = options.settings.with(Schema.ITEM_MAX, 1L << 20);
+            options.useDefaults(1L << 30);
+        }));
+        cluster.start(1);
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        assertThat(proxy.client().ask("get large")).contains("SERVER_ERROR", "too large");
+        assertThat(proxy.proxy.facts().nodes()).containsEntry(1, true);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -200,21 +219,83 @@ class ProxyTest {
         assertThat(client.value("k")).isNull();
     }
 
-    @ParameterizedTest
-    @CsvSource({"10, false, v", "500, true, v", "500, false,"})
-    void anEarlyWriteIsDroppedOnlyIfItsClientHasGivenUp(int waitMillis, boolean quits, String value) {
+    /** The client ends its output after the wait, while the proxy cannot serve yet. */
+    private static String valueAfterEarly(String commands, int waitMillis) {
         OneThreadCluster cluster = allowing(13);
+        cluster.set(1, "k", "kept");
         cluster.nodes().forEach(cluster::kill);
         SimProxy proxy = new SimProxy(cluster, 1);
         TextClient client = proxy.client();
-        client.sendOnly(TextClient.set("k", 0, "v") + (quits ? "\r\nquit\r\n" : "\r\n"));
+        client.sendOnly(commands + "\r\n");
         cluster.runMillis(waitMillis);
         client.endOutput();
         cluster.start();
         proxy.awaitReady();
         cluster.runMillis(1_000);
-        assertThat(cluster.client(1).value("k")).isEqualTo(value);
         assertThat(client.isClosed()).isTrue();
+        return cluster.client(1).value("k");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "delete k",
+                "flush_all",
+                "set k 0 0 4\r\nquit",
+                "delete k\r\ndelete lock:quit",
+                "begin\r\ndelete k\r\ncommit"
+            })
+    void anEarlyWriteIsDroppedIfItsClientHasGivenUp(String commands) {
+        assertThat(valueAfterEarly(commands, 500)).isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"delete k, 10", "delete k|quit, 500", "delete k noreply, 500"})
+    void anEarlyWriteIsExecutedIfItsClientHasNotGivenUp(String commands, int waitMillis) {
+        assertThat(valueAfterEarly(commands.replace("|", "\r\n"), waitMillis)).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"delete k, 10", "delete k|quit, 500"})
+    void anEarlyScriptMayBeLongerThanTheQueueOfASession(String end, int waitMillis) {
+        String script = "delete other|" + "verbosity 1|".repeat(3_000) + end;
+        assertThat(valueAfterEarly(script.replace("|", "\r\n"), waitMillis)).isNull();
+    }
+
+    @Test
+    void theWaitForAStartingProxyCountsWhenAClientGivesUp() {
+        OneThreadCluster cluster = allowing(15, options -> options.replicas = 1);
+        int partition = IntStream.range(0, 4)
+                .filter(each -> cluster.leaderOf(each) != cluster.leaderOf(0))
+                .findFirst()
+                .orElseThrow();
+        int leader = cluster.leaderOf(partition);
+        cluster.runMillis(2_000);
+        cluster.kill(leader);
+        SimProxy proxy = new SimProxy(cluster, 1);
+        TextClient client = proxy.client();
+        client.sendOnly(TextClient.set(cluster.keyOf(partition, 0), 0, "old") + "\r\n");
+        cluster.runMillis(450);
+        assertThat(proxy.proxy.facts().trouble()).isEmpty();
+        client.close();
+        cluster.runMillis(10);
+        cluster.start(leader);
+        cluster.runMillis(5_000);
+        assertThat(cluster.client(leader).value(cluster.keyOf(partition, 0))).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, v", "60000,"})
+    void aStartingProxyDropsTheWritesThatArrivedDuringALongFreeze(long freezeMillis, String value) {
+        OneThreadCluster cluster = allowing(24);
+        SimProxy proxy = new SimProxy(cluster, 1);
+        TextClient client = proxy.client();
+        cluster.runMillis(10);
+        proxy.process.standStill(freezeMillis * Clock.NANOS_PER_MILLI);
+        client.sendOnly(TextClient.set("k", 0, "v") + "\r\n");
+        client.endOutput();
+        cluster.runMillis(freezeMillis + 5_000);
+        assertThat(proxy.client().value("k")).isEqualTo(value);
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.ringleader.loop.Ticker;
  * Measures short times without the pauses of the client loop. Suppose a script sends a set and closes its side at once,
  * but the garbage collector stops the node between the two reads. By the usual clock, the script would seem to have waited.
  */
-final class AwakeClock {
+public final class AwakeClock {
     private static final long TICK_NANOS = 50 * Clock.NANOS_PER_MILLI;
 
     private final Clock clock;
@@ -28,7 +28,7 @@ final class AwakeClock {
     }
 
     /** Returns the time of this clock, which is never negative. {@code nowNanos} is the monotonic time. */
-    long read(long nowNanos) {
+    public long read(long nowNanos) {
         advance(nowNanos);
         lastReadNanos = awakeNanos;
         ticker.start();

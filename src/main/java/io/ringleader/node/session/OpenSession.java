@@ -3,7 +3,7 @@ package io.ringleader.node.session;
 import io.ringleader.budget.Budget;
 
 /** What the classes that manage all connections of a node can do with a {@link ClientSession}. */
-public interface OpenSession {
+public interface OpenSession extends StopDetector.Client {
     SessionState state();
 
     /**
@@ -12,9 +12,6 @@ public interface OpenSession {
      * @param atOnce whether to stop reading now. Otherwise commands that arrive before the last reply are still served
      */
     void end(boolean atOnce);
-
-    /** Closes the connection immediately. The client gets no more replies, and its waiting commands have no effect. */
-    void drop(String reason);
 
     /** Reads no more commands, and closes the connection after this last reply. */
     void dismiss(byte[] reply);

@@ -31,14 +31,20 @@ public final class StopDetector {
      */
     private static final long CLOSING_NANOS = 1_000_000_000L;
 
+    /** A connection whose commands may become too old. */
+    public interface Client {
+        /** Closes the connection immediately. The client gets no more replies, and its waiting commands have no effect. */
+        void drop(String reason);
+    }
+
     /** Leaves out all stops, even stops that are too short for this class. */
-    final AwakeClock awake;
+    public final AwakeClock awake;
 
     private final Loop loop;
     private final Clock clock;
     private final long commandTimeoutNanos;
-    /** All open sessions; null before {@link #start}. */
-    private Set<OpenSession> sessions;
+    /** All open sessions; null before {@link #start} and after {@link #end}. */
+    private Set<? extends Client> sessions;
 
     private long lastCheckNanos;
     /** Until this time, connections are closed because of the last stop. */
@@ -51,14 +57,21 @@ public final class StopDetector {
         awake = new AwakeClock(loop, clock, Departure.WAIT_NANOS);
     }
 
-    void start(Set<OpenSession> ofNode) {
-        sessions = ofNode;
+    public void start(Set<? extends Client> open) {
+        sessions = open;
         lastCheckNanos = clock.monotonicNanos();
         closingUntilNanos = lastCheckNanos;
         loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
+    public void end() {
+        sessions = null;
+    }
+
     private void check() {
+        if (sessions == null) {
+            return;
+        }
         long nowNanos = clock.monotonicNanos();
         closeIfStopped(nowNanos);
         lastCheckNanos = nowNanos;

@@ -138,6 +138,16 @@ class DepartureTest extends SessionHarness {
         assertThat(commands(repeated())).isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"delete lock:quit\r\n", "set k 0 0 4\r\nquit\r\n"})
+    void aKeyOrValueThatWaitsForMemoryIsNoQuit(String command) {
+        client.says(delete);
+        ClientSide.exhaust(side.services.memory().commands);
+        client.says(command);
+        endInputAfter(400);
+        assertThat(commands(repeated())).isZero();
+    }
+
     @Test
     void theValueQuitIsNoQuit() {
         client.says("set k 0 0 4\r\nquit\r\n");

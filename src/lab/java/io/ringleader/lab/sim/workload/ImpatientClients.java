@@ -16,6 +16,9 @@ public final class ImpatientClients {
     private static final int PATIENCE_MILLIS = 500;
     private static final int SETTLE_MILLIS = 200;
 
+    /** A new proxy is cut off within this time, so the cut may hit each step of its start. */
+    private static final int START_MILLIS = 300;
+
     /** A proxy resets a silent link no earlier than this, even with short election timeouts. */
     private static final int LINK_RESET_MILLIS = 1_600;
 
@@ -33,11 +36,18 @@ public final class ImpatientClients {
 
     /** Cuts a node or proxy off for a while. Returns how many keys the clients have overwritten at the other node. */
     public int run(int cutOff, int other) {
-        cluster.isolate(cutOff);
+        boolean isStarting = Proxies.isProxy(cutOff) && random.nextBoolean();
+        if (isStarting) {
+            cluster.proxies().restart(cutOff);
+        }
         for (int i = 0; i < CLIENTS; i++) {
             writeImpatiently(cutOff, other);
             addPatiently(cutOff);
         }
+        if (isStarting) {
+            cluster.runMillis(random.nextInt(START_MILLIS));
+        }
+        cluster.isolate(cutOff);
         // The node discards what it has sent to its peers after three election timeouts.
         long leastMillis = Proxies.isProxy(cutOff) ? LINK_RESET_MILLIS : 2 * PATIENCE_MILLIS;
         cluster.runMillis(Math.max(4 * cluster.options().electionTimeoutMillis, leastMillis) + SETTLE_MILLIS);
@@ -71,13 +81,15 @@ public final class ImpatientClients {
         });
     }
 
-    /** Returns a plain set, a set behind another write, a run, or a transaction in either form. */
+    /** Returns a plain set, a set behind another write, a run whose last bytes look like a quit, or a transaction in either form. */
     private String oldWrite(String key) {
         String set = TextClient.set(key, 0, "old");
         String two = "delete " + newKey() + "\r\n" + set;
         return switch (random.nextInt(6)) {
             case 0 -> two;
-            case 1 -> two + "\r\ndelete " + newKey();
+            case 1 ->
+                two + "\r\n"
+                        + (random.nextBoolean() ? "delete " + newKey() + ":quit" : TextClient.set(newKey(), 0, "quit"));
             case 2 -> TextClient.transaction(two + "\r\n");
             case 3 -> "begin\r\n" + set + "\r\ncommit";
             default -> set;
