@@ -357,16 +357,8 @@ final class BinaryProtocol implements Protocol {
         return true;
     }
 
-    static boolean mayEndWithQuit(ByteBuffer in) {
-        int at = in.limit() - BinaryPacket.HEADER_BYTES;
-        if (at < in.position() || in.get(at) != BinaryPacket.REQUEST) {
-            return false;
-        }
-        Opcode opcode = Opcode.of(in.get(at + BinaryPacket.OPCODE_AT) & 0xff);
-        return opcode == Opcode.QUIT || opcode == Opcode.QUITQ;
-    }
-
     private boolean end(RequestHandler handler) {
+        handler.announceQuit();
         if (!handler.beginLocal()) {
             return false;
         }

@@ -108,6 +108,9 @@ public interface RequestHandler {
      */
     void administer(Administration administration);
 
+    /** Called when a binary quit was read. The call of {@link #quit} may still have to wait for {@link #beginLocal}. */
+    default void announceQuit() {}
+
     /** Called for {@code quit}. Closes the connection after all earlier replies. Nothing is read any more. */
     void quit();
 

@@ -33,7 +33,6 @@ public final class TextProtocol implements Protocol {
 
     private static final byte[] GET = {'g', 'e', 't', ' '};
     private static final byte[] GETS = {'g', 'e', 't', 's', ' '};
-    private static final byte[] QUIT = {'q', 'u', 'i', 't'};
     /** The byte-order mark in UTF-8. No command begins with these bytes. */
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
     /** If a long get line begins with more spaces than this, the connection is closed, as in memcached. */
@@ -166,15 +165,6 @@ public final class TextProtocol implements Protocol {
             at += BYTE_ORDER_MARK.length;
         }
         return at;
-    }
-
-    static boolean mayEndWithQuit(ByteBuffer in) {
-        if (in.remaining() <= QUIT.length || in.get(in.limit() - 1) != '\n') {
-            return false;
-        }
-        int lineBytes = QUIT.length + (in.get(in.limit() - 2) == '\r' ? 2 : 1);
-        int end = in.arrayOffset() + in.limit();
-        return in.remaining() >= lineBytes && startsWith(in.array(), end - lineBytes, end, QUIT);
     }
 
     private static boolean startsWith(byte[] array, int from, int end, byte[] text) {

@@ -41,6 +41,11 @@ public interface Connection {
      */
     void close(String reason);
 
+    /** Returns whether reading has ever waited for memory, which delays the end of the input. */
+    default boolean hasWaitedForMemory() {
+        return false;
+    }
+
     /** Makes {@link #close} also drop the output that the kernel has taken. Otherwise the kernel keeps sending it. */
     default void resetOnClose() {}
 

@@ -2,11 +2,12 @@ package io.ringleader.proxy;
 
 import io.ringleader.config.Schema;
 import io.ringleader.loop.Clock;
-import io.ringleader.memcached.QuitSearch;
+import io.ringleader.memcached.InputPreview;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.ClientStats;
+import io.ringleader.node.session.Departure;
 import io.ringleader.node.session.StopDetector;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
@@ -37,12 +38,13 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
 
     private boolean isEnding;
 
-    /** False after a {@code quit}, and if the end of the input cannot arrive because the connection is not read. */
-    private boolean mayGiveUp;
+    private InputPreview preview = new InputPreview();
 
-    // When the oldest unanswered input arrived and when the input ended, without the pauses of this process
-    private long sinceAwakeNanos;
-    private OptionalLong endAwakeNanos = OptionalLong.empty();
+    /** When the client began to wait for a write, by the clock that leaves out the pauses of this process. */
+    private long writeNanos;
+
+    /** Whether the end of the input may arrive late, because the connection is not read. */
+    private boolean isUnwatched;
 
     /** @param all the open connections without a session; this object adds and removes itself */
     EarlyClient(Clock clock, StopDetector stops, Set<EarlyClient> all, ClientStats stats) {
@@ -66,20 +68,26 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
         if (refusal != null) {
             boolean mayGoOn = new RefusingHandler(refusal, stats).answer(in, connection);
             refusal = null;
+            preview = new InputPreview();
             sinceNanos = OptionalLong.empty();
             if (!mayGoOn || isEnding) {
                 connection.closeAfterOutput();
             }
         } else {
-            if (sinceNanos.isEmpty()) {
-                sinceNanos = OptionalLong.of(clock.monotonicNanos());
-                sinceAwakeNanos = awakeNanos();
-            }
-            boolean isWatched = in.remaining() <= WATCHED_MAX_BYTES;
-            mayGiveUp = isWatched && !QuitSearch.endsWithQuit(in);
-            connection.setReading(isWatched);
+            sinceNanos = OptionalLong.of(sinceNanos.orElseGet(clock::monotonicNanos));
+            writeNanos = preview.awaitsWrite() ? writeNanos : awakeNanos();
+            preview.read(in);
+            isUnwatched = in.remaining() > WATCHED_MAX_BYTES;
+            connection.setReading(!isUnwatched);
         }
         return 0;
+    }
+
+    /** Returns how long the client has waited for a write; 0 if the end of its input would not mean that it gives up. */
+    private long waitedNanos() {
+        boolean mayGiveUp =
+                preview.awaitsWrite() && !preview.hasQuit() && !isUnwatched && !connection.hasWaitedForMemory();
+        return mayGiveUp ? awakeNanos() - writeNanos : 0;
     }
 
     private long awakeNanos() {
@@ -117,18 +125,16 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
         if (isLate()) {
             end("this proxy was not ready in time");
         } else {
-            long waitedNanos = endAwakeNanos.orElseGet(this::awakeNanos) - sinceAwakeNanos;
-            session.continueWait(sinceNanos.isPresent() && mayGiveUp ? waitedNanos : 0, endAwakeNanos.isPresent());
+            session.continueWait(isEnding ? 0 : waitedNanos());
             connection.handOver(session);
         }
     }
 
-    /** Keeps the commands, because the session decides whether their client has given up. */
+    /** Drops the commands of a client that has given up, by the rule of {@link Departure}. */
     @Override
     public boolean onInputEnded() {
         isEnding = true;
-        endAwakeNanos = OptionalLong.of(awakeNanos());
-        return sinceNanos.isPresent();
+        return sinceNanos.isPresent() && waitedNanos() < Departure.WAIT_NANOS;
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class Proxy {
     private final Dialler dialler;
     private final ClientStats stats = new ClientStats();
     private final Set<EarlyClient> early = new LinkedHashSet<>();
-    /** Watches the early clients. The sessions have a detector with the command timeout of the nodes. */
+    /** Notices freezes until the proxy serves. Then the detector of the sessions takes over. */
     private final StopDetector earlyStops;
 
     private Map<String, String> passwords;

@@ -120,14 +120,15 @@ class ProxyTest {
         assertThat(client.ask(TextClient.set("k", 0, value + "v"))).contains("too large");
     }
 
-    @Test
-    void anOldValueThatIsTooLargeForALinkFailsOnlyItsGet() {
+    @ParameterizedTest
+    @ValueSource(ints = {8 << 20, 10 << 20})
+    void anOldValueThatIsTooLargeForALinkDoesNotCloseIt(int bytes) {
         OneThreadCluster cluster = allowing(25, options -> {
             options.nodes = 1;
             options.settings = options.settings.with(Schema.ITEM_MAX, 10L << 20);
             options.useDefaults(1L << 30);
         });
-        cluster.set(1, "large", "v".repeat(10 << 20));
+        cluster.set(1, "large", "v".repeat(bytes));
         cluster.kill(1);
         cluster.configure(1, cluster.options().changed(options -> {
             options.settings = options.settings.with(Schema.ITEM_MAX, 1L << 20);
@@ -243,7 +244,7 @@ class ProxyTest {
                 "flush_all",
                 "set k 0 0 4\r\nquit",
                 "delete k\r\ndelete lock:quit",
-                "begin\r\ndelete k\r\ncommit"
+                "begin\r\ndelete k noreply\r\ncommit"
             })
     void anEarlyWriteIsDroppedIfItsClientHasGivenUp(String commands) {
         assertThat(valueAfterEarly(commands, 500)).isEqualTo("kept");
@@ -256,10 +257,30 @@ class ProxyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"delete k, 10", "delete k|quit, 500"})
+    @CsvSource({"delete k, 10", "delete k|quit|, 500"})
     void anEarlyScriptMayBeLongerThanTheQueueOfASession(String end, int waitMillis) {
         String script = "delete other|" + "verbosity 1|".repeat(3_000) + end;
         assertThat(valueAfterEarly(script.replace("|", "\r\n"), waitMillis)).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mn, kept", "md k q,"})
+    void anEarlyQuietPipelineIsDroppedOnlyIfItsClientWaitedForItsEnd(String end, String value) {
+        assertThat(valueAfterEarly("md k q\r\n".repeat(1_500) + end, 500)).isEqualTo(value);
+    }
+
+    @Test
+    void anEarlyWriteWaitsOnlyFromItsLastByte() {
+        OneThreadCluster cluster = allowing(26);
+        cluster.nodes().forEach(cluster::kill);
+        SimProxy proxy = new SimProxy(cluster, 1);
+        TextClient client = proxy.client();
+        client.sendOnly("get a\r\nset k 0 0 2\r\nv");
+        cluster.runMillis(500);
+        client.sendOnly("w\r\n");
+        client.endOutput();
+        cluster.start().runMillis(4_000);
+        assertThat(cluster.client(1).value("k")).isEqualTo("vw");
     }
 
     @Test

@@ -103,15 +103,8 @@ final class ProxyProcess {
         }
     }
 
-    /** Opens the port for clients first, so that they wait instead of being refused. */
+    /** Opens the port for clients last, because only a running loop notices a client that gives up. */
     void start(Lifetime lifetime) throws IOException {
-        proxy.start();
-        log.info(
-                "A proxy for {} starts at {}, for up to {} clients: {}",
-                options.servers(),
-                options.listen(),
-                options.maxConnections(),
-                Version.text());
         facts(); // now, because later all descriptors may be in use
         if (httpAddress.isPresent()) {
             ProxySite.Surroundings surroundings = new ProxySite.Surroundings(
@@ -129,6 +122,13 @@ final class ProxyProcess {
                     descriptors.forHttp(options.maxConnections()),
                     Executors.newCachedThreadPool(task -> NodeProcess.daemon("http", task))::execute);
         }
+        proxy.start();
+        log.info(
+                "A proxy for {} starts at {}, for up to {} clients: {}",
+                options.servers(),
+                options.listen(),
+                options.maxConnections(),
+                Version.text());
         lifetime.onServing(proxy::setUsers, this::stop);
         loop.start();
     }

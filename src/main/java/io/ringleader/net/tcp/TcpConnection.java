@@ -65,6 +65,7 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
 
     private boolean reading = true;
     private boolean inputEnded;
+    private boolean hasWaitedForMemory;
 
     private boolean presentAgainDue;
     private boolean flushQueued;
@@ -212,9 +213,15 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         }
         int roomBytes = input.claimRoom();
         if (roomBytes == 0) {
+            hasWaitedForMemory = true;
             updateInterest();
         }
         return roomBytes;
+    }
+
+    @Override
+    public boolean hasWaitedForMemory() {
+        return hasWaitedForMemory;
     }
 
     @Override

@@ -197,7 +197,8 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         long bytes = ENVELOPE_BYTES
                 + result.results().length
                 + (long) Long.BYTES * (result.changes().length + result.writers().length);
-        if (bytes > owner.outputMaxBytes) { // a value from before item_max_bytes was lowered
+        // A value may be from before item_max_bytes was lowered.
+        if (bytes > Math.min(owner.outputMaxBytes, owner.frameMaxBytes)) {
             fail(result.requestId(), BatchResult.Status.TOO_LARGE);
             return;
         }

@@ -135,7 +135,7 @@ public final class ProxyLeftovers {
     }
 
     private void sweep() {
-        // Forgetting a refusal ends its proxy, which may be healthy. So refusals stay if results fill the limit.
+        // Forgetting a refusal ends its proxy, which may be healthy. So this happens only if it frees much room.
         boolean mustForget = isFull && sum(ProxyState::transactionBytes) > limitBytes / 2;
         Set<Found> now = new LinkedHashSet<>();
         for (PartitionStore store : stores.stores()) {

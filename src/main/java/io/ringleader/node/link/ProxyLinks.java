@@ -36,8 +36,11 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     private static final String TAKEN =
             "the cluster has not heard from this proxy for too long, and has given its id away";
 
-    /** The network closes a connection with much more output than this. */
+    /** The most output that a link may queue without being closed by the network. */
     final long outputMaxBytes;
+
+    /** The longest message that each proxy accepts. */
+    final long frameMaxBytes;
 
     final NodeDescription.Sizes sizes;
     final ByteWriter scratch = ByteWriter.keeping(64 << 10);
@@ -87,6 +90,7 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         sizes = NodeDescription.Sizes.of(config);
         outputMaxBytes =
                 config.limits().connectionOutputMaxBytes() + config.limits().itemMaxBytes();
+        frameMaxBytes = config.limits().frameMaxBytes();
         check = new BatchCheck(services.router(), sizes);
         ids = new IdPool(isOfNode, random);
         open = new OpenRequests(services.memory().answers);

@@ -2,7 +2,7 @@ package io.ringleader.node.session;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.memcached.QuitSearch;
+import io.ringleader.memcached.InputPreview;
 import java.nio.ByteBuffer;
 
 /**
@@ -13,14 +13,13 @@ import java.nio.ByteBuffer;
  * so the time decides: a script closes at once, and a client that gives up has waited for a reply. A client that
  * ends with {@code quit} has not given up: libmemcached ends its buffered writes in this way, and reports no error for them.
  */
-final class Departure {
+public final class Departure {
     /** Below the shortest usual timeout of client libraries, which is 500 ms. */
-    static final long WAIT_NANOS = 400 * Clock.NANOS_PER_MILLI;
+    public static final long WAIT_NANOS = 400 * Clock.NANOS_PER_MILLI;
     /** With so little unread input, a connection can read on without waiting for memory. */
     private static final int WATCHED_MAX_BYTES = 256;
 
     private static final int NOT_STALLED = -1;
-    private static final int NOTHING_NEW = -1;
 
     private final ClientServices services;
     private final CommandQueue queue;
@@ -34,14 +33,11 @@ final class Departure {
     /** How much input waits for room in the queue. */
     private int stalledBytes = NOT_STALLED;
 
-    /** Where the session has begun to read the present input. */
-    private int readFrom = NOTHING_NEW;
-
-    /** How long the next input has waited before this session began. */
+    /** How long the first input waited for a starting proxy. */
     private long earlierWaitNanos;
 
-    /** Whether the input that waits for room ends with a {@code quit}. */
-    private boolean endsWithQuit;
+    /** Whether a {@code quit} is in the input that waits for room. */
+    private boolean isQuitWaiting;
     /** Whether the client has sent {@code quit} or has given up. */
     private boolean isDecided;
 
@@ -55,27 +51,15 @@ final class Departure {
         this.cancellation = cancellation;
     }
 
-    /** See {@link ClientSession#continueWait}. */
-    void continueWait(long waitedNanos, boolean hasInputEnded) {
+    void continueWait(long waitedNanos) {
         earlierWaitNanos = waitedNanos;
-        if (hasInputEnded) {
-            long nowNanos = services.clock().monotonicNanos();
-            stampInput(nowNanos);
-            noteEnd(nowNanos);
-        }
     }
 
     /** Called before the session reads commands from the input. */
     void onInput(long nowNanos, ByteBuffer in) {
         if (hasEnded || (watchesForEnd() && in.remaining() == stalledBytes)) {
-            readFrom = NOTHING_NEW;
-        } else {
-            readFrom = in.position();
-            stampInput(nowNanos);
+            return; // nothing new has arrived
         }
-    }
-
-    private void stampInput(long nowNanos) {
         long inputNanos = services.stops().awake.read(nowNanos) - earlierWaitNanos;
         earlierWaitNanos = 0;
         if (stalledBytes > WATCHED_MAX_BYTES || head != queue.head()) {
@@ -92,10 +76,7 @@ final class Departure {
     /** Called when the session has read commands, before they begin. */
     void afterInput(boolean isStalled, ByteBuffer in) {
         stalledBytes = isStalled ? in.remaining() : NOT_STALLED;
-        if (readFrom != NOTHING_NEW) {
-            endsWithQuit =
-                    watchesForEnd() && QuitSearch.endsWithQuit(in.duplicate().position(readFrom));
-        }
+        isQuitWaiting = watchesForEnd() && new InputPreview().read(in).hasQuit();
         if (hasEnded) {
             giveUpAwaitedWrite();
         }
@@ -114,17 +95,13 @@ final class Departure {
         if (hasEnded || (queue.isEmpty() && stalledBytes == NOT_STALLED)) {
             return;
         }
-        noteEnd(services.clock().monotonicNanos());
+        hasEnded = true;
+        cutoffNanos = services.stops().awake.read(services.clock().monotonicNanos()) - WAIT_NANOS;
         giveUpAwaitedWrite();
     }
 
-    private void noteEnd(long nowNanos) {
-        hasEnded = true;
-        cutoffNanos = services.stops().awake.read(nowNanos) - WAIT_NANOS;
-    }
-
     private void giveUpAwaitedWrite() {
-        if (isDecided || (watchesForEnd() && endsWithQuit)) {
+        if (isDecided || isQuitWaiting) {
             return;
         }
         if (progressNanos > cutoffNanos) {

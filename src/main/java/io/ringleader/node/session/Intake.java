@@ -165,6 +165,11 @@ final class Intake implements RequestHandler {
     }
 
     @Override
+    public void announceQuit() {
+        departure.onQuit();
+    }
+
+    @Override
     public void quit() {
         departure.onQuit();
         client.quit();

@@ -243,6 +243,23 @@ class SelectorLoopTest extends SelectorLoopHarness {
     }
 
     @Test
+    void onlyAConnectionWithoutRoomHasWaitedForMemory() throws Exception {
+        List<RequestEcho> handlers = new ArrayList<>();
+        SelectorLoop loop = serve(tight(2 * PATIENCE_NANOS), () -> {
+            handlers.add(new RequestEcho());
+            return handlers.get(handlers.size() - 1);
+        });
+        Socket small = client();
+        small.getOutputStream().write(request(10));
+        assertThat(small.getInputStream().readNBytes(request(10).length)).isEqualTo(request(10));
+        for (int i = 0; i < 6; i++) {
+            client().getOutputStream().write(request(1_000_000), 0, 600_000);
+        }
+        eventually(loop, () -> handlers.stream().anyMatch(each -> each.connection.hasWaitedForMemory()));
+        eventually(loop, () -> !handlers.get(0).connection.hasWaitedForMemory());
+    }
+
+    @Test
     void connectionsThatDoNotFinishTheirRequestsAreClosedWhileOthersWait() throws Exception {
         SelectorLoop loop = serve(tight(200_000_000), RequestEcho::new);
         byte[] unfinished = Arrays.copyOf(request(1_000_000), 600_000);

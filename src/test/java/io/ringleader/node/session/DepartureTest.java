@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DepartureTest extends SessionHarness {
     private final String delete = "delete " + key + "\r\n";
     private final String deleteOther = "delete " + other + "\r\n";
+    private final String binaryDelete = "\200\4\0\1" + "\0".repeat(7) + "\1" + "\0".repeat(12) + "k";
 
     private void endInputAfter(long millis) {
         side.world.runMillis(millis);
@@ -129,7 +130,6 @@ class DepartureTest extends SessionHarness {
     @ValueSource(strings = {"quit\r\n", "quit\n", "binary"})
     void aQuitCountsEvenIfItWaitsForMemory(String quit) {
         boolean isBinary = quit.equals("binary");
-        String binaryDelete = "\200\4\0\1" + "\0".repeat(7) + "\1" + "\0".repeat(12) + "k";
         client.says(isBinary ? binaryDelete : delete);
         ClientSide.exhaust(side.services.memory().commands);
         side.world.runMillis(400);
@@ -146,6 +146,15 @@ class DepartureTest extends SessionHarness {
         client.says(command);
         endInputAfter(400);
         assertThat(commands(repeated())).isZero();
+    }
+
+    /** The queue has room for 100 commands. */
+    @ParameterizedTest
+    @ValueSource(ints = {98, 99, 100})
+    void aBinaryQuitCountsEvenIfItsReplyFillsTheQueue(int deletes) {
+        client.says(binaryDelete.repeat(deletes) + "\200\7" + "\0".repeat(22));
+        endInputAfter(400);
+        assertThat(side.stats.cancelledWrites()).isZero();
     }
 
     @Test
