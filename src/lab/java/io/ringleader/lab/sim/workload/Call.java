@@ -113,6 +113,13 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
                         + "END");
     }
 
+    /** Returns this call for a full memory with {@code refused_set_removes}, where a set removes its item. */
+    Call refused() {
+        String[] words = commands.get(0).split(" ", 3);
+        boolean isSet = words[0].equals("set") || words[0].equals("ms");
+        return new Call(commands, state -> state.remove(isSet ? words[1] : ""), answer);
+    }
+
     private static Function<Map<String, String>, String> by(String key, String ifThere, String ifMissing) {
         return state -> state.containsKey(key) ? ifThere : ifMissing;
     }

@@ -161,6 +161,11 @@ final class LibraryClient {
             if (isLast && answer.startsWith("SERVER_ERROR not applied")) {
                 open.removeIf(each -> each == call);
             }
+            if (answer.contains("out of memory") && cluster.options().settings.get(Schema.REFUSED_SET_REMOVES)) {
+                List<Call> sent = List.copyOf(open); // the node may have refused any of these commands
+                open.clear();
+                sent.forEach(each -> open.addAll(List.of(each, each.refused())));
+            }
             abandon(call + " is answered " + answer);
         } else if (isLast) {
 
