@@ -23,6 +23,7 @@ public final class Proxies {
     private static final int FIRST = 101;
     private static final long LOOK_MILLIS = 50;
     private static final long READY_MILLIS = 20_000;
+    private static final long STRANDED_MAX_MILLIS = 3_000;
 
     /** Most clients wait until their proxy is ready, as in a pod. */
     private static final int EARLY_ONE_IN = 10;
@@ -37,6 +38,9 @@ public final class Proxies {
 
     /** By incarnation: the id that was lent with it. */
     private final Map<Long, Integer> lent = new HashMap<>();
+
+    /** By proxy: since when it is {@linkplain #isStranded stranded}. */
+    private final Map<Integer, Long> strandedSinceMillis = new HashMap<>();
 
     private ProxyPlan plan = ProxyPlan.NONE;
     private Coverage coverage;
@@ -149,15 +153,19 @@ public final class Proxies {
     private void supervise() {
         for (int proxy : all()) {
             look(get(proxy));
-            if (get(proxy).exitReason().isPresent() || needsOtherServers(get(proxy))) {
+            if (!isStranded(get(proxy))) {
+                strandedSinceMillis.put(proxy, cluster.nowMillis());
+            }
+            boolean needsOtherServers = cluster.nowMillis() - strandedSinceMillis.get(proxy) > STRANDED_MAX_MILLIS;
+            if (get(proxy).exitReason().isPresent() || needsOtherServers) {
                 restart(proxy);
             }
         }
         cluster.world().after(LOOK_MILLIS, this::supervise);
     }
 
-    /** A proxy that was away while all its nodes were replaced cannot find the cluster. */
-    private boolean needsOtherServers(SimProxy process) {
+    /** Returns whether the proxy reaches no node, and all its {@code --servers} have left. It may still know newer nodes. */
+    private boolean isStranded(SimProxy process) {
         return process.isAwake()
                 && Collections.disjoint(process.servers, members())
                 && !process.proxy.facts().nodes().containsValue(true);
