@@ -23,6 +23,7 @@ import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Ears;
 import io.ringleader.lab.sim.workload.ImpatientClients;
 import io.ringleader.lab.sim.workload.MixedWorkload;
+import io.ringleader.lab.sim.workload.OvertakenReads;
 import io.ringleader.lab.sim.workload.Regulars;
 import io.ringleader.lab.sim.workload.Rush;
 import io.ringleader.lab.sim.workload.Workload;
@@ -364,6 +365,7 @@ public final class Simulation {
         }
         requireTransfer();
         requireNoLateWrites();
+        requireNoStaleReads();
         if (random.nextInt(8) == 0) {
             scene.disturb("flipped bit");
             zones.stop();
@@ -381,6 +383,15 @@ public final class Simulation {
             if (new ImpatientClients(cluster, random).run(cutOff, nodes.get(1)) > 0) {
                 coverage.saw(Sight.GAVE_UP);
             }
+            cluster.awaitEqualReplicas();
+        }
+    }
+
+    private void requireNoStaleReads() {
+        if (cluster.nodes().size() > 1) {
+            List<Integer> nodes = Draws.some(random, cluster.nodes(), 2);
+            scene.disturb("the messages to a node are delayed");
+            new OvertakenReads(cluster).run(nodes.get(0), nodes.get(1), random);
             cluster.awaitEqualReplicas();
         }
     }
