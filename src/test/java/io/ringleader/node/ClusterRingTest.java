@@ -473,4 +473,25 @@ class ClusterRingTest {
         }
         assertThat(tried).isGreaterThan(5);
     }
+
+    /** The leader removes the learners one by one, when each announces its replica. */
+    @Test
+    void aSingleVoterMayCancelItsGrowthWhileALearnerHangs() {
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+            options.replicas = 1;
+            options.partitions = 1;
+        });
+        int leader = cluster.leaderOf(0);
+        int slow = leader % 3 + 1;
+        cluster.set(leader, "k", "v");
+        cluster.kill(slow % 3 + 1); // so that this node announces its replica between two rounds of the leader
+        cluster.start(slow % 3 + 1);
+        cluster.runMillis(1_000);
+        cluster.apply(3, 1, 2, 3);
+        cluster.runUntil(() -> cluster.raft(leader).followers().size() == 2, 5_000, "two learners are filled");
+        cluster.pause(slow, 3_000);
+        cluster.apply(1, 1, 2, 3);
+        cluster.awaitPlacement();
+        assertThat(cluster.client(leader).value("k")).isEqualTo("v");
+    }
 }

@@ -98,11 +98,12 @@ final class Leadership {
                 && !raft.isChanging()
                 && !raft.usesLeases()
                 && !hasReadLeases.getAsBoolean()
-                && group.cursor.has(raft.lastIndex());
+                && group.cursor.has(raft.lastIndex())
+                && raft.followers().isEmpty(); // a learner may outlast a cancelled change
     }
 
     private boolean hasNothingDue() {
-        return raft.followers().isEmpty() && raft.lastApplied() == raft.lastIndex();
+        return raft.lastApplied() == raft.lastIndex();
     }
 
     // ---- events
