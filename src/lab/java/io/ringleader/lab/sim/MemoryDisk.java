@@ -67,6 +67,7 @@ public final class MemoryDisk implements Disk {
 
     private long inodes;
     private long changes;
+    private long directorySyncs;
     private long syncs;
     private long readBytes;
     private long writtenBytes;
@@ -154,6 +155,11 @@ public final class MemoryDisk implements Disk {
     /** Returns the number of changes so far. */
     public long changes() {
         return changes;
+    }
+
+    /** Like {@link #changes}, without the syncs of directories, which leave all files as they are. */
+    long changesOfFiles() {
+        return changes - directorySyncs;
     }
 
     /** Returns how long all syncs, reads and writes so far would take at these speeds. */
@@ -388,6 +394,7 @@ public final class MemoryDisk implements Disk {
     @Override
     public void syncDirectory(String directory) throws IOException {
         change();
+        directorySyncs++;
         tree.requireDirectory(directory);
         faults.syncDirectory(directory);
         tree.sync(directory);

@@ -451,9 +451,9 @@ public class SimCluster implements Target {
 
     /** Tries to start the node. Requires that the node refuses to start and changes nothing on its disk. */
     public void requireRefusal(int id) {
-        long changes = disk(id).changes();
+        long changes = disk(id).changesOfFiles();
         mayFail(id);
-        if (start(id) || disk(id).changes() != changes) {
+        if (start(id) || disk(id).changesOfFiles() != changes) {
             throw failure("Node " + id + " was to refuse to start");
         }
         machines.get(id).mayFail = false;
