@@ -194,9 +194,10 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     /** Sends the result if it has room. Otherwise the proxy asks again; a write gets {@code LOST}, because it was applied. */
     void answer(BatchResult result, boolean isOfReads) {
         long pendingBytes = connection.pendingOutputBytes();
-        long bytes = ENVELOPE_BYTES
-                + result.results().length
-                + (long) Long.BYTES * (result.changes().length + result.writers().length);
+        int most =
+                Math.max(1, result.answered()); // the arrays also have places for unanswered reads, which are not sent
+        long numbers = (long) Math.min(most, result.changes().length) + Math.min(most, result.writers().length);
+        long bytes = ENVELOPE_BYTES + result.results().length + Long.BYTES * numbers;
         // A value may be from before item_max_bytes was lowered.
         if (bytes > Math.min(owner.outputMaxBytes, owner.frameMaxBytes)) {
             fail(result.requestId(), BatchResult.Status.TOO_LARGE);
