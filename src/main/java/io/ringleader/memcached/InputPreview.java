@@ -6,7 +6,9 @@ import java.util.Optional;
 
 /** Parses requests that cannot be served yet, to learn whether their client waits for a write or has sent {@code quit}. */
 public final class InputPreview implements RequestHandler {
-    private static final ProtocolLimits LIMITS = ProtocolLimits.ofItemMaxBytes(CommandBatch.MAX_ITEM_MAX_BYTES);
+    /** A long line may arrive here in pieces, although the session will get it in one piece. */
+    private static final ProtocolLimits LIMITS =
+            ProtocolLimits.ofItemMaxBytes(CommandBatch.MAX_ITEM_MAX_BYTES).withLongLines();
 
     /** Null before the first byte. */
     private Protocol protocol;

@@ -115,4 +115,9 @@ public record ProtocolLimits(
         int loginBytes = Math.max(lineMaxBytes + 2, besidesValueBytes) + CREDENTIALS_MAX_BYTES;
         return Math.max(Math.max(textBytes, besidesValueBytes + itemMaxBytes), loginBytes);
     }
+
+    /** Lets each line be as long as the line of a get. */
+    ProtocolLimits withLongLines() {
+        return new ProtocolLimits(keyMaxBytes, itemMaxBytes, getLineMaxBytes, getLineMaxBytes, keysPerBurst, rules);
+    }
 }

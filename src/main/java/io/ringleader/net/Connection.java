@@ -41,8 +41,8 @@ public interface Connection {
      */
     void close(String reason);
 
-    /** Returns whether reading has ever waited for memory, which delays the end of the input. */
-    default boolean hasWaitedForMemory() {
+    /** Returns whether reading waits for memory, so that the end of the input cannot arrive. */
+    default boolean isWaitingForMemory() {
         return false;
     }
 

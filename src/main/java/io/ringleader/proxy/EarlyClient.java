@@ -43,8 +43,7 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
     /** When the client began to wait for a write, by the clock that leaves out the pauses of this process. */
     private long writeNanos;
 
-    /** Whether the end of the input may arrive late, because the connection is not read. */
-    private boolean isUnwatched;
+    private boolean isFull;
 
     /** @param all the open connections without a session; this object adds and removes itself */
     EarlyClient(Clock clock, StopDetector stops, Set<EarlyClient> all, ClientStats stats) {
@@ -77,17 +76,20 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
             sinceNanos = OptionalLong.of(sinceNanos.orElseGet(clock::monotonicNanos));
             writeNanos = preview.awaitsWrite() ? writeNanos : awakeNanos();
             preview.read(in);
-            isUnwatched = in.remaining() > WATCHED_MAX_BYTES;
-            connection.setReading(!isUnwatched);
+            isFull = in.remaining() > WATCHED_MAX_BYTES;
+            connection.setReading(!isFull);
         }
         return 0;
     }
 
     /** Returns how long the client has waited for a write; 0 if the end of its input would not mean that it gives up. */
     private long waitedNanos() {
-        boolean mayGiveUp =
-                preview.awaitsWrite() && !preview.hasQuit() && !isUnwatched && !connection.hasWaitedForMemory();
-        return mayGiveUp ? awakeNanos() - writeNanos : 0;
+        return preview.awaitsWrite() && !preview.hasQuit() && isWatched() ? awakeNanos() - writeNanos : 0;
+    }
+
+    /** Returns whether the connection is read, so that the end of the input would arrive in time. */
+    private boolean isWatched() {
+        return !isFull && !connection.isWaitingForMemory();
     }
 
     private long awakeNanos() {
@@ -98,7 +100,11 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
         return sinceNanos.isPresent() && clock.monotonicNanos() - sinceNanos.getAsLong() >= TIMEOUT_NANOS;
     }
 
-    void refuseIfLate(Supplier<String> reason) {
+    /** Refuses the commands if they are too old. While the connection is not read, restarts the wait for a write. */
+    void tick(Supplier<String> reason) {
+        if (!isWatched()) {
+            writeNanos = awakeNanos();
+        }
         if (isLate()) {
             refuse(reason.get());
         }

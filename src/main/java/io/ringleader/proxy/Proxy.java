@@ -119,7 +119,7 @@ public final class Proxy {
             log.info("This proxy has the id {}, and serves memcached clients at {}", ticket.id(), options.listen());
             List.copyOf(early).forEach(client -> client.handOver(core.newSession()));
         }
-        early.forEach(client -> client.refuseIfLate(this::reasonForWaiting));
+        early.forEach(client -> client.tick(this::reasonForWaiting));
         env.loop().schedule(LinkFrames.TICK_NANOS, this::tick);
     }
 

@@ -269,15 +269,16 @@ class ProxyTest {
         assertThat(valueAfterEarly("md k q\r\n".repeat(1_500) + end, 500)).isEqualTo(value);
     }
 
-    @Test
-    void anEarlyWriteWaitsOnlyFromItsLastByte() {
+    @ParameterizedTest
+    @CsvSource({"get a|set k 0 0 2|v, w|", "set k 0 0 2|vw|gat 0 LONG, |quit|"})
+    void anEarlyScriptMayArriveInPieces(String first, String second) {
         OneThreadCluster cluster = allowing(26);
         cluster.nodes().forEach(cluster::kill);
         SimProxy proxy = new SimProxy(cluster, 1);
         TextClient client = proxy.client();
-        client.sendOnly("get a\r\nset k 0 0 2\r\nv");
+        client.sendOnly(first.replace("|", "\r\n").replace("LONG", "some-long-key ".repeat(200)));
         cluster.runMillis(500);
-        client.sendOnly("w\r\n");
+        client.sendOnly(second.replace("|", "\r\n"));
         client.endOutput();
         cluster.start().runMillis(4_000);
         assertThat(cluster.client(1).value("k")).isEqualTo("vw");

@@ -383,6 +383,10 @@ public final class Simulation {
             if (new ImpatientClients(cluster, random).run(cutOff, nodes.get(1)) > 0) {
                 coverage.saw(Sight.GAVE_UP);
             }
+            if (Proxies.isProxy(cutOff)) {
+                scene.disturb("a starting proxy is cut off");
+                new ImpatientClients(cluster, random).runAtStart(cutOff, nodes.get(1));
+            }
             cluster.awaitEqualReplicas();
         }
     }

@@ -65,7 +65,6 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
 
     private boolean reading = true;
     private boolean inputEnded;
-    private boolean hasWaitedForMemory;
 
     private boolean presentAgainDue;
     private boolean flushQueued;
@@ -213,15 +212,14 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         }
         int roomBytes = input.claimRoom();
         if (roomBytes == 0) {
-            hasWaitedForMemory = true;
             updateInterest();
         }
         return roomBytes;
     }
 
     @Override
-    public boolean hasWaitedForMemory() {
-        return hasWaitedForMemory;
+    public boolean isWaitingForMemory() {
+        return input.isWaiting();
     }
 
     @Override

@@ -243,7 +243,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
     }
 
     @Test
-    void onlyAConnectionWithoutRoomHasWaitedForMemory() throws Exception {
+    void onlyAConnectionWithoutRoomWaitsForMemory() throws Exception {
         List<RequestEcho> handlers = new ArrayList<>();
         SelectorLoop loop = serve(tight(2 * PATIENCE_NANOS), () -> {
             handlers.add(new RequestEcho());
@@ -255,8 +255,8 @@ class SelectorLoopTest extends SelectorLoopHarness {
         for (int i = 0; i < 6; i++) {
             client().getOutputStream().write(request(1_000_000), 0, 600_000);
         }
-        eventually(loop, () -> handlers.stream().anyMatch(each -> each.connection.hasWaitedForMemory()));
-        eventually(loop, () -> !handlers.get(0).connection.hasWaitedForMemory());
+        eventually(loop, () -> handlers.stream().anyMatch(each -> each.connection.isWaitingForMemory()));
+        eventually(loop, () -> !handlers.get(0).connection.isWaitingForMemory());
     }
 
     @Test

@@ -36,7 +36,15 @@ public final class ImpatientClients {
 
     /** Cuts a node or proxy off for a while. Returns how many keys the clients have overwritten at the other node. */
     public int run(int cutOff, int other) {
-        boolean isStarting = Proxies.isProxy(cutOff) && random.nextBoolean();
+        return run(cutOff, other, false);
+    }
+
+    /** Restarts the proxy, and cuts it off while it starts. */
+    public void runAtStart(int proxy, int other) {
+        run(proxy, other, true);
+    }
+
+    private int run(int cutOff, int other, boolean isStarting) {
         if (isStarting) {
             cluster.proxies().restart(cutOff);
         }
@@ -132,7 +140,7 @@ public final class ImpatientClients {
     }
 
     private String newKey() {
-        String key = "impatient" + keys.size();
+        String key = "impatient" + cluster.nowMillis() + "." + keys.size();
         keys.add(key);
         return key;
     }
