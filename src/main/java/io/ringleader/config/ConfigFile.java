@@ -1,6 +1,5 @@
 package io.ringleader.config;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import org.tomlj.TomlTable;
 
 /** Reads a configuration file. Any thread may call it; it blocks on the disk. */
 public final class ConfigFile {
-    private static final Pattern FILE_MODE = Pattern.compile("0?[0-7]{3}");
     /** Finds what a shell would replace in a path: {@code ~}, {@code ~ann}, {@code $HOME} and <code>${HOME}</code>. */
     private static final Pattern SHELL = Pattern.compile("^~|\\$\\{?[A-Za-z_]");
 
@@ -301,28 +299,9 @@ public final class ConfigFile {
     }
 
     private Optional<Listening.LocalSocket> localSocket(TableReader table) {
-        int mode = table.text("client_socket_mode", ConfigFile::fileMode).orElse(Listening.LocalSocket.DEFAULT_MODE);
-        return table.text("client_socket", this::socketPath).map(path -> new Listening.LocalSocket(path, mode));
-    }
-
-    private Path socketPath(String text) throws BadValueException {
-        Path path = path(text);
-        int bytes = path.toString().getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > Listening.LocalSocket.PATH_MAX_BYTES) {
-            throw new BadValueException(
-                    path + " has " + bytes + " bytes, and the system binds sockets only up to "
-                            + Listening.LocalSocket.PATH_MAX_BYTES + ".",
-                    "Use a shorter path, such as \"/run/ringleader/socket\".");
-        }
-        return path;
-    }
-
-    private static int fileMode(String text) throws BadValueException {
-        if (!FILE_MODE.matcher(text).matches()) {
-            throw new BadValueException(
-                    "\"" + text + "\" is no file mode.", "Write three octal digits, such as \"770\".");
-        }
-        return Integer.parseInt(text, 8);
+        int mode = table.text("client_socket_mode", Texts::fileMode).orElse(Listening.LocalSocket.DEFAULT_MODE);
+        return table.text("client_socket", text -> Texts.socketPath(path(text)))
+                .map(path -> new Listening.LocalSocket(path, mode));
     }
 
     private Path resolve(Path directory) {

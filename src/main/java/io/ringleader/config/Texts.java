@@ -2,11 +2,13 @@ package io.ringleader.config;
 
 import io.ringleader.ring.Layout;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Checks the settings whose values are texts. */
 final class Texts {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final Pattern FILE_MODE = Pattern.compile("0?[0-7]{3}");
     private static final int SECRET_MIN_LENGTH = 16;
     private static final int KEY_MAX_BYTES = 250;
 
@@ -20,6 +22,25 @@ final class Texts {
                     "Use 1 to 64 letters, digits, dots, dashes and underscores, the first a letter or digit.");
         }
         return text;
+    }
+
+    static Path socketPath(Path path) throws BadValueException {
+        int bytes = path.toString().getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > Listening.LocalSocket.PATH_MAX_BYTES) {
+            throw new BadValueException(
+                    path + " has " + bytes + " bytes, and the system binds sockets only up to "
+                            + Listening.LocalSocket.PATH_MAX_BYTES + ".",
+                    "Use a shorter path, such as \"/run/ringleader/socket\".");
+        }
+        return path;
+    }
+
+    static int fileMode(String text) throws BadValueException {
+        if (!FILE_MODE.matcher(text).matches()) {
+            throw new BadValueException(
+                    "\"" + text + "\" is no file mode.", "Write three octal digits, such as \"770\".");
+        }
+        return Integer.parseInt(text, 8);
     }
 
     static ReadPolicy.Mode readMode(String text) throws BadValueException {

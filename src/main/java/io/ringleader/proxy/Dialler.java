@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -93,7 +92,7 @@ final class Dialler {
                     .forEach(wanted::add);
             Stream.concat(newest.stream(), links().stream().map(DialledLink::node))
                     .flatMap(node -> missing.stream().map(node.addresses()::get))
-                    .filter(Objects::nonNull)
+                    .filter(address -> address != null && !options.onlyServers())
                     .forEach(wanted::add);
         }
         attempts.entrySet()

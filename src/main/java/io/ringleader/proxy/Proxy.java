@@ -10,6 +10,7 @@ import io.ringleader.node.link.LinkFrames;
 import io.ringleader.node.link.LinkMessage;
 import io.ringleader.node.link.NodeDescription;
 import io.ringleader.node.routing.ResultDispatcher;
+import io.ringleader.node.session.ClientEntrance;
 import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.session.StopDetector;
 import io.ringleader.store.command.ChannelIds;
@@ -77,15 +78,16 @@ public final class Proxy {
     }
 
     /**
-     * Opens the port, and begins to dial. Called before the loop runs.
+     * Opens the ports, and begins to dial. Called before the loop runs.
      *
-     * @throws IOException if the port cannot be bound
+     * @throws IOException if a port cannot be bound
      */
     public void start() throws IOException {
-        env.clientNetwork()
-                .listen(
-                        options.listen().toSocketAddress(),
-                        () -> isServing ? core.newSession() : new EarlyClient(env.clock(), earlyStops, early, stats));
+        ClientEntrance.listen(
+                env.clientNetwork(),
+                options.listen().addresses(),
+                options.listen().sockets(),
+                () -> isServing ? core.newSession() : new EarlyClient(env.clock(), earlyStops, early, stats));
         env.loop().execute(() -> {
             earlyStops.start(early);
             tick();

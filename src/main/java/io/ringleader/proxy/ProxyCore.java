@@ -155,9 +155,11 @@ final class ProxyCore implements NodeQueries {
     /** Names only this proxy, so that a client with auto discovery stays here. */
     @Override
     public String nodes() {
-        String host = options.listen().isWildcard()
-                ? env.process().get().getOrDefault("host", "localhost")
-                : options.listen().host();
+        String host = options.listen()
+                .first()
+                .filter(address -> !address.isWildcard())
+                .map(HostPort::host)
+                .orElseGet(() -> env.process().get().getOrDefault("host", "localhost"));
         return "1\n" + host + "|" + host + "|" + options.listen().port() + "\n";
     }
 

@@ -76,8 +76,13 @@ final class ListenOptions {
         List<String> names = hosts.isEmpty()
                 ? List.of(SingleNode.variable("RINGLEADER_LISTEN", "127.0.0.1").split(",", -1))
                 : hosts;
-        List<HostPort> all = names.stream().map(this::address).distinct().toList();
-        return all.stream() // in Java, :: also means 0.0.0.0
+        return withoutRepeats(names.stream().map(this::address).toList());
+    }
+
+    /** Leaves out the addresses that could not be bound a second time. In Java, {@code ::} also means 0.0.0.0. */
+    static List<HostPort> withoutRepeats(List<HostPort> all) {
+        return all.stream()
+                .distinct()
                 .filter(each -> !each.host().equals("0.0.0.0") || !all.contains(new HostPort("::", each.port())))
                 .toList();
     }

@@ -5,12 +5,16 @@ import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.HostPort;
+import io.ringleader.config.Listening;
+import io.ringleader.config.OptionValues;
 import io.ringleader.loop.Reason;
+import io.ringleader.proxy.ProxyListening;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -35,8 +39,29 @@ public final class ProxyCommand extends Subcommand {
             description = "The client addresses of some nodes (port 11211). The proxy finds the other nodes.")
     private String servers;
 
-    @Option(names = "--listen", paramLabel = "HOST:PORT", description = "The address for clients (127.0.0.1:11211).")
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description =
+                    "Serve only the cluster with this cluster.name, and wait while only others answer (any name).")
+    private Optional<String> cluster = Optional.empty();
+
+    @Option(
+            names = "--only-servers",
+            description = "Dial only --servers, and never the addresses in the ring. Use this with TLS tunnels.")
+    private boolean onlyServers;
+
+    @Option(names = "--zone", paramLabel = "NAME", description = "The zone in which the proxy runs (none).")
+    private Optional<String> zone = Optional.empty();
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT|PATH,...",
+            description = "The addresses for clients (127.0.0.1:11211). A path with a slash is a unix socket.")
     private String listen = "127.0.0.1:" + USUAL_PORT;
+
+    @Option(names = "--unix-mask", paramLabel = "MODE", description = "The mode of the unix sockets (700).")
+    private String socketMode = "700";
 
     @Option(
             names = "--http",
@@ -55,14 +80,20 @@ public final class ProxyCommand extends Subcommand {
     @Option(names = "--exit-with-parent", hidden = true, description = "Exit when standard input ends.")
     private boolean exitWithParent;
 
-    /** The addresses in the options. */
-    record Addresses(List<HostPort> servers, HostPort listen, Optional<HostPort> http) {}
+    /** The options after their checks. */
+    record Checked(
+            List<HostPort> servers,
+            boolean onlyServers,
+            Optional<String> cluster,
+            Optional<String> zone,
+            ProxyListening listen,
+            Optional<HostPort> http) {}
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
-        Addresses addresses;
+        Checked checked;
         try {
-            addresses = addresses();
+            checked = checked();
         } catch (IllegalArgumentException e) {
             err().println("ringleader: " + e.getMessage());
             return ExitCode.USAGE;
@@ -72,7 +103,7 @@ public final class ProxyCommand extends Subcommand {
                 : ConfigFile.loadUsers(authFile.get(), warning -> err().println("ringleader: " + warning));
         Lifetime lifetime = Lifetime.begin("proxy", authFile);
         try {
-            new ProxyProcess(addresses, passwords).start(lifetime);
+            new ProxyProcess(checked, passwords).start(lifetime);
         } catch (IOException e) {
             LogOutput.finish(); // so that the error message comes after the log
             throw new CommandFailedException("The proxy cannot start. "
@@ -83,35 +114,63 @@ public final class ProxyCommand extends Subcommand {
     }
 
     /** @throws IllegalArgumentException if an option is wrong; the message names the option */
-    Addresses addresses() {
-        HostPort own = address("--listen", listen);
-        List<HostPort> nodes = Stream.of(servers.split(",", -1))
-                .map(text -> server(text.strip(), own))
-                .distinct()
-                .toList();
-        return new Addresses(nodes, own, http.map(text -> address("--http", text)));
+    Checked checked() {
+        ProxyListening own = listening();
+        return new Checked(
+                entries(servers)
+                        .map(text -> server(text, own.addresses()))
+                        .distinct()
+                        .toList(),
+                onlyServers,
+                cluster.map(text -> parse("--cluster", text, OptionValues::name)),
+                zone.map(text -> parse("--zone", text, OptionValues::name)),
+                own,
+                http.map(text -> parse("--http", text, HostPort::of)));
     }
 
-    private static HostPort server(String text, HostPort own) {
+    private ProxyListening listening() {
+        int mode = parse("--unix-mask", socketMode, OptionValues::fileMode);
+        return new ProxyListening(
+                ListenOptions.withoutRepeats(entries(listen)
+                        .filter(text -> !isPath(text))
+                        .map(text -> parse("--listen", text, HostPort::of))
+                        .toList()),
+                entries(listen)
+                        .filter(ProxyCommand::isPath)
+                        .map(text -> new Listening.LocalSocket(parse("--listen", text, OptionValues::socketPath), mode))
+                        .distinct()
+                        .toList());
+    }
+
+    /** A text such as {@code tcp://a:1} or {@code unix:/run/a} is a wrong address, and must not create a file. */
+    private static boolean isPath(String text) {
+        return text.matches("[^:]*/.*");
+    }
+
+    private static Stream<String> entries(String list) {
+        return Stream.of(list.split(",", -1)).map(String::strip);
+    }
+
+    private static HostPort server(String text, List<HostPort> own) {
         if (text.matches("\\d*")) {
             throw new IllegalArgumentException(
                     "--servers: \"" + text + "\" has no host. Write a list such as node1,node2,node3:11212.");
         }
         boolean isOnlyHost = text.matches("[\\w.-]+|\\[.*]");
-        HostPort server = address("--servers", isOnlyHost ? text + ":" + USUAL_PORT : text);
+        HostPort server = parse("--servers", isOnlyHost ? text + ":" + USUAL_PORT : text, HostPort::of);
         if (server.isWildcard()) {
             throw new IllegalArgumentException(
                     "--servers: " + text + " names no machine. Write the address of a node.");
-        } else if (server.equals(own)) {
-            throw new IllegalArgumentException("--servers: the proxy itself would listen at " + own
+        } else if (own.contains(server)) {
+            throw new IllegalArgumentException("--servers: the proxy itself would listen at " + server
                     + ". If a node has this address, choose another --listen, such as 127.0.0.1:14211.");
         }
         return server;
     }
 
-    private static HostPort address(String option, String text) {
+    private static <T> T parse(String option, String text, Function<String, T> parser) {
         try {
-            return HostPort.of(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(option + ": " + e.getMessage(), e);
         }

@@ -51,12 +51,19 @@ final class ProxyProcess {
     /** Null if the proxy has no HTTP port. */
     private HttpPort http;
 
-    ProxyProcess(ProxyCommand.Addresses addresses, Map<String, String> passwords) throws IOException {
+    ProxyProcess(ProxyCommand.Checked given, Map<String, String> passwords) throws IOException {
         long heapBytes = Runtime.getRuntime().maxMemory();
         options = new ProxyOptions(
-                addresses.servers(), addresses.listen(), passwords, heapBytes, maxConnections(heapBytes, descriptors));
-        httpAddress = addresses.http();
-        host = options.listen().isWildcard() ? hostName() : Optional.empty();
+                given.servers(),
+                given.onlyServers(),
+                given.cluster(),
+                given.zone(),
+                given.listen(),
+                passwords,
+                heapBytes,
+                maxConnections(heapBytes, descriptors));
+        httpAddress = given.http();
+        host = options.listen().first().filter(HostPort::isWildcard).isPresent() ? hostName() : Optional.empty();
         Limits limits = options.largestLimits();
         long commandMillis = Schema.COMMAND.fallback();
         loop = new SelectorLoop("proxy", (name, cause) -> {

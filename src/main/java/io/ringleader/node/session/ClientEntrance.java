@@ -5,12 +5,14 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
 import io.ringleader.memcached.ProtocolLimits;
+import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.Network;
 import java.io.IOException;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Opens the ports for clients: TCP and, if configured, a unix socket. */
 public final class ClientEntrance {
@@ -20,14 +22,27 @@ public final class ClientEntrance {
     public static void open(
             Listening listening, long idleMillis, Network network, ClientServices services, NodeQueries queries)
             throws IOException {
-        for (HostPort address : listening.clients()) {
-            network.listen(address.toSocketAddress(), () -> new ClientSession(services, queries));
-        }
-        if (listening.socket().isPresent()) {
-            Listening.LocalSocket socket = listening.socket().get();
-            network.listen(socket.path(), permissions(socket.mode()), () -> new ClientSession(services, queries));
-        }
+        listen(
+                network,
+                listening.clients(),
+                listening.socket().stream().toList(),
+                () -> new ClientSession(services, queries));
         supervise(idleMillis, network, services);
+    }
+
+    /** @throws IOException if a port or a socket cannot be opened; the message says which one and why */
+    public static void listen(
+            Network network,
+            List<HostPort> addresses,
+            List<Listening.LocalSocket> sockets,
+            Supplier<ConnectionHandler> handlers)
+            throws IOException {
+        for (HostPort address : addresses) {
+            network.listen(address.toSocketAddress(), handlers);
+        }
+        for (Listening.LocalSocket socket : sockets) {
+            network.listen(socket.path(), permissions(socket.mode()), handlers);
+        }
     }
 
     /** Begins to close the connections that are idle or stalled, or whose commands are too old. */

@@ -3,6 +3,7 @@ package io.ringleader.cli.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.proxy.ProxyListening;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,19 +11,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class ProxyCommandTest {
-    private static ProxyCommand.Addresses addresses(String... options) {
-        return CommandLine.populateCommand(new ProxyCommand(), options).addresses();
+    private static ProxyCommand.Checked checked(String... options) {
+        return CommandLine.populateCommand(new ProxyCommand(), options).checked();
     }
 
     @Test
     void aServerWithoutAPortHasThePortOfMemcached() {
-        assertThat(addresses("--servers", "a, b:5,[::1],a:11211").servers()).hasToString("[a:11211, b:5, [::1]:11211]");
+        assertThat(checked("--servers", "a, b:5,[::1],a:11211").servers()).hasToString("[a:11211, b:5, [::1]:11211]");
     }
 
     @Test
     void withoutOptionsOnlyThisMachineIsServed() {
-        assertThat(addresses("--servers=a").listen()).hasToString("127.0.0.1:11211");
-        assertThat(addresses("--servers=a").http()).isEmpty();
+        assertThat(checked("--servers=a").listen()).hasToString("127.0.0.1:11211");
+        assertThat(checked("--servers=a").http()).isEmpty();
+    }
+
+    @Test
+    void theProxyListensOnceAtEachAddressAndEachSocket() {
+        ProxyListening listen = checked(
+                        "--servers=a", "--listen=0.0.0.0:1,/run/a, [::]:1,b:2,b:2,/run/./a,/run/b:c", "--unix-mask=660")
+                .listen();
+
+        assertThat(listen).hasToString("[::]:1,b:2,unix:/run/a,unix:/run/b:c");
+        assertThat(listen.sockets()).allMatch(socket -> socket.modeText().equals("660"));
+    }
+
+    @Test
+    void aPathThatIsTooLongForASocketIsRefused() {
+        assertThatThrownBy(() -> checked("--servers=a", "--listen=/" + "a".repeat(102)))
+                .hasMessageContainingAll("--listen: ", "Use a shorter path");
     }
 
     @ParameterizedTest
@@ -35,9 +52,14 @@ class ProxyCommandTest {
             --servers=127.0.0.1        | --servers: the proxy itself would listen at 127.0.0.1:11211
             --servers=a --listen=11211 | --listen: "11211" is not an address
             --servers=a --http=a       | --http: "a" is not an address
+            --servers=a --listen=a:1,  | --listen: "" is not an address
+            --servers=a --listen=b:/c  | --listen: "b:/c" is not an address
+            --servers=a --unix-mask=8  | --unix-mask: "8" is no file mode
+            --servers=a --cluster=     | --cluster: "" is not a name
+            --servers=a --zone=a/b     | --zone: "a/b" is not a name
             """)
-    void aWrongAddressIsNamedWithItsOption(String options, String message) {
-        assertThatThrownBy(() -> addresses(options.split(" ", -1))).hasMessageStartingWith(message);
+    void aWrongValueIsNamedWithItsOption(String options, String message) {
+        assertThatThrownBy(() -> checked(options.split(" ", -1))).hasMessageStartingWith(message);
     }
 
     @ParameterizedTest
