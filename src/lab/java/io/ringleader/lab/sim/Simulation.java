@@ -349,6 +349,7 @@ public final class Simulation {
         stopClients();
         scene.operators().putAwayUnaware();
         cluster.awaitLeaders().awaitPlacement();
+        scene.operators().renewFilesOfLostRings();
         if (cluster.ring().version() > 1) {
             coverage.saw(Sight.ANOTHER_RING);
         }

@@ -150,11 +150,8 @@ public final class Operators {
      */
     void renewUselessFile(int node) {
         RingRecord ring = cluster.ring();
-        List<RingRecord.Member> named =
-                cluster.configurationOf(node).ringRecord().nodes();
-        List<RingRecord.Member> members = new ArrayList<>(
-                ring.nodes().stream().filter(member -> member.id() != node).toList());
-        if (!members.isEmpty() && Collections.disjoint(members, named) && !cluster.isUnaware(node)) {
+        List<RingRecord.Member> members = new ArrayList<>(membersExcept(node));
+        if (isUseless(cluster.configurationOf(node).ringRecord(), node)) {
             members.add(cluster.member(node));
             cluster.configure(
                     node,
@@ -162,6 +159,34 @@ public final class Operators {
                             ring.has(node)
                                     ? ring
                                     : ring.withVersion(ring.version() + 1).withNodes(ring.replicas(), members)));
+        }
+    }
+
+    private List<RingRecord.Member> membersExcept(int node) {
+        return cluster.ring().nodes().stream()
+                .filter(member -> member.id() != node)
+                .toList();
+    }
+
+    private boolean isUseless(RingRecord file, int node) {
+        List<RingRecord.Member> members = membersExcept(node);
+        return !members.isEmpty() && Collections.disjoint(members, file.nodes()) && !cluster.isUnaware(node);
+    }
+
+    /**
+     * Restarts each member whose file has become useless while it ran, and has a ring that was never in force. Suppose node 3
+     * has started with the ring [1, 3], but another operator's ring [2, 3] wins: node 3 now acts as a copy, so proxies refuse it.
+     */
+    public void renewFilesOfLostRings() {
+        for (int node : cluster.ring().nodeIds()) {
+            RingRecord file = cluster.configurationInForce(node).ringRecord();
+            if (cluster.isUp(node) && !rings().contains(file) && isUseless(file, node)) {
+                cluster.note("node " + node + " runs with the file of a ring that has lost");
+                cluster.kill(node);
+                cluster.configure(node, cluster.file(cluster.ring()));
+                scene.start(node);
+                cluster.awaitLeaders().awaitPlacement();
+            }
         }
     }
 
