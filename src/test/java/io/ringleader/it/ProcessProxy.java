@@ -27,12 +27,20 @@ final class ProcessProxy {
 
     /** Starts the process, and does not wait for it. */
     ProcessProxy(Processes processes, List<InetSocketAddress> nodes, String... options) throws IOException {
+        this(processes, Processes.JAR, nodes, options);
+    }
+
+    /** The same with the jar of any release. */
+    ProcessProxy(Processes processes, Path jar, List<InetSocketAddress> nodes, String... options) throws IOException {
         log = processes.directory().resolve("proxy.log");
-        List<String> command =
-                ClusterSetup.proxy(Processes.java(HEAP_MIB), nodes, new InetSocketAddress("127.0.0.1", port));
+        List<String> command = ClusterSetup.proxy(Processes.java(jar, HEAP_MIB), nodes, address());
         command.add("--http=127.0.0.1:" + httpPort);
         command.addAll(List.of(options));
         process = processes.start(command, log);
+    }
+
+    InetSocketAddress address() {
+        return new InetSocketAddress("127.0.0.1", port);
     }
 
     SocketClient connect() throws IOException {

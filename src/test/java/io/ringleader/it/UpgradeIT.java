@@ -6,19 +6,23 @@ import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.jepsen.ClientLoad;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "108eb9ce";
+    private static final String LAST_RELEASE = "0994f9ee";
+    private static final String RELEASE_0_7 = "108eb9ce";
     private static final String RELEASE_0_6 = "dc3a17da";
     private static final String RELEASE_0_5 = "f324e32c";
     private static final String RELEASE_0_4 = "52385c93";
@@ -59,10 +63,12 @@ class UpgradeIT {
 
     @Test
     @Timeout(400)
-    void clientsNoticeNothingOfAnUpgradeWithFaults() throws Exception {
+    void clientsOfNodesAndOfAnOldProxyNoticeNothingOfAnUpgradeWithFaults() throws Exception {
         Path before = EarlierRelease.jar(LAST_RELEASE);
         Map<String, Object> withCache = new HashMap<>(SETTINGS);
         withCache.putAll(Map.of(
+                "cluster.allow_proxies",
+                true,
                 "cache.prefixes",
                 "[\"page:\"]",
                 "limits.memory_bytes",
@@ -70,14 +76,16 @@ class UpgradeIT {
                 "limits.item_max_bytes",
                 PAGE_BYTES));
         cluster = new ProcessCluster(processes, withCache);
-        cluster.nodes.forEach(node -> node.withJar(before).allowingProxies());
+        cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
+        ProcessProxy oldProxy = new ProcessProxy(processes, before, cluster.clientAddresses());
         awaitLeader(cluster.node(1)); // otherwise the first transfers of leaderships would delay expiry, like a step
         long setNanos = System.nanoTime();
         try (SocketClient client = cluster.node(2).connect()) {
             assertThat(client.command("set long 0 " + LONG_SECONDS + " 1\r\nx")).isEqualTo("STORED");
         }
-        startLoads(load("mixed", 1), load("expiry", 2), load("bank", 3));
+        oldProxy.awaitReady();
+        startLoads(load("mixed", 1, oldProxy), load("expiry", 2), load("bank", 3, oldProxy));
 
         upgrade(cluster.node(1));
         awaitLeader(cluster.node(1));
@@ -99,7 +107,6 @@ class UpgradeIT {
             killed.start();
         });
 
-        ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
         upgrade(cluster.node(3));
         step("a new node goes back to the old release", replaced, () -> {
             assertThat(replaced.stop()).isIn(0, 143);
@@ -107,12 +114,7 @@ class UpgradeIT {
             awaitAllReplicas();
         });
         upgrade(cluster.node(3));
-        proxy.awaitReadyz(
-                "503",
-                cluster.node(1).clientPort + ": the cluster may have an older node",
-                cluster.node(2).clientPort + ": it is an older node");
         upgrade(cluster.node(2));
-        requireService(proxy);
         step("after the upgrade a node dies", cluster.node(2), () -> {
             cluster.node(2).kill();
             cluster.node(2).start();
@@ -121,6 +123,25 @@ class UpgradeIT {
         requireRightAnswers();
         requireTimeToLive(setNanos);
         requireNoWayBack(before);
+    }
+
+    @Test
+    @Timeout(200)
+    void aNewProxyHidesTheDeathOfAnOldLeader() throws Exception {
+        Path before = EarlierRelease.jar(LAST_RELEASE);
+        cluster = new ProcessCluster(processes, Map.of("cluster.allow_proxies", true));
+        cluster.nodes.forEach(node -> node.withJar(before));
+        ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
+        cluster.start();
+        proxy.awaitReady();
+        ClientLoad load = new ClientLoad("mixed", List.of(proxy.address()), PATIENCE, 5);
+        startLoads(load);
+
+        cluster.settledLeader(0).kill();
+        awaitAnswers(0);
+
+        load.stop();
+        assertThat(load.wrongAnswers(Duration.ofSeconds(20))).isEmpty();
     }
 
     /** In the second half, the three nodes run three releases. */
@@ -132,9 +153,11 @@ class UpgradeIT {
         Path release04 = EarlierRelease.jar(RELEASE_0_4);
         Path release05 = EarlierRelease.jar(RELEASE_0_5);
         Path release06 = EarlierRelease.jar(RELEASE_0_6);
+        Path release07 = EarlierRelease.jar(RELEASE_0_7);
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
+        cluster.nodes.forEach(ProcessNode::allowingProxies);
         cluster.others(upgraded).forEach(node -> node.withJar(before));
         cluster.start();
         awaitLeader(upgraded);
@@ -156,7 +179,14 @@ class UpgradeIT {
         cluster.node(2).awaitLog("All nodes run release 0.4.0 or later");
         install(cluster.node(3), release05);
         install(cluster.node(3), release06);
+        ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
+        install(cluster.node(3), release07);
+        proxy.awaitReadyz(
+                "503",
+                cluster.node(1).clientPort + ": the cluster may have an older node",
+                cluster.node(3).clientPort + ": it is an older node");
         upgrade(cluster.node(3));
+        requireService(proxy);
         requireRightAnswers();
         requireLocked("new", "old");
         requireNoWayBack(before);
@@ -165,20 +195,20 @@ class UpgradeIT {
     /** The old release must refuse the data of node 3. With an empty directory, the other nodes must refuse it. */
     private void requireNoWayBack(Path oldJar) throws IOException {
         ProcessNode node = cluster.node(3);
-        node.awaitLog("All nodes run release 0.8.0 or later");
+        node.awaitLog("All nodes run release 0.9.0 or later");
         node.stop();
         node.withJar(oldJar).start();
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.log()).contains("was written by another release of Ringleader");
         Files.move(node.data, node.data.resolveSibling("upgraded"));
         node.start();
-        node.awaitLog("Install release 0.8.0 on that node");
+        node.awaitLog("Install release 0.9.0 on that node");
     }
 
     private static void requireService(ProcessProxy proxy) throws IOException {
         proxy.awaitReady();
         try (SocketClient client = proxy.connect()) {
-            assertThat(client.get("long")).contains("x");
+            assertThat(client.set("served", "x")).isEqualTo("STORED");
         }
     }
 
@@ -212,8 +242,11 @@ class UpgradeIT {
         }
     }
 
-    private ClientLoad load(String workload, long seed) {
-        return new ClientLoad(workload, cluster.clientAddresses(), PATIENCE, seed);
+    /** Returns clients of each node, and of these proxies. No step excuses an error at a proxy. */
+    private ClientLoad load(String workload, long seed, ProcessProxy... proxies) {
+        List<InetSocketAddress> servers = new ArrayList<>(cluster.clientAddresses());
+        Stream.of(proxies).map(ProcessProxy::address).forEach(servers::add);
+        return new ClientLoad(workload, servers, PATIENCE, seed);
     }
 
     private void startLoads(ClientLoad... started) {

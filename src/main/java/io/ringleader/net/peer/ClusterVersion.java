@@ -11,7 +11,7 @@ public final class ClusterVersion {
     /** The oldest version that this release speaks. */
     public static final int OLDEST = 7;
     /** The version of this release. */
-    public static final int NEWEST = 13;
+    public static final int NEWEST = 14;
 
     private volatile int version = OLDEST;
 
@@ -44,6 +44,7 @@ public final class ClusterVersion {
             case 11 -> "release 0.6.0";
             case 12 -> "release 0.7.0";
             case 13 -> "release 0.8.0";
+            case 14 -> "release 0.9.0";
             default -> "a release with version " + version + " of the peer protocol";
         };
     }
