@@ -35,6 +35,10 @@ final class RaftLoop implements Transport.Receiver, Closeable {
     private final Transport transport;
     private final Raft raft;
     private final Snapshots snapshots;
+    /** Each burst ticks. If two ticks are further apart than this, the rest of the time is a pause. */
+    private final long tickGapMaxNanos;
+
+    private long tickedNanos;
     private boolean isRemoved;
     private volatile Replica.Status published;
 
@@ -62,6 +66,8 @@ final class RaftLoop implements Transport.Receiver, Closeable {
                 raft, requests, transport::send, transport::canForwardTo, random.nextLong(), System.nanoTime());
         voters = new Voters(raft, transport::send, System.nanoTime());
         snapshots = new Snapshots(raft, files, machine, settings.snapshotLogBytes(), raftThread, applyThread);
+        tickGapMaxNanos = TICK_MILLIS * 1_000_000L + settings.raft().heartbeatNanos();
+        tickedNanos = System.nanoTime();
         publishStatus();
         log.replace(LogRecords.compact(records)); // last, because the file stays open
     }
@@ -109,7 +115,7 @@ final class RaftLoop implements Transport.Receiver, Closeable {
         for (Task task : raftThread.takeAll(TICK_MILLIS)) {
             task.run();
         }
-        raft.tick(System.nanoTime());
+        tick(System.nanoTime());
         publishStatus();
         voters.poll(System.nanoTime());
         forwarding.announceCommit();
@@ -123,6 +129,16 @@ final class RaftLoop implements Transport.Receiver, Closeable {
         } while (!effects.isEmpty() && !isRemoved);
         snapshots.takeIfDue(System.nanoTime());
         requests.dropLostProposals();
+    }
+
+    /** A long wait for the disk is a pause, too: this thread sends no heartbeats meanwhile, so it can expect no replies. */
+    void tick(long nowNanos) {
+        long pausedNanos = nowNanos - tickedNanos - tickGapMaxNanos;
+        if (pausedNanos > 0) {
+            raft.paused(pausedNanos, nowNanos);
+        }
+        tickedNanos = nowNanos;
+        raft.tick(nowNanos);
     }
 
     /** Call this before requests complete, so that the status is never older than a result that the program has seen. */

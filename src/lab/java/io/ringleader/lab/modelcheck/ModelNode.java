@@ -175,6 +175,11 @@ final class ModelNode {
         if (noticed) {
             raft.tick(now);
         }
+        if (raft.role() == Role.CANDIDATE) {
+            // Late votes only let the winner step down later. The checker already lets a leader stay for any time, so
+            // it need not tell candidates apart by how long they have waited.
+            raft.paused(time, now);
+        }
     }
 
     private void takeSnapshot() {
