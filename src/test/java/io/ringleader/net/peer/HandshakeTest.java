@@ -284,7 +284,7 @@ class HandshakeTest {
         byte[] refusal = refused.bytes().clone();
         refusal[4] = ClusterVersion.NEWEST + 2;
         Refused heard = (Refused) dial(identity(1, "s"), 2).receive(ByteBuffer.wrap(refusal));
-        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 13");
+        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 14");
     }
 
     @ParameterizedTest
