@@ -24,7 +24,9 @@ import io.ringleader.node.session.ClientTransactions;
 import io.ringleader.node.session.NodeCommands;
 import io.ringleader.node.session.NodeQueries;
 import io.ringleader.node.session.Watchers;
+import io.ringleader.node.status.ItemStatistics;
 import io.ringleader.node.status.MemcachedNames;
+import io.ringleader.node.status.Statistics;
 import io.ringleader.node.status.StatsLines;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.store.command.ByteWriter;
@@ -169,14 +171,24 @@ final class ProxyCore implements NodeQueries {
         switch (argument) {
             case "" -> reply.accept(MemcachedNames.GENERAL.reply(general(), writer));
             case "settings" -> reply.accept(MemcachedNames.SETTINGS.reply(settings(), writer));
-            case "items", "slabs", "sizes" -> reply.accept(new StatsLines(writer).end()); // a proxy has no items
+            // A proxy has no items, but shows class 1. So a client that lists the keys of each class gets the refusal,
+            // and does not take the cluster for empty.
+            case "items" ->
+                reply.accept(MemcachedNames.ITEMS.reply(
+                        Map.of("outofmemory", services.stats().refusedWithoutMemory()), writer));
+            case "slabs" -> reply.accept(ItemStatistics.slabs(0, 0, services.stats(), writer));
+            case "sizes" -> reply.accept(new StatsLines(writer).end());
             case "reset" -> {
                 services.stats().reset();
                 writer.reset(out);
                 reply.accept(out.toByteArray());
             }
             default -> {
-                writer.failure(NodeCommands.ONLY_AT_NODES, out);
+                if (Statistics.ARGUMENTS.contains(argument)) {
+                    writer.failure(NodeCommands.ONLY_AT_NODES, out);
+                } else {
+                    writer.unknown(out);
+                }
                 reply.accept(out.toByteArray());
             }
         }
@@ -189,6 +201,7 @@ final class ProxyCore implements NodeQueries {
                 "rejected_connections",
                 (name, byNetwork) -> Long.parseLong(byNetwork.toString())
                         + services.admission().refusals());
+        values.put("store_no_memory", services.stats().refusedWithoutMemory());
         values.put("version", version());
         values.put("max_connections", options.maxConnections());
         values.put("accepting_conns", trouble().isEmpty() ? 1 : 0);

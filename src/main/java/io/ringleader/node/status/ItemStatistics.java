@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * Answers {@code stats items}, {@code stats slabs} and {@code stats sizes}. memcached divides its items into slab
  * classes by size, and tools expect such classes. Ringleader has none, so it reports all items in class 1.
  */
-final class ItemStatistics {
+public final class ItemStatistics {
     private static final List<String> COMMANDS = List.of(
             "get_hits", "cmd_set", "delete_hits", "incr_hits", "decr_hits", "cas_hits", "cas_badval", "touch_hits");
     /** memcached allocates the memory of a class in pages of this size. */
@@ -50,13 +50,15 @@ final class ItemStatistics {
         return MemcachedNames.ITEMS.reply(values, writer);
     }
 
+    byte[] slabs(StatsWriter writer) {
+        return slabs(store.items(), store.bytes(), clients, writer);
+    }
+
     /**
      * Answers {@code stats slabs} as if all items were in a single slab class. The chunks of this class have the
      * average size of an item, and each item takes one chunk.
      */
-    byte[] slabs(StatsWriter writer) {
-        long items = store.items();
-        long bytes = store.bytes();
+    public static byte[] slabs(long items, long bytes, ClientStats clients, StatsWriter writer) {
         long chunkBytes = items == 0 ? Item.OVERHEAD_BYTES : Math.max(1, bytes / items);
         long chunksPerPage = Math.max(1, PAGE_BYTES / chunkBytes);
         long pages = (items + chunksPerPage - 1) / chunksPerPage;

@@ -20,12 +20,29 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Answers the commands of {@link NodeQueries} with facts from several loops. */
 public final class Statistics implements NodeQueries {
+    /** The arguments of {@code stats} that a node knows. */
+    public static final Set<String> ARGUMENTS = Set.of(
+            "",
+            "settings",
+            "items",
+            "slabs",
+            "sizes",
+            "conns",
+            "reset",
+            "raft",
+            "recovery",
+            "ring",
+            "memory",
+            "transactions",
+            "digests");
+
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final String NO_ANSWER = "not read: a thread of this node does not answer";
 
@@ -76,6 +93,10 @@ public final class Statistics implements NodeQueries {
 
     @Override
     public void stats(String argument, StatsWriter writer, Consumer<byte[]> reply) {
+        if (!ARGUMENTS.contains(argument)) {
+            reply.accept(written(writer::unknown));
+            return;
+        }
         switch (argument) {
             case "" -> withStores(writer, reply, stores -> general(stores.counters(), writer));
             case "settings" -> reply.accept(settings().of(writer));
@@ -93,7 +114,7 @@ public final class Statistics implements NodeQueries {
             case "memory" -> inTime(writer, reply, then -> memory(writer, then));
             case "transactions" -> withStores(writer, reply, stores -> transactions(stores, writer));
             case "digests" -> digests.request(found -> reply.accept(digests(found, writer)));
-            default -> reply.accept(written(writer::unknown));
+            default -> throw new IllegalStateException("\"stats " + argument + "\" has no answer.");
         }
     }
 
