@@ -1,5 +1,7 @@
 # Three nodes and a proxy, for Compose 2.23.1 or newer. Build the image as deploy/Containerfile says, and then run:
-#   echo "PEER_SECRET=$(openssl rand -hex 16)" >.env && docker compose up
+#   grep -qs '^PEER_SECRET=' .env || printf '\nPEER_SECRET=%s\n' "$(openssl rand -hex 16)" >>.env
+#   docker compose up
+# Compose gives a changed configuration or secret only to new containers. So after a change, run "docker compose up --force-recreate".
 # Your application finds its memcached at memcached:11211. Give it "depends_on: { memcached: { condition: service_healthy } }".
 x-node: &node
   image: ringleader

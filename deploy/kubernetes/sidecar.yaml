@@ -11,6 +11,9 @@ spec:
   template:
     metadata:
       labels: { app: shop }
+      annotations: # A pod can name only one port here. If your application needs it, find the proxy by the name of its port.
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "15211"
     spec:
       containers:
         - name: shop
@@ -24,6 +27,8 @@ spec:
             - { name: proxy-http, containerPort: 15211 }
           # The application starts when the proxy serves. With /livez, it would also start while the cluster is down.
           # There is no readinessProbe, because a failure of the cluster would then take all pods out of their service.
+          # But a pod is unready while its restarted proxy waits for the cluster. "ringleader recover" ends all proxies, so it
+          # takes all pods out of their service until the proxies serve again.
           startupProbe:
             httpGet: { path: /readyz, port: 15211 }
             periodSeconds: 1

@@ -55,11 +55,19 @@ class DeployedFilesTest {
     }
 
     @Test
+    void prometheusScrapesTheHttpPortOfTheSidecar() throws IOException {
+        assertThat(found(SIDECAR, "prometheus.io/port: \"(\\d+)"))
+                .isEqualTo(found(SIDECAR, "\"--http\", \"0.0.0.0:(\\d+)"));
+    }
+
+    @Test
     void allNameTheReleaseThatIsBuilt() throws IOException {
         String version = found(Path.of("pom.xml"), "<version>([^<]+)");
         assertThat(found(KUBERNETES, "image: ringleader:(\\S+)")).isEqualTo(version);
         assertThat(found(SIDECAR, "image: ringleader:(\\S+)")).isEqualTo(version);
         assertThat(found(Path.of("deploy/Containerfile"), "VERSION=(\\S+)")).isEqualTo(version);
+        assertThat(found(Path.of("deploy/Containerfile"), "-t ringleader:(\\S+)"))
+                .isEqualTo(version);
         assertThat(found(Path.of("docs/operations.md"), "ringleader_([^_]+)_amd64.deb"))
                 .isEqualTo(version);
     }
