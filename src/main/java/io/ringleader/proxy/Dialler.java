@@ -37,7 +37,7 @@ final class Dialler {
     private final ProxyOptions options;
     private final ProxyEnvironment env;
     private final DialledLink.Listener listener;
-    private final ByteWriter scratch = new ByteWriter();
+    private final ByteWriter scratch = ByteWriter.keeping(1 << 20);
     private final LogLimiter logLimiter = new LogLimiter(LOG_NANOS);
     private final Map<HostPort, Attempt> attempts = new LinkedHashMap<>();
     private final Map<Integer, DialledLink> byNode = new TreeMap<>();

@@ -183,7 +183,7 @@ class UpgradeIT {
         install(cluster.node(3), release07);
         proxy.awaitReadyz(
                 "503",
-                cluster.node(1).clientPort + ": the cluster may have an older node",
+                cluster.node(1).clientPort + ": the nodes have not agreed on their version yet",
                 cluster.node(3).clientPort + ": it is an older node");
         upgrade(cluster.node(3));
         requireService(proxy);

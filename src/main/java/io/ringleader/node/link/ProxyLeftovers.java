@@ -21,6 +21,7 @@ import io.ringleader.store.command.Op;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
@@ -78,13 +79,13 @@ public final class ProxyLeftovers {
     }
 
     /** Returns the batch that a leader proposes in place of this batch. Called on the raft loop. */
-    public BatchRequest limit(BatchRequest write) {
+    public Optional<BatchRequest> limit(BatchRequest write) {
         int sender = ChannelIds.nodeOf(write.channelId());
         if (!ChannelIds.mayBeProxy(sender) || isOfNode.test(sender)) {
-            return write;
+            return Optional.of(write);
         }
         measureSoon();
-        return isFull ? withSmallCommands(write) : write;
+        return Optional.of(isFull ? withSmallCommands(write) : write);
     }
 
     private static BatchRequest withSmallCommands(BatchRequest write) {

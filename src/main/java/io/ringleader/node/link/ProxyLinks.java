@@ -43,7 +43,9 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     final long frameMaxBytes;
 
     final NodeDescription.Sizes sizes;
-    final ByteWriter scratch = ByteWriter.keeping(64 << 10);
+
+    /** All links encode their messages here. It keeps its array, so that a large answer needs no new one. */
+    final ByteWriter scratch = ByteWriter.keeping(1 << 20);
 
     private final ClusterConfig config;
     private final ClientServices services;
@@ -65,6 +67,7 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     /** Null before the first link. */
     private LinkBridge.Report report;
 
+    private volatile int proxyCount;
     private boolean isTicking;
     private long lastOutageNanos;
 
@@ -101,20 +104,27 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         lastOutageNanos = services.clock().monotonicNanos();
     }
 
+    /** Returns how many proxies have identified themselves on a link to this node. Any thread may call this. */
+    public int proxyCount() {
+        return proxyCount;
+    }
+
     // ---- new links
 
     @Override
     public void accept(Connection connection, int version, Consumer<String> refuse) {
         if (!config.get(Schema.ALLOW_PROXIES)) {
             refuse.accept(
-                    "this node accepts no proxies. Set cluster.allow_proxies = true on each node, and restart it");
+                    "this node accepts no proxies. Restart each node with cluster.allow_proxies = true in its file,"
+                            + " or with the option --allow-proxies");
         } else if (version != LinkCodec.VERSION) {
             refuse.accept("this node is older than the proxy. Upgrade the nodes first");
         } else if (readiness.isCutOff() || entry.inForce().isEmpty()) {
             lastOutageNanos = services.clock().monotonicNanos();
             refuse.accept(readiness.trouble().orElse("this node does not belong to a cluster yet"));
         } else if (!entry.version().allKnow(Feature.PROXIES)) {
-            refuse.accept("the cluster may have an older node. Proxies need release 0.8.0 or later on all nodes");
+            refuse.accept("the nodes have not agreed on their version yet. If this lasts, check that all nodes have"
+                    + " release 0.8.0 or later");
         } else {
             services.loop().execute(() -> connection.handOver(new AcceptedLink(this, services)));
         }
@@ -134,6 +144,7 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         links.remove(link);
         if (link.ticket() != null) {
             byId.remove(link.ticket().id(), link);
+            proxyCount = byId.size();
         }
     }
 
@@ -202,6 +213,7 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
                 holder.drop("the proxy has a new link");
             }
             byId.put(ticket.id(), link);
+            proxyCount = byId.size();
             ids.onUse(ticket.id());
             link.welcome(ticket, report.led());
         }

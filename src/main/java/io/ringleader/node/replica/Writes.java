@@ -80,7 +80,7 @@ final class Writes {
     }
 
     /** Refuses a request. If its sender still waits for the result, the sender repeats the request soon. */
-    private void refuseAsBusy(BatchRequest request) {
+    void refuseAsBusy(BatchRequest request) {
         resultSender.sendResult(request.from(), BatchResult.failed(request.id(), Status.BUSY));
     }
 
