@@ -201,7 +201,9 @@ public final class Restoration {
                 throw new CommandFailedException("node " + report.id()
                         + " has items already, and a restore would mix them with those of the backup. If another restore"
                         + " is running, wait for its end. To store only the items that the cluster lacks, add"
-                        + " --keep-existing. Otherwise restore into an empty cluster. " + remedy());
+                        + " --keep-existing. That loses the backup's value of each key that a client has written since,"
+                        + " such as a counter that has begun again. Otherwise stop the applications or their proxies,"
+                        + " and restore into an empty cluster. " + remedy());
             }
         }
     }

@@ -246,7 +246,8 @@ public final class ServeCommand extends Subcommand {
         throw new CommandFailedException("Node " + self.id() + " cannot start. Commit 6e06ac9 of Ringleader wrote "
                 + self.data() + ". This release can bring the items into a new cluster. Stop all nodes. " + copies
                 + "\n\n    ringleader backup --data " + directories + " --out " + config.name() + ".backup\n\n"
-                + "Go on as docs/upgrading.md says in \"From 6e06ac9\". The old directories stay as they are.");
+                + "Go on as docs/upgrading-early-releases.md says in \"From 6e06ac9\"."
+                + " The old directories stay as they are.");
     }
 
     /**
