@@ -161,9 +161,18 @@ public record RingRecord(
      * time, so keep the ring if you need it again.
      */
     public Ring ring() {
+        return ring(zones());
+    }
+
+    /** Returns the most replicas that a node of {@link #ring} may hold, without computing the ring. */
+    public int replicaBound() {
+        return Ring.replicaBoundOf(nodeIds(), zones(), partitions, replicas, loadFactor, layout);
+    }
+
+    private Map<Integer, String> zones() {
         Map<Integer, String> zones = new HashMap<>();
         nodes.forEach(node -> node.zone.ifPresent(zone -> zones.put(node.id, zone)));
-        return ring(zones);
+        return zones;
     }
 
     /** The ring as it would be without zones. */

@@ -172,6 +172,22 @@ public final class Ring {
         return of(ids, zones, shares, grouped, EVEN);
     }
 
+    /**
+     * Returns the {@link #replicaBound()} of the ring that {@link #build} would make of these valid arguments. This
+     * method places nothing, so it is much faster.
+     */
+    public static int replicaBoundOf(
+            List<Integer> nodeIds,
+            Map<Integer, String> zones,
+            int partitions,
+            int replicas,
+            double loadFactor,
+            Layout layout) {
+        int[] ids = nodeIds.stream().mapToInt(Integer::intValue).sorted().toArray();
+        double factor = layout == Layout.SPREAD ? loadFactor : EVEN;
+        return highest(Placement.bounds(new Zones(ids, zones, replicas), partitions, factor, 1));
+    }
+
     private static void requireRange(String what, int value, int min, int max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(what + " is " + value + " but must be " + min + " to " + max + ".");

@@ -12,11 +12,12 @@ import io.ringleader.config.Setting;
 import io.ringleader.ring.Ring;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
@@ -91,16 +92,17 @@ public final class CheckCommand extends Subcommand {
             columns.add(3, "zone");
         }
         TextTable table = new TextTable(zones ? Set.of(1, 2, 3) : Set.of(1, 2), columns.toArray(String[]::new));
+        Map<Integer, Integer> leaderships = new HashMap<>();
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            leaderships.merge(ring.candidates(partition, reluctant).get(0), 1, Integer::sum);
+        }
         for (NodeConfig node : config.nodes()) {
             List<String> row = new ArrayList<>(List.of(
                     Integer.toString(node.id()),
                     node.client().toString(),
                     node.peer().toString(),
                     Integer.toString(ring.replicaCount(node.id())),
-                    Long.toString(IntStream.range(0, ring.partitions())
-                            .filter(partition ->
-                                    ring.candidates(partition, reluctant).get(0) == node.id())
-                            .count())));
+                    Integer.toString(leaderships.getOrDefault(node.id(), 0))));
             if (zones) {
                 row.add(3, node.zone().orElse("-"));
             }

@@ -7,11 +7,15 @@ import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /** Computes how much of the memory of its nodes a ring can use, with equal nodes and equal partitions. */
 final class UsableMemory {
     /** A smaller gain, in percentage points, does not justify the moves. */
     private static final int GAIN_MIN = 5;
+
+    /** The most nodes of a ring for which {@link #surplusNodes} builds a further ring for each node. */
+    private static final int SMALL_RING_NODES = 50;
 
     private UsableMemory() {}
 
@@ -54,9 +58,18 @@ final class UsableMemory {
         return ring.nodes().stream().mapToInt(ring::replicaCount).max().orElseThrow();
     }
 
-    /** Returns nodes that could all leave without a fuller node. Tries empty nodes first, and then the highest ids. */
+    /**
+     * Returns nodes that could all leave without a fuller node. Tries empty nodes first, and then the highest ids.
+     *
+     * <p>For a large ring, building each smaller ring would take seconds. So this method assumes that some node of the
+     * smaller ring reaches its bound, which is likely among many nodes. It may then miss a surplus node, but it names
+     * no needed node.
+     */
     private static List<Integer> surplusNodes(RingRecord record, Ring ring) {
         int most = mostReplicas(ring);
+        ToIntFunction<RingRecord> mostReplicasOf = record.nodes().size() <= SMALL_RING_NODES
+                ? smaller -> mostReplicas(smaller.ring())
+                : RingRecord::replicaBound;
         long zonesMin = Math.min(record.replicas(), zones(record.nodes()));
         List<Member> candidates = new ArrayList<>(record.nodes());
         candidates.sort(Comparator.comparing((Member node) -> ring.replicaCount(node.id()) > 0)
@@ -68,7 +81,7 @@ final class UsableMemory {
                     needed.stream().filter(node -> node.id() != candidate.id()).toList();
             if (rest.size() * most >= record.partitions() * record.replicas()
                     && zones(rest) >= zonesMin
-                    && mostReplicas(record.withNodes(record.replicas(), rest).ring()) <= most) {
+                    && mostReplicasOf.applyAsInt(record.withNodes(record.replicas(), rest)) <= most) {
                 needed = rest;
                 surplus.add(candidate.id());
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
+import io.ringleader.ring.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,36 @@ class UsableMemoryTest {
     void nodesThatDoNotRelieveTheFullestNodeAreNamed() {
         assertThat(UsableMemory.describe(ring(15, 16, 1))).last().asString().endsWith("without them: [13, 14, 15].");
         assertThat(UsableMemory.describe(ring(16, 16, 1))).hasSize(1);
+    }
+
+    @Test
+    void aSmallRingNamesANodeEvenIfOnlyThePlacementShowsThatItAddsNothing() {
+        RingRecord ring = ring(13, 16, 2);
+        assertThat(UsableMemory.describe(ring)).anyMatch(line -> line.contains("add no memory"));
+        int most = ring.nodeIds().stream()
+                .mapToInt(ring.ring()::replicaCount)
+                .max()
+                .orElseThrow();
+        assertThat(ring.replicaBound()).isGreaterThan(most);
+    }
+
+    @Test
+    void aLargeRingNamesTheNodesThatDoNotLowerTheBound() {
+        assertThat(UsableMemory.describe(ring(100, 128, 1)))
+                .last()
+                .asString()
+                .endsWith("without them: [97, 98, 99, 100].");
+        assertThat(UsableMemory.describe(ring(96, 128, 1))).hasSize(1);
+    }
+
+    @Test
+    void theBoundOfARecordIsTheBoundOfItsRing() {
+        for (Layout layout : Layout.values()) {
+            for (RingRecord ring : List.of(ring(60, 64, 1.5), inZones("a", "a", "a", "a", "b", "b", "c", "c"))) {
+                RingRecord record = ring.withLayout(layout);
+                assertThat(record.replicaBound()).isEqualTo(record.ring().replicaBound());
+            }
+        }
     }
 
     @Test
