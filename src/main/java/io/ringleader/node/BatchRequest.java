@@ -15,6 +15,9 @@ import java.util.SplittableRandom;
  */
 public record BatchRequest(
         int from, long id, int partition, boolean write, int commandCount, byte[] bytes, boolean mayDefer) {
+    /** All other ids of routers are lower, see {@link #firstId}. The ids of relays are negative. */
+    private static final long IN_ZONE = 1L << 62;
+
     public BatchRequest(int from, long id, int partition, boolean write, int commandCount, byte[] bytes) {
         this(from, id, partition, write, commandCount, bytes, false);
     }
@@ -34,6 +37,19 @@ public record BatchRequest(
      */
     public static long firstId(long incarnation) {
         return new SplittableRandom(incarnation).nextLong() >>> 2;
+    }
+
+    /**
+     * Returns an id that asks a follower to serve the reads of a proxy. The mark is in the id, because
+     * a node of release 0.8.0 closes a link with an unknown message, but accepts any id.
+     */
+    public static long idInZone(long id) {
+        return id | IN_ZONE;
+    }
+
+    /** Returns whether a proxy has chosen the receiver for its zone, and not as the leader, see {@link #idInZone}. */
+    public boolean isInZone() {
+        return id >= IN_ZONE;
     }
 
     /** Returns this request with only its first writes, see {@link CommandBatch#cut}. */

@@ -189,6 +189,7 @@ public final class Proxy {
         }
         ticket = lent;
         core = new ProxyCore(options, env, view, lent, sizes, this::send, stats);
+        options.zone().ifPresent(core.router.routes::readInZoneOfProxy);
         core.follow(dialler.links());
         usePasswords(passwords);
         dialler.links().forEach(this::identify);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** The process of a real {@link Proxy} on a host of its own, beside a {@link SimCluster}. */
 public final class SimProxy {
@@ -36,14 +37,29 @@ public final class SimProxy {
 
     /** Starts a proxy that knows all members and the users of the cluster. The number decides its host and its address. */
     public SimProxy(SimCluster cluster, int number) {
+        this(cluster, number, UnaryOperator.identity());
+    }
+
+    /** @param choices adds options, such as a zone */
+    public SimProxy(SimCluster cluster, int number, UnaryOperator<ProxyOptions> choices) {
         this(
                 cluster,
                 number,
                 cluster.ring().nodes().stream().map(RingRecord.Member::client).toList(),
-                cluster.options().passwords);
+                cluster.options().passwords,
+                choices);
     }
 
     public SimProxy(SimCluster cluster, int number, List<HostPort> servers, Map<String, String> passwords) {
+        this(cluster, number, servers, passwords, UnaryOperator.identity());
+    }
+
+    public SimProxy(
+            SimCluster cluster,
+            int number,
+            List<HostPort> servers,
+            Map<String, String> passwords,
+            UnaryOperator<ProxyOptions> choices) {
         this.cluster = cluster;
         this.servers = servers;
         host = SimCluster.PROXY + number;
@@ -55,8 +71,8 @@ public final class SimProxy {
             throw cluster.failure("The loop of " + host + " failed", cause);
         });
         Loop loop = process.loop("proxy", THREAD_DELAY_NANOS);
-        ProxyOptions options =
-                new ProxyOptions(servers, address, passwords, HEAP_BYTES, cluster.options().maxConnections);
+        ProxyOptions options = choices.apply(
+                new ProxyOptions(servers, address, passwords, HEAP_BYTES, cluster.options().maxConnections));
         Network network = process.network(loop, 2 * options.largestLimits().frameMaxBytes());
         proxy = new Proxy(
                 options,

@@ -102,7 +102,8 @@ public final class ReplicaReads {
     void onRequest(BatchRequest request) {
         require(!request.write(), "each write goes through the log");
         PartitionGroup group = groups.get(request.partition());
-        if (group != null && !group.raft.isLeader() && health.own().syncs() == Health.Syncs.HANGING) {
+        boolean hangs = health.own().syncs() == Health.Syncs.HANGING || (request.isInZone() && applyQueue.hangs());
+        if (group != null && !group.raft.isLeader() && hangs) {
             refuse(request, group.leader()); // otherwise the router would wait for this replica again and again
         } else if (group == null || leases.holderNanos() == 0 || !serveByLease(group, request)) {
             askRaft(request);
@@ -180,8 +181,10 @@ public final class ReplicaReads {
 
     private void askRaft(BatchRequest request) {
         PartitionGroup group = groups.get(request.partition());
-        // Without read leases, a follower serves only the clients of its own node.
-        if (group == null || !(group.raft.isLeader() || request.from() == self || leases.leadersWaitNanos() > 0)) {
+        // Without read leases, a follower serves only the clients of its own node, and the proxies of its zone. Other
+        // routers search for the leader, and would take this node for the leader if it answered.
+        boolean isNear = request.from() == self || request.isInZone();
+        if (group == null || !(group.raft.isLeader() || isNear || leases.leadersWaitNanos() > 0)) {
             refuse(request, group == null ? Servers.NO_NODE : group.leader());
         } else if (group.raft.isLeader() && !group.proposals.knowsTime()) {
             // Raft could not confirm this read yet, and would keep all reads until it can. So keep only the newest

@@ -15,6 +15,8 @@ import java.util.OptionalInt;
  */
 public final class LeaderSearch {
     private static final OptionalInt NOT_NOW = OptionalInt.empty();
+    /** A follower that serves nothing takes at most about 5 % of the time of a proxy's client. */
+    private static final int AVOIDED_PER_LOST = 20;
 
     private final int self;
     private final Routes routes;
@@ -76,8 +78,8 @@ public final class LeaderSearch {
 
     /** Writes go to the leader. Reads go to a nearer replica if there is one. */
     int firstTarget(Batch batch) {
-        int near = routes.nearReplica(batch.queue, leaders[batch.partition()]);
-        batch.setAtNearReplica(near != Servers.NO_NODE);
+        int near = routes.nearReplica(batch, leaders[batch.partition()]);
+        batch.setAtNearReplica(near != Servers.NO_NODE, routes.hasZoneOfProxy());
         return batch.atNearReplica ? near : leaderOrCandidate(batch);
     }
 
@@ -115,7 +117,7 @@ public final class LeaderSearch {
         return OptionalInt.of(leader);
     }
 
-    /** Called when the target has answered NOT_LEADER or LOST. The result may name the leader. */
+    /** Called after NOT_LEADER or LOST, and after each refusal in a proxy's zone. The result may name the leader. */
     OptionalInt targetAfterRefusal(Batch batch, BatchResult result) {
         if (batch.atNearReplica) {
             return onRefusalOfNearReplica(batch, result);
@@ -186,12 +188,21 @@ public final class LeaderSearch {
         return leaveNearReplica(batch, namesLeader ? result.leader() : leaders[batch.partition()]);
     }
 
+    /**
+     * A proxy also avoids the whole node, for a multiple of the time that the batch has lost there. Suppose the node lags:
+     * otherwise a client that reads all partitions in turn would lose this time with each read.
+     */
     private void avoidNearReplica(Batch batch) {
-        batch.queue.avoidNearReplica(clock.monotonicNanos() + settings.attemptNanos());
+        long nowNanos = clock.monotonicNanos();
+        batch.queue.avoidNearReplica(nowNanos + settings.attemptNanos());
+        if (batch.isInZone()) {
+            long lostNanos = Math.min(batch.attemptAgeNanos(nowNanos), settings.zoneAttemptNanos());
+            routes.avoidInZone(batch.target, nowNanos + AVOIDED_PER_LOST * lostNanos);
+        }
     }
 
     private OptionalInt leaveNearReplica(Batch batch, int leader) {
-        batch.setAtNearReplica(false);
+        batch.leaveNearReplica();
         if (leader != Servers.NO_NODE && routes.checkReach(batch, leader)) {
             leaders[batch.partition()] = leader;
             return OptionalInt.of(leader);

@@ -19,8 +19,10 @@ final class Requests {
 
     /** Returns the id for the next request of the batch. */
     long begin(Batch batch) {
-        batches.put(nextId, batch);
-        return nextId++;
+        long id = batch.isInZone() ? BatchRequest.idInZone(nextId) : nextId;
+        nextId++;
+        batches.put(id, batch);
+        return id;
     }
 
     /** Returns the batch that is answered; null if it has ended. */

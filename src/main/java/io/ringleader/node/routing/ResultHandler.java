@@ -46,6 +46,11 @@ public interface ResultHandler {
         return false;
     }
 
+    /** Returns whether a proxy must send the reads of this handler to the leader, even if a replica is in its zone. */
+    default boolean needsLeader() {
+        return false;
+    }
+
     /**
      * Returns whether the writes of this handler may overtake the writes of other such handlers, and be overtaken by
      * them. The commands of one handler always keep their order.

@@ -10,12 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Knows how to reach each node: directly, or by a detour. Suppose only the connection between this node and node 2 is
  * broken. Then this node sends its requests for node 2 to node 3, which passes them on.
  */
 public final class Routes {
+    private static final Logger log = LoggerFactory.getLogger(Routes.class);
+
     /** One of this many attempts goes to an {@link #outsider}. */
     private static final int OUTSIDER_PERIOD = 5;
     /** After this many attempts, a batch also goes to replicas that this node cannot reach, through any other node. */
@@ -37,8 +41,12 @@ public final class Routes {
     private final long detourNanos;
 
     private boolean readsInZone;
+    /** Null unless this is a proxy with a zone. The ring names only the zones of nodes. */
+    private String zoneOfProxy;
     /** The nodes in the zone of this node; empty without {@link #readInZone}. */
     private final Set<Integer> sameZone = new TreeSet<>();
+    /** By node in {@link #sameZone}: until when a proxy does not read at its followers. */
+    private final Map<Integer, Long> avoidedUntilNanos = new HashMap<>();
     /** This node, and all nodes that it can reach directly: they are connected and not silent. */
     private final Set<Integer> connected = new TreeSet<>();
 
@@ -70,16 +78,36 @@ public final class Routes {
         adopt(ring);
     }
 
+    /** Lets a proxy send reads to the replicas in this zone, and not to the leaders. */
+    public void readInZoneOfProxy(String zone) {
+        zoneOfProxy = zone;
+        readInZone(true);
+    }
+
+    boolean hasZoneOfProxy() {
+        return zoneOfProxy != null;
+    }
+
     /** Adopts another ring. The number of partitions never changes. */
     public void adopt(Ring next) {
         ring = next;
         sameZone.clear();
         Map<Integer, String> zones = readsInZone ? next.zones() : Map.of();
+        String ownZone = hasZoneOfProxy() ? zoneOfProxy : zones.get(self);
         zones.forEach((node, zone) -> {
-            if (zone.equals(zones.get(self))) {
+            if (zone.equals(ownZone)) {
                 sameZone.add(node);
             }
         });
+        avoidedUntilNanos.keySet().retainAll(sameZone);
+        if (hasZoneOfProxy() && sameZone.isEmpty()) {
+            log.warn(
+                    "No node is in the zone \"{}\" (--zone), so this proxy sends all reads to the leaders. {}",
+                    zoneOfProxy,
+                    zones.isEmpty()
+                            ? "The nodes have no zones."
+                            : "The zones are " + new TreeSet<>(zones.values()) + ".");
+        }
     }
 
     /**
@@ -181,12 +209,14 @@ public final class Routes {
 
     /**
      * Returns the follower that should serve the reads, because it is nearer than the leader: this node's own replica,
-     * or with read leases a replica in this node's zone. Returns {@code Servers.NO_NODE} if the leader should be asked.
+     * or a replica in the same zone. Returns {@code Servers.NO_NODE} if the leader should be asked.
      */
-    int nearReplica(PartitionQueue queue, int leader) {
+    int nearReplica(Batch batch, int leader) {
+        PartitionQueue queue = batch.queue;
         if (queue.write
                 || leader == Servers.NO_NODE
                 || leader == self
+                || (hasZoneOfProxy() && batch.needsLeader())
                 || clock.monotonicNanos() < queue.avoidNearReplicaUntilNanos) {
             return Servers.NO_NODE;
         }
@@ -195,11 +225,19 @@ public final class Routes {
             return self;
         }
         for (int node : sameZone.contains(leader) ? List.<Integer>of() : replicas) {
-            if (sameZone.contains(node) && reaches(node)) {
+            if (sameZone.contains(node) && reaches(node) && !isAvoided(node)) {
                 return node;
             }
         }
         return Servers.NO_NODE;
+    }
+
+    void avoidInZone(int node, long untilNanos) {
+        avoidedUntilNanos.merge(node, untilNanos, Math::max);
+    }
+
+    private boolean isAvoided(int node) {
+        return clock.monotonicNanos() < avoidedUntilNanos.getOrDefault(node, Long.MIN_VALUE);
     }
 
     void lost(int node) {

@@ -39,6 +39,12 @@ final class SettingsBarrier implements ResultHandler {
         awaitJoin();
     }
 
+    /** A proxy follows the rules of the leader, because a follower may have other protections in its file. */
+    @Override
+    public boolean needsLeader() {
+        return true;
+    }
+
     /** A new node follows the settings only when it has written them to its disk. */
     private void awaitJoin() {
         if (services.flushScope().settings().get().hasJoined()) {
