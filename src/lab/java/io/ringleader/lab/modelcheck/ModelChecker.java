@@ -30,6 +30,8 @@ final class ModelChecker {
         TWO_LEADERS,
         COMMITTED,
         TRUNCATED,
+        /** A server has overwritten an entry that was on the disks of a majority (Figure 8d). */
+        MAJORITY_OVERWRITTEN,
         RESTARTED,
         WRITES_LOST,
         SNAPSHOT_INSTALLED,
@@ -375,7 +377,9 @@ final class ModelChecker {
         note(Reached.ELECTED_IN_A_LATER_TERM, after.isLeader() && !before.isLeader() && after.term() > 1);
         note(Reached.TWO_LEADERS, Arrays.stream(facts).filter(Facts::isLeader).count() > 1);
         note(Reached.COMMITTED, after.up() && after.commitIndex() > before.commitIndex());
-        note(Reached.TRUNCATED, before.up() && after.up() && isTruncated(before, after));
+        if (before.up() && after.up() && isTruncated(before, after)) {
+            noteTruncation(before, after);
+        }
         note(Reached.RESTARTED, after.up() && !before.up());
         note(Reached.WRITES_LOST, before.up() && !after.up() && before.writesWaiting() > 0);
         note(Reached.READ_SERVED, !transition.reads().isEmpty());
@@ -394,6 +398,15 @@ final class ModelChecker {
         if (before.up() && after.up()) {
             noteChange(before, after);
         }
+    }
+
+    private void noteTruncation(Facts before, Facts after) {
+        long index = Math.min(before.lastIndex(), after.lastIndex());
+        long otherHolders = Arrays.stream(facts)
+                .filter(other -> other.disk().holds(index, before.termAt(index)))
+                .count();
+        note(Reached.TRUNCATED, true);
+        note(Reached.MAJORITY_OVERWRITTEN, 1 + otherHolders > nodes / 2);
     }
 
     private void noteChange(Facts before, Facts after) {

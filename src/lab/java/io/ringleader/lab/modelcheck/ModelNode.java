@@ -35,12 +35,9 @@ import java.util.regex.Pattern;
 final class ModelNode {
     private static final int ELECTION_MIN = 2;
     private static final int ELECTION_MAX = 3;
-    private static final RaftConfig CONFIG = new Settings()
-            .heartbeat(1)
-            .electionTimeout(ELECTION_MIN, ELECTION_MAX)
-            .maxAppendBytes(1 << 10)
-            .maxInflight(2, 1 << 10)
-            .config();
+    private static final RaftConfig CONFIG = config(1 << 10);
+    /** Each entry is larger than this limit, so the leader sends it alone. */
+    private static final RaftConfig SINGLE_ENTRIES = config(1);
     /**
      * Matches the time of the next election in the text of a state. {@link #describe} removes this time, because the
      * checker decides when a timer expires.
@@ -87,11 +84,21 @@ final class ModelNode {
         }
     }
 
+    private static RaftConfig config(int maxAppendBytes) {
+        return new Settings()
+                .heartbeat(1)
+                .electionTimeout(ELECTION_MIN, ELECTION_MAX)
+                .maxAppendBytes(maxAppendBytes)
+                .maxInflight(2, 1 << 10)
+                .config();
+    }
+
     private void start() {
         files.put(disk.snapshot(), disk.configuration());
         PersistentState stored =
                 new PersistentState(id, disk.hardState(), disk.snapshot(), disk.configuration(), disk.entries());
-        raft = new Raft(stored, CONFIG, new Longest(), now, StepObserver.NONE);
+        RaftConfig config = bounds.sendsSingleEntries() ? SINGLE_ENTRIES : CONFIG;
+        raft = new Raft(stored, config, new Longest(), now, StepObserver.NONE);
         life = Life.UP;
     }
 

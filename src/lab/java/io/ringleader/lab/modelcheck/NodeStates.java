@@ -74,11 +74,7 @@ final class NodeStates {
     }
 
     int fresh(int node) {
-        return number(new ModelNode(node, bounds, fault, created(node), true), node, NONE, 0);
-    }
-
-    private StableStorage created(int node) {
-        return StableStorage.created(node <= bounds.voters() ? bounds.first() : Configuration.NONE);
+        return number(new ModelNode(node, bounds, fault, bounds.firstDisk(node), true), node, NONE, 0);
     }
 
     /** The number of a {@link ModelNode.Change}, {@link ModelNode.ReportedRead} or {@link ReplicaStatus}. */
@@ -148,7 +144,7 @@ final class NodeStates {
             at = states.get(at).parent;
         }
         NodeState first = states.get(at);
-        StableStorage disk = first.parent == NONE ? created(first.node) : first.facts.disk();
+        StableStorage disk = first.parent == NONE ? bounds.firstDisk(first.node) : first.facts.disk();
         ModelNode node = new ModelNode(first.node, bounds, fault, disk, first.facts.up());
         inputs.forEach(input -> take(node, input));
         return node;

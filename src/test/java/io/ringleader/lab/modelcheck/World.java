@@ -17,6 +17,7 @@ import static io.ringleader.lab.modelcheck.Budget.TICKS;
 import static io.ringleader.lab.modelcheck.Budget.TRANSFERS;
 
 import io.ringleader.lab.modelcheck.ModelChecker.Reached;
+import io.ringleader.raft.HardState;
 import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -51,6 +52,21 @@ enum World {
             Bounds.of(3, 2, 1).with(CRASHES, 1),
             354_891,
             Set.of(Reached.RESTARTED, Reached.TWO_LEADERS, Reached.COMMITTED)),
+    /**
+     * Figure 8 of the paper with three servers, after (b). Server 1 has led term 2, and server 3 has led term 3. Neither
+     * has replicated its entry at index 2. If server 1 now leads term 4, it may copy its old entry to a majority (c). But
+     * server 3 may still win term 5, and overwrite this entry (d). So server 1 must not commit it by counting (§5.4.2).
+     *
+     * <p>The trap needs single entries. Otherwise the old entry would travel with the first entry of term 4.
+     */
+    FIGURE_8(
+            Bounds.of(3, 5, 1)
+                    .withDisk(1, new HardState(2, 1), 1, 2)
+                    .withDisk(2, new HardState(3, 3), 1)
+                    .withDisk(3, new HardState(3, 3), 1, 3)
+                    .withSingleEntries(),
+            44_096,
+            Set.of(Reached.TWO_LEADERS, Reached.COMMITTED, Reached.MAJORITY_OVERWRITTEN)),
     /** A new voter replaces the only voter. */
     CHANGE_OF_ONE(
             Bounds.of(1, 3, 1)
@@ -122,6 +138,12 @@ enum World {
                         + event.name().toLowerCase(Locale.ROOT).replace('_', ' ')));
         if (bounds.diskIsSlow()) {
             events.add("slow disks");
+        }
+        if (!bounds.disks().isEmpty()) {
+            events.add("prepared disks");
+        }
+        if (bounds.sendsSingleEntries()) {
+            events.add("single entries");
         }
         return String.format(
                 Locale.ROOT,
