@@ -96,6 +96,10 @@ final class Metrics {
                 facts.nodes().entrySet(),
                 node -> Labels.of("node", text(node.getKey())),
                 node -> node.getValue() ? 1 : 0);
+        gauge(
+                "proxy_links_refused",
+                "Addresses whose node has refused the latest link of this proxy.",
+                facts.refusedLinks());
         commands(facts.commands(), facts.counters().get("cancelled_writes"), facts.reads(), facts.writes());
         connections(
                 "proxy_",

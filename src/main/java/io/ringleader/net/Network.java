@@ -43,6 +43,14 @@ public interface Network {
      */
     void connect(InetSocketAddress address, ConnectionHandler handler);
 
+    /**
+     * Like {@link #connect}, which uses only the first address of a host name. Here, consecutive turns use all addresses of the
+     * name, one after the other. A simulated network has no names.
+     */
+    default void connectInTurn(InetSocketAddress address, int turn, ConnectionHandler handler) {
+        connect(address, handler);
+    }
+
     /** Returns the budget for the input that connections keep. A simulated network has none. */
     default Optional<Budget> inputBudget() {
         return Optional.empty();

@@ -6,7 +6,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.node.cluster.SettingsInForce;
 import io.ringleader.node.link.NodeDescription;
 
-/** The newest ring and settings that the nodes of one {@linkplain NodeDescription.Origin origin} have described. */
+/** The newest ring, and the settings in force, as the nodes of one {@linkplain NodeDescription.Origin origin} describe them. */
 final class ClusterView {
     final NodeDescription.Origin origin;
 
@@ -22,20 +22,34 @@ final class ClusterView {
     }
 
     /**
-     * Adopts all that is newer. Nodes follow the protections in their files before these are committed, so two nodes may have
-     * different rules with the same version. Then the leader of partition 0 decides, whom each {@code flush_all} asks first.
+     * Adopts all that is newer. A node may also take its own rules back, even with a lower version: it may have restarted with
+     * another file, or from a snapshot of its machine.
      */
     void adopt(NodeDescription node) {
         require(node.origin().equals(origin), "a proxy follows only one cluster");
         withRing = node.ring().version() >= ring().version() ? node : withRing;
-        long ahead = node.rules().version() - rules().version();
-        if (ahead > 0 || (ahead == 0 && (node.rules().isOfLeader() || node.id() == withRules.id()))) {
-            withRules = node;
-            settings = node.rules().toSettings();
+        if (node.rules().version() > rules().version() || node.id() == withRules.id()) {
+            useRulesOf(node);
         }
     }
 
-    /** Returns whether the node may be a restored machine that was the only replica, and so still serves its old data. */
+    /**
+     * Follows the rules of this node, whatever their version. The proxy calls this method for each result of partition 0, whose
+     * log has the settings. A node sends its rules before each result, and each {@code flush_all} first reads partition 0. So
+     * a flush obeys the rules that are in force. Versions alone would not do. Suppose an operator allows {@code flush_all},
+     * regrets the flush, and puts a snapshot back: now the lower version is in force.
+     */
+    void useRulesOf(NodeDescription node) {
+        if (!node.rules().equals(rules())) {
+            settings = node.rules().toSettings();
+        }
+        withRules = node;
+    }
+
+    /**
+     * Returns whether the node may be a restored machine that still serves its old data. With several replicas, the other
+     * replicas would outvote such a node, but a single replica is its own majority.
+     */
     boolean mayBeReverted(NodeDescription node) {
         return node.ring().replicas() == 1 && node.ring().version() < ring().version();
     }

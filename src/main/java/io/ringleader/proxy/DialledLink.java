@@ -21,10 +21,12 @@ import java.util.Optional;
 
 /** The proxy's end of one link, from the attempt to connect until the connection closes. */
 final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
-    private static final String GREETING = "proxy " + LinkCodec.VERSION + "\r\n";
     private static final int LINE_MAX_BYTES = 512;
 
-    /** Longer than the command timeout, after which a proxy that is not ready says that it is no node. */
+    /**
+     * The time for each step of the greeting. Suppose the address leads to another proxy, which is not ready: its error, which says
+     * that it is no node, comes only after the command timeout.
+     */
     private static final int GREETING_TICKS = 70;
 
     interface Listener {
@@ -39,12 +41,19 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
     final HostPort address;
 
     private final Listener listener;
-    private final Optional<String> login;
+    private final Greeting greeting;
     private final ByteWriter scratch;
     private final long frameMaxBytes;
 
     private Connection connection;
     private int greetingTicks;
+    private boolean hasAnswered;
+
+    /** Whether the input begins with the rest of a line that was too long. */
+    private boolean isInLongLine;
+
+    /** Null unless the greeting has failed. */
+    private Greeting.Failure failure;
 
     /** Null until the node has accepted the link. */
     private LinkFrames frames;
@@ -57,11 +66,17 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
     private boolean isReached;
     private boolean isClosed;
 
-    /** @param login a user, a space and a password */
-    DialledLink(HostPort address, Listener listener, Optional<String> login, ByteWriter scratch, long frameMaxBytes) {
+    /** @param cluster the name that the cluster must have; empty if any name will do */
+    DialledLink(
+            HostPort address,
+            Listener listener,
+            Optional<String> cluster,
+            Optional<Logins.Login> login,
+            ByteWriter scratch,
+            long frameMaxBytes) {
         this.address = address;
         this.listener = listener;
-        this.login = login;
+        greeting = new Greeting(cluster, login, new GreetingEvents());
         this.scratch = scratch;
         this.frameMaxBytes = frameMaxBytes;
     }
@@ -83,51 +98,78 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         return isClosed;
     }
 
-    // ---- greeting and login
+    String clusterName() {
+        return greeting.clusterName().orElse("(unknown)");
+    }
+
+    Optional<Logins.Login> sentLogin() {
+        return greeting.sentLogin();
+    }
+
+    boolean failedWith(Greeting.Failure kind) {
+        return failure == kind;
+    }
+
+    // ---- the greeting
 
     @Override
     public void onOpen(Connection opened) {
         connection = opened;
         opened.resetOnClose(); // otherwise the kernel would deliver old writes, whose clients may have given up
-        write(GREETING);
-    }
-
-    private void write(String text) {
-        byte[] bytes = text.getBytes(UTF_8);
-        connection.write(bytes, 0, bytes.length);
+        greeting.begin();
     }
 
     @Override
     public int onBytes(ByteBuffer in) {
         while (frames == null && !isClosed) {
-            int length = Math.min(in.remaining(), LINE_MAX_BYTES);
-            String text = new String(in.array(), in.arrayOffset() + in.position(), length, ISO_8859_1);
-            int end = length == LINE_MAX_BYTES && !text.contains("\n") ? length : text.indexOf('\n') + 1;
-            if (end == 0) {
+            Optional<String> piece = takeLine(in);
+            if (piece.isEmpty()) {
                 return 0;
             }
-            in.position(in.position() + end);
-            onLine(text.substring(0, end).strip().replaceAll("[^ -~]", "?"));
+            hasAnswered = true;
+            if (!isInLongLine) {
+                greeting.onLine(piece.get().strip().replaceAll("[^ -~]", "?")); // the line may be logged
+            }
+            isInLongLine = !piece.get().endsWith("\n");
         }
         int neededBytes = isClosed ? 0 : frames.read(in, this);
         updateReach();
         return neededBytes;
     }
 
-    /** The proxy logs in only if it must, because a node without {@code auth_file} would store the password as an item. */
-    private void onLine(String line) {
-        switch (line) {
-            case "OK" -> frames = new LinkFrames(connection, scratch);
-            case "STORED" -> write(GREETING);
-            case "CLIENT_ERROR unauthenticated" ->
-                login.ifPresentOrElse(
-                        text -> write("set login 0 0 " + text.getBytes(UTF_8).length + "\r\n" + text + "\r\n"),
-                        () -> close("the node requires a login. Start the proxy with --auth-file"));
-            case "CLIENT_ERROR authentication failure" ->
-                close("the login is wrong. The nodes must know the first user of the proxy's --auth-file");
-            case "ERROR" ->
-                close("it is an older node, or no Ringleader. Proxies need release 0.8.0 or later on all nodes");
-            default -> close(line.replaceFirst("^(CLIENT|SERVER)_ERROR ", ""));
+    /**
+     * Takes the next line from the input; empty if its end has not arrived. A long line, such as a list of cache prefixes, comes
+     * in pieces, so that it needs no large buffer.
+     */
+    private static Optional<String> takeLine(ByteBuffer in) {
+        int seenBytes = Math.min(in.remaining(), LINE_MAX_BYTES);
+        String text = new String(in.array(), in.arrayOffset() + in.position(), seenBytes, ISO_8859_1);
+        int end = text.indexOf('\n');
+        if (end < 0 && seenBytes < LINE_MAX_BYTES) {
+            return Optional.empty();
+        }
+        String piece = end < 0 ? text : text.substring(0, end + 1);
+        in.position(in.position() + piece.length());
+        return Optional.of(piece);
+    }
+
+    private final class GreetingEvents implements Greeting.Listener {
+        @Override
+        public void send(String command) {
+            greetingTicks = 0;
+            byte[] bytes = command.getBytes(UTF_8);
+            connection.write(bytes, 0, bytes.length);
+        }
+
+        @Override
+        public void onAccepted() {
+            frames = new LinkFrames(connection, scratch);
+        }
+
+        @Override
+        public void onFailed(Greeting.Failure kind, String reason) {
+            failure = kind;
+            close(reason);
         }
     }
 
@@ -166,7 +208,10 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         frames.send(message);
     }
 
-    /** Sends the request to this node, which passes it on unless it is the target. Returns a refusal if nothing was sent. */
+    /**
+     * Sends the request to this node, which passes it on unless it is the target. Returns a refusal if nothing was sent: the node
+     * would close the link for a batch that is too large, and the network would close it for too much queued output.
+     */
     Optional<BatchResult.Status> ask(int target, BatchRequest request) {
         if (!isWelcome) {
             return Optional.of(BatchResult.Status.UNREACHABLE);
@@ -196,18 +241,23 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         } else {
             frames.tick();
         }
-        if (node == null
-                ? greetingTicks > GREETING_TICKS
-                : frames.isDead(node.sizes().electionMaxMillis())) {
+        if (isDead()) {
             close("it does not answer");
         }
         updateReach();
     }
 
+    private boolean isDead() {
+        return node == null
+                ? greetingTicks > GREETING_TICKS
+                : frames.isDead(node.sizes().electionMaxMillis());
+    }
+
     private void updateReach() {
-        if (isReached
-                != (isWelcome && !isClosed && !frames.isSilent(node.sizes().electionMaxMillis()))) {
-            isReached = !isReached;
+        boolean isReachedNow =
+                isWelcome && !isClosed && !frames.isSilent(node.sizes().electionMaxMillis());
+        if (isReachedNow != isReached) {
+            isReached = isReachedNow;
             listener.onReach(this);
         }
     }
@@ -224,7 +274,9 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         if (!isClosed) {
             isClosed = true;
             isReached = false;
-            listener.onClosed(this, reason);
+            // A node's port for peers closes the connection without a word.
+            boolean isMute = connection != null && !hasAnswered && !isDead();
+            listener.onClosed(this, isMute ? reason + ". Is this the port for clients?" : reason);
         }
     }
 }

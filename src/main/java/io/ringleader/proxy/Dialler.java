@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,34 +19,80 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one link to each node. Dials the addresses in {@code --servers}, and the addresses that the nodes name. */
+/**
+ * Keeps one link to each node. Dials the <i>seeds</i>, which are the addresses in {@code --servers}. Without
+ * {@code --only-servers}, it also dials the addresses that the nodes name.
+ *
+ * <p>A seed may lead to another node each time: it may be a load balancer, or a name with several addresses. So while a member
+ * has no link, this class also <i>searches</i> at seeds that have already led to a linked node. A search may be in vain, for
+ * example because the member is dead, so its pauses grow.
+ */
 final class Dialler {
     private static final Logger log = LoggerFactory.getLogger(Dialler.class);
     private static final long REDIAL_NANOS = 200 * Clock.NANOS_PER_MILLI;
+    private static final long SEARCH_PAUSE_MAX_NANOS = 30_000 * Clock.NANOS_PER_MILLI;
     private static final long LOG_NANOS = 60_000 * Clock.NANOS_PER_MILLI;
 
-    /** The last attempt at one address. */
-    private static final class Attempt {
+    /** The seeds get this long to lead to a member again, before the log says that they are outdated. */
+    private static final int OUTDATED_TICKS = 100;
+
+    /** What this class knows about one address. */
+    private static final class Target {
+        final HostPort address;
+
+        /** The latest attempt; null before the first. */
         DialledLink link;
-        long closedNanos;
-        String failure = "no answer yet";
+
+        /** When the latest attempt has failed, or has become the link of a node. */
+        long endedNanos;
+
+        /** Counts the attempts, so that the addresses of a name take turns. */
+        int turn;
+
+        long searchPauseNanos = REDIAL_NANOS;
 
         /** The node that has last answered here. */
         int node = Servers.NO_NODE;
+
+        String failure = "no answer yet";
+        boolean isRefused;
+        Optional<Logins.Login> refusedLogin = Optional.empty();
+
+        Target(HostPort address) {
+            this.address = address;
+        }
+
+        /** Returns whether the latest attempt has neither described its node nor failed. */
+        boolean awaitsAnswer() {
+            return link != null && !link.isClosed() && link.node() == null;
+        }
     }
 
     private final ProxyOptions options;
     private final ProxyEnvironment env;
     private final DialledLink.Listener listener;
-    private final ByteWriter scratch = ByteWriter.keeping(1 << 20);
+    private final Logins logins;
+    private final ByteWriter scratch = new ByteWriter();
     private final LogLimiter logLimiter = new LogLimiter(LOG_NANOS);
-    private final Map<HostPort, Attempt> attempts = new LinkedHashMap<>();
+    private final Map<HostPort, Target> targets = new LinkedHashMap<>();
+    private final List<Target> seeds;
     private final Map<Integer, DialledLink> byNode = new TreeMap<>();
+
+    /** The addresses at which a member without a link may be, as of the last tick. */
+    private final Set<Target> wanted = new LinkedHashSet<>();
+
+    private long outdatedTicks;
 
     Dialler(ProxyOptions options, ProxyEnvironment env, DialledLink.Listener listener) {
         this.options = options;
         this.env = env;
         this.listener = listener;
+        logins = new Logins(options.passwords());
+        seeds = options.servers().stream().map(this::target).toList();
+    }
+
+    private Target target(HostPort address) {
+        return targets.computeIfAbsent(address, Target::new);
     }
 
     /** Returns null if the node has no link. */
@@ -57,21 +104,41 @@ final class Dialler {
         return List.copyOf(byNode.values());
     }
 
-    /** Returns whether some address has neither described its node nor failed. */
     boolean awaitsAnswers() {
-        return attempts.values().stream().anyMatch(each -> !each.link.isClosed() && each.link.node() == null);
+        return targets.values().stream().anyMatch(Target::awaitsAnswer);
     }
 
-    /** Says why the addresses in {@code --servers} have no link. */
+    /** Says why the seeds have no link. */
     String failures() {
-        return options.servers().stream()
-                .filter(attempts::containsKey)
-                .map(address -> address + ": " + attempts.get(address).failure)
-                .collect(Collectors.joining("; "));
+        return seeds.stream().map(seed -> seed.address + ": " + seed.failure).collect(Collectors.joining("; "));
     }
+
+    /**
+     * Returns how many addresses have refused their latest attempt. An address that is no longer wanted does not count, because
+     * no later attempt would correct its refusal.
+     */
+    int refusals() {
+        return (int) wanted.stream().filter(target -> target.isRefused).count();
+    }
+
+    /** Replaces the users. Open links stay, so a wrong file would show only when a node restarts. Hence the warning. */
+    void setUsers(Map<String, String> users) {
+        logins.replace(users)
+                .ifPresent(lost -> log.warn(
+                        "The nodes have accepted the login of {}, which --auth-file no longer has with this password. Open links stay, but"
+                                + " for new links the nodes must know one user of the file.",
+                        lost));
+        targets.values().forEach(target -> target.refusedLogin = Optional.empty());
+    }
+
+    // ---- dialling
 
     void tick() {
-        attempts.values().stream().map(each -> each.link).toList().forEach(DialledLink::tick);
+        Stream.concat(
+                        targets.values().stream().filter(Target::awaitsAnswer).map(target -> target.link),
+                        byNode.values().stream())
+                .toList()
+                .forEach(DialledLink::tick);
     }
 
     /**
@@ -79,61 +146,150 @@ final class Dialler {
      *
      * @param newest a description with the newest ring; empty before the first answer
      */
-    void dialMissing(Optional<NodeDescription> newest, Optional<String> login) {
-        Set<HostPort> wanted = new LinkedHashSet<>();
+    void dialMissing(Optional<NodeDescription> newest) {
         List<Integer> missing = newest.stream()
                 .flatMap(node -> node.ring().nodeIds().stream())
                 .filter(id -> !byNode.containsKey(id))
                 .toList();
+        List<Target> named = options.onlyServers()
+                ? List.of()
+                : addressesOf(missing, newest).map(this::target).toList();
+        wanted.clear();
         if (newest.isEmpty() || !missing.isEmpty()) {
-            options.servers().stream()
-                    .filter(address ->
-                            !attempts.containsKey(address) || !byNode.containsKey(attempts.get(address).node))
-                    .forEach(wanted::add);
-            Stream.concat(newest.stream(), links().stream().map(DialledLink::node))
-                    .flatMap(node -> missing.stream().map(node.addresses()::get))
-                    .filter(address -> address != null && !options.onlyServers())
-                    .forEach(wanted::add);
+            seeds.stream().filter(seed -> !isOwnAddressOfLinkedNode(seed)).forEach(wanted::add);
         }
-        attempts.entrySet()
-                .removeIf(each -> each.getValue().link.isClosed()
-                        && !wanted.contains(each.getKey())
-                        && !options.servers().contains(each.getKey()));
-        wanted.forEach(address -> dial(address, login));
+        wanted.addAll(named);
+        targets.values()
+                .removeIf(target -> !wanted.contains(target) && !seeds.contains(target) && target.link.isClosed());
+        for (Target target : wanted) {
+            if (byNode.containsKey(target.node) && !named.contains(target)) {
+                search(target);
+            } else if (target.link == null || (target.link.isClosed() && hasPaused(target, REDIAL_NANOS))) {
+                dial(target);
+            }
+        }
+        newest.ifPresent(this::checkSeeds);
     }
 
-    private void dial(HostPort address, Optional<String> login) {
-        Attempt last = attempts.computeIfAbsent(address, any -> new Attempt());
-        if (last.link == null
-                || (last.link.isClosed() && env.clock().monotonicNanos() - last.closedNanos >= REDIAL_NANOS)) {
-            last.link = new DialledLink(
-                    address, listener, login, scratch, options.largestLimits().frameMaxBytes());
-            env.nodeNetwork().connect(address.toDial(), last.link);
+    /** Asks all descriptions, because the nodes may name different addresses for a member that has moved. */
+    private Stream<HostPort> addressesOf(List<Integer> members, Optional<NodeDescription> newest) {
+        return Stream.concat(newest.stream(), links().stream().map(DialledLink::node))
+                .flatMap(node -> members.stream().map(node.addresses()::get))
+                .filter(Objects::nonNull);
+    }
+
+    /** Such a seed cannot lead to another node, so a search there would be in vain. */
+    private boolean isOwnAddressOfLinkedNode(Target seed) {
+        DialledLink link = byNode.get(seed.node);
+        return link != null && seed.address.equals(link.node().addresses().get(seed.node));
+    }
+
+    /**
+     * Warns if the next start of this proxy would find no node, which nobody would notice while this proxy follows the ring. The
+     * seeds are dialled first, because a balancer or a name may lead to other nodes by now.
+     */
+    private void checkSeeds(NodeDescription newest) {
+        boolean leadsToMember = seeds.stream()
+                .anyMatch(seed ->
+                        newest.ring().has(seed.node) || newest.addresses().containsValue(seed.address));
+        outdatedTicks = leadsToMember ? 0 : outdatedTicks + 1;
+        if (!leadsToMember) {
+            seeds.forEach(this::search);
+        }
+        if (outdatedTicks == OUTDATED_TICKS) {
+            log.warn(
+                    "No entry of --servers {} leads to a member any more, so the next start of this proxy would find no node. The members are at {}.",
+                    options.servers(),
+                    newest.addresses().values());
         }
     }
 
-    /** Makes this the link of its node, and returns true. Closes it instead if the node has a link through another address. */
+    private void search(Target seed) {
+        if (!seed.awaitsAnswer() && hasPaused(seed, seed.searchPauseNanos)) {
+            seed.searchPauseNanos = Math.min(SEARCH_PAUSE_MAX_NANOS, 2 * seed.searchPauseNanos);
+            dial(seed);
+        }
+    }
+
+    private boolean hasPaused(Target target, long nanos) {
+        return env.clock().monotonicNanos() - target.endedNanos >= nanos;
+    }
+
+    private void dial(Target target) {
+        target.link = new DialledLink(
+                target.address,
+                listener,
+                options.cluster(),
+                logins.next(target.refusedLogin),
+                scratch,
+                options.largestLimits().frameMaxBytes());
+        if (seeds.contains(target)) {
+            env.nodeNetwork().connectInTurn(target.address.toDial(), target.turn++, target.link);
+        } else {
+            env.nodeNetwork().connect(target.address.toDial(), target.link);
+        }
+    }
+
+    // ---- the outcomes of attempts
+
+    /** Makes this the link of its node, and returns true. Closes it instead if the node already has a link. */
     boolean adopt(DialledLink link) {
         int node = link.node().id();
-        attempts.get(link.address).node = node;
+        Target target = targets.get(link.address);
+        target.node = node;
+        target.endedNanos = env.clock().monotonicNanos();
+        target.isRefused = false;
+        target.refusedLogin = Optional.empty();
+        link.sentLogin().ifPresent(logins::onAccepted);
         if (byNode.putIfAbsent(node, link) != null) {
             link.close("node " + node + " has another link");
             return false;
         }
-        log.info("Connected to node {} at {}", node, link.address);
+        restartSearches();
+        log.info(
+                "Connected to node {} of the cluster {} at {}{}",
+                node,
+                link.clusterName(),
+                link.address,
+                link.sentLogin().map(login -> ", as " + login).orElse(""));
         return true;
+    }
+
+    /** Closes a link to a node of another cluster. */
+    void rejectStranger(DialledLink link) {
+        targets.get(link.address).node = Servers.NO_NODE;
+        link.close("it belongs to another cluster, whose name is " + link.clusterName());
     }
 
     /** Forgets a closed link. Returns whether it was the link of a node. */
     boolean remove(DialledLink link, String reason) {
-        Attempt attempt = attempts.get(link.address);
-        attempt.closedNanos = env.clock().monotonicNanos();
-        attempt.failure = reason;
+        Target target = targets.get(link.address);
+        target.failure = reason;
+        if (link == target.link) {
+            target.endedNanos = env.clock().monotonicNanos();
+            target.isRefused =
+                    link.failedWith(Greeting.Failure.REFUSED) || link.failedWith(Greeting.Failure.WRONG_LOGIN);
+        }
+        if (link.failedWith(Greeting.Failure.WRONG_LOGIN)) {
+            target.refusedLogin = link.sentLogin();
+        } else if (link.failedWith(Greeting.Failure.STRANGER)) {
+            target.node = Servers.NO_NODE;
+        }
         boolean wasAdopted = link.node() != null && byNode.remove(link.node().id(), link);
-        String kind = link.address + reason.replaceAll("\\d+", "");
-        if (wasAdopted || (!byNode.containsKey(attempt.node) && logLimiter.tryAcquire(kind, attempt.closedNanos))) {
+        if (wasAdopted) {
+            restartSearches();
+        }
+        // Reasons that differ only in numbers or in the user count as one, so that a long file of users cannot flood
+        // the log.
+        String kind = link.address + reason.replaceAll("\\d+|\".*\"", "");
+        boolean matters = target.isRefused || !byNode.containsKey(target.node);
+        if (wasAdopted || (matters && logLimiter.tryAcquire(kind, env.clock().monotonicNanos()))) {
             log.warn("No link to {}: {}", link.address, reason);
         }
         return wasAdopted;
+    }
+
+    private void restartSearches() {
+        seeds.forEach(seed -> seed.searchPauseNanos = REDIAL_NANOS);
     }
 }

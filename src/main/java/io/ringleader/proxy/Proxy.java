@@ -9,6 +9,7 @@ import io.ringleader.node.Servers;
 import io.ringleader.node.link.LinkFrames;
 import io.ringleader.node.link.LinkMessage;
 import io.ringleader.node.link.NodeDescription;
+import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.routing.ResultDispatcher;
 import io.ringleader.node.session.ClientEntrance;
 import io.ringleader.node.session.ClientStats;
@@ -35,15 +36,20 @@ import org.slf4j.LoggerFactory;
  *   <li>The proxy identifies itself on each link.
  * </ol>
  *
- * <p>The proxy exits if it loses its id or its cluster, because all that its router and its sessions know is then wrong.
+ * <p>The id comes in a <i>ticket</i>, with an incarnation that is higher than that of each earlier holder of the id. The router
+ * writes the id, the incarnation and a sequence number into each batch of writes. So the router may repeat a batch on any
+ * link: the partition recognizes the copy, and answers it without applying it again.
+ *
+ * <p>The proxy exits if it loses its id or its cluster. Its router would otherwise repeat batches that no partition recognizes
+ * as copies. A supervisor starts a new proxy, whose clients know from their broken connections that outcomes are unknown.
  */
 public final class Proxy {
     private static final Logger log = LoggerFactory.getLogger(Proxy.class);
 
-    /** A new proxy waits this long for silent nodes, because they may know of a recovery. */
+    /** A new proxy waits this long for silent nodes before it borrows an id, because they may know of a recovery. */
     private static final int SURVEY_TICKS = 4;
 
-    /** The proxy exits if only other clusters have answered for this long. */
+    /** The proxy exits if a seed belongs to another cluster, and its own cluster has not answered for this long. */
     private static final int STRANGERS_TICKS = 50;
 
     private static final String STOPPING = "this proxy is stopping";
@@ -99,30 +105,41 @@ public final class Proxy {
             return;
         }
         dialler.tick();
-        Optional<String> login = passwords.entrySet().stream()
-                .min(Map.Entry.comparingByKey())
-                .map(user -> user.getKey() + " " + user.getValue());
-        dialler.dialMissing(Optional.ofNullable(view).map(ClusterView::withNewestRing), login);
+        dialler.dialMissing(Optional.ofNullable(view).map(ClusterView::withNewestRing));
         ticksWithView = view == null ? 0 : ticksWithView + 1;
         ticksWithoutLinks = dialler.links().isEmpty() ? ticksWithoutLinks + 1 : 0;
         if (ticket == null && (!dialler.awaitsAnswers() || ticksWithView > SURVEY_TICKS)) {
-            BitSet used = new BitSet();
-            dialler.links().forEach(link -> used.or(link.usedIds()));
-            dialler.links().forEach(link -> link.send(new LinkMessage.Borrow(used)));
+            borrowId();
         }
+        // After a freeze, the waiting commands may be too old. Their connections must be closed before sessions take
+        // them over.
         boolean wasFrozen = earlyStops.closeIfStopped(env.clock().monotonicNanos());
         if (!isServing
                 && !isStopping
                 && !wasFrozen
                 && core != null
                 && core.trouble().isEmpty()) {
-            isServing = true;
-            earlyStops.end();
-            log.info("This proxy has the id {}, and serves memcached clients at {}", ticket.id(), options.listen());
-            List.copyOf(early).forEach(client -> client.handOver(core.newSession()));
+            beginToServe();
         }
         early.forEach(client -> client.tick(this::reasonForWaiting));
         env.loop().schedule(LinkFrames.TICK_NANOS, this::tick);
+    }
+
+    /**
+     * Asks on all links, because the proxy does not know yet which node leads partition 0. The request names the ids that the nodes
+     * see in use. Suppose a running proxy is cut off from the leader only: the leader must not lend its id.
+     */
+    private void borrowId() {
+        BitSet used = new BitSet();
+        dialler.links().forEach(link -> used.or(link.usedIds()));
+        dialler.links().forEach(link -> link.send(new LinkMessage.Borrow(used)));
+    }
+
+    private void beginToServe() {
+        isServing = true;
+        earlyStops.end();
+        log.info("This proxy has the id {}, and serves memcached clients at {}", ticket.id(), options.listen());
+        List.copyOf(early).forEach(client -> client.handOver(core.newSession()));
     }
 
     private String reasonForWaiting() {
@@ -139,38 +156,72 @@ public final class Proxy {
 
     // ---- the cluster
 
+    /** The first description decides which cluster the proxy serves. {@link Greeting} has already checked the cluster's name. */
     private void onDescribed(DialledLink link, NodeDescription node) {
-        if (view != null && node.origin().supersedes(view.origin)) {
-            if (ticket != null) {
-                exit("the cluster was recovered or moved, as node " + node.id() + " reports");
-                return;
-            }
-            dialler.links().stream()
-                    .filter(other -> other != link)
-                    .forEach(other -> other.close("it has missed a recovery"));
-            view = null;
+        if (view == null) {
+            view = new ClusterView(node);
         }
-        view = view == null ? new ClusterView(node) : view;
         boolean isNew = dialler.to(node.id()) != link;
         if (node.origin().clusterId() != view.origin.clusterId()) {
             onStranger(link);
-        } else if (!node.origin().equals(view.origin) || (isNew && view.mayBeReverted(node))) {
-            // The proxy does not exit, because its successor would serve the old data while the other nodes are down.
+        } else if (node.origin().supersedes(view.origin)) {
+            onLaterOrigin(link, node);
+        } else if (node.origin().isCopy() && !view.origin.isCopy()) {
             link.close(
-                    "it has an earlier state of the cluster, or acts as a copy. To use it anyway, restart this proxy");
-        } else if (!isNew || dialler.adopt(link)) {
-            view.adopt(node);
+                    "it acts as a copy, because its file names other addresses than the ring. Correct the file, and restart the node");
+        } else if (!node.origin().equals(view.origin) || (isNew && view.mayBeReverted(node))) {
+            onEarlierState(link);
+        } else if (isNew) {
+            onNewLink(link, node);
+        } else {
+            follow(node);
+        }
+    }
+
+    /**
+     * A recovery may have lost acknowledged writes, and with them the numbers by which partitions recognize repeated batches.
+     * So only a proxy without an id, which has sent no batch, may change to the later origin.
+     */
+    private void onLaterOrigin(DialledLink link, NodeDescription node) {
+        if (ticket != null) {
+            exit("the cluster was recovered or moved, as node " + node.id() + " reports");
+            return;
+        }
+        dialler.links().stream()
+                .filter(other -> other != link)
+                .forEach(other -> other.close("it has missed a recovery"));
+        view = null;
+        onDescribed(link, node);
+    }
+
+    /** The proxy does not exit, because its successor would serve the old data while the other nodes are down. */
+    private static void onEarlierState(DialledLink link) {
+        link.close(
+                "it has an earlier state of the cluster. If no other node will return, and you accept the older data, restart this proxy");
+    }
+
+    private void onNewLink(DialledLink link, NodeDescription node) {
+        if (dialler.adopt(link)) {
+            follow(node);
             if (core != null) {
-                core.follow(dialler.links());
-            }
-            if (core != null && isNew) {
                 identify(link);
             }
         }
     }
 
+    private void follow(NodeDescription node) {
+        view.adopt(node);
+        if (core != null) {
+            core.follow(dialler.links());
+        }
+    }
+
+    /**
+     * Only a stranger in {@code --servers} can end the proxy. At a start, the proxy cannot know which cluster is meant. Later, the
+     * operator may have replaced the cluster on purpose, and only a new proxy can serve the new cluster.
+     */
     private void onStranger(DialledLink link) {
-        link.close("it belongs to another cluster");
+        dialler.rejectStranger(link);
         boolean isNamed = options.servers().contains(link.address);
         if (isNamed && ticket == null) {
             exit("--servers names nodes of two clusters. " + link.address + " does not belong with "
@@ -195,6 +246,7 @@ public final class Proxy {
         dialler.links().forEach(this::identify);
     }
 
+    /** Warns of a raised {@code item_max_bytes}, because the budgets of a proxy are fixed at its start. */
     private void identify(DialledLink link) {
         link.send(new LinkMessage.Identify(ticket));
         int itemMaxBytes = link.node().sizes().itemMaxBytes();
@@ -215,6 +267,7 @@ public final class Proxy {
 
     // ---- between the router and the links
 
+    /** @param via the node that relays the request if the target has no link; otherwise {@link Servers#NO_NODE} */
     private void send(int target, int via, BatchRequest request) {
         DialledLink link = dialler.to(via == Servers.NO_NODE ? target : via);
         Optional<BatchResult.Status> refusal =
@@ -222,8 +275,16 @@ public final class Proxy {
         refusal.ifPresent(status -> core.router.onBatchResult(BatchResult.failed(request.id(), status)));
     }
 
-    /** A node would take a higher incarnation. Two proxies that did so would fence each other off forever. */
-    private void onResult(BatchResult result) {
+    /**
+     * {@code STALE} with a higher incarnation means that the partition has seen a later holder of this id. A node would answer
+     * by raising its own incarnation, but a proxy must exit. Suppose two living proxies have the same id, and both raised their
+     * incarnations: each would make the partition refuse the batches of the other, again and again.
+     */
+    private void onResult(DialledLink link, BatchResult result) {
+        if (result.status() == BatchResult.Status.OK
+                && core.router.awaits(result.requestId(), RecordProposal.PARTITION)) {
+            view.useRulesOf(link.node());
+        }
         if (result.status() == BatchResult.Status.STALE && result.higherIncarnation() > ticket.incarnation()) {
             Marks.reached("a partition has fenced off a proxy");
             exit("it was silent for too long, and the cluster or another proxy has taken over its id");
@@ -239,7 +300,7 @@ public final class Proxy {
                 return;
             }
             if (message instanceof LinkMessage.Answer answer) {
-                onResult(answer.result());
+                onResult(link, answer.result());
             } else if (message instanceof LinkMessage.Leads leads) {
                 core.router.onLeads(leads.partition(), link.node().id());
             } else if (message instanceof LinkMessage.Described described) {
@@ -247,7 +308,7 @@ public final class Proxy {
             } else if (message instanceof LinkMessage.Lent lent && ticket == null) {
                 onLent(lent.ticket(), link.node().sizes());
             } else if (message instanceof LinkMessage.Welcome welcome) {
-                ticket = ticket.withProofsOf(welcome.ticket());
+                ticket = ticket.withProofsOf(welcome.ticket()); // so that the id outlasts a change of peer_secret
                 core.router.status.forgetIndexes(); // the node may have restarted from an earlier copy of its disk
             } else if (message instanceof LinkMessage.Revoked revoked) {
                 exit(revoked.reason());
@@ -285,7 +346,10 @@ public final class Proxy {
 
     /** Replaces the users that may log in. */
     public void setUsers(Map<String, String> users) {
-        env.loop().execute(() -> usePasswords(users));
+        env.loop().execute(() -> {
+            dialler.setUsers(users);
+            usePasswords(users);
+        });
     }
 
     private void usePasswords(Map<String, String> users) {
@@ -318,6 +382,7 @@ public final class Proxy {
                     0,
                     0,
                     Map.of(),
+                    dialler.refusals(),
                     stats.commands(),
                     counters,
                     new Durations().copy(),
@@ -331,6 +396,7 @@ public final class Proxy {
                 ticket.id(),
                 ticket.incarnation(),
                 nodes,
+                dialler.refusals(),
                 stats.commands(),
                 counters,
                 times.reads.copy(),

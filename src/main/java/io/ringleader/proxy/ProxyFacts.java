@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param trouble why the proxy cannot serve now; empty if it is ready
  * @param id 0 until the proxy has borrowed an id
  * @param nodes for each member of the ring, whether the proxy reaches it directly
+ * @param refusedLinks how many addresses have answered the latest attempt with a refusal that needs an operator
  * @param counters the counters of clients, by their names in {@code stats}
  */
 public record ProxyFacts(
@@ -19,6 +20,7 @@ public record ProxyFacts(
         int id,
         long incarnation,
         Map<Integer, Boolean> nodes,
+        int refusedLinks,
         List<ClientStats.Commands> commands,
         Map<String, Long> counters,
         Durations.Histogram reads,

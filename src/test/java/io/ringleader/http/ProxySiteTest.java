@@ -29,7 +29,10 @@ class ProxySiteTest {
         SimProxy proxy = new SimProxy(refusing, 1);
         assertThat(proxy.client().ask("get a")).startsWith("SERVER_ERROR");
         assertThat(metrics(refusing, proxy))
-                .contains("ringleader_ready 0.0", "ringleader_commands_total{command=\"get\",outcome=\"failed\"} 1.0");
+                .contains(
+                        "ringleader_ready 0.0",
+                        "ringleader_proxy_links_refused 3.0",
+                        "ringleader_commands_total{command=\"get\",outcome=\"failed\"} 1.0");
     }
 
     @Test

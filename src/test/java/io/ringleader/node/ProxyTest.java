@@ -449,16 +449,48 @@ class ProxyTest {
         cluster.nodes().forEach(node -> cluster.world().cutBetween(proxy.host, SimCluster.host(node)));
         ClusterConfig file =
                 cluster.config().with(Schema.CACHE_PREFIXES, List.of("page")).with(Schema.FLUSH_ONLY_CACHES, true);
-        byte[] order = new SettingsOrder(cluster.node(1).settings().version(), FileSettings.wantedBy(file.settings()))
-                .encode(file.name(), file.peerSecret());
-        assertThat(cluster.client(1).ask(TextClient.store("append", RingOrder.KEY, 0, new String(order, ISO_8859_1))))
-                .isEqualTo("STORED");
+        applySettings(cluster, 1, file);
         cluster.world().after(5, cluster::heal);
 
         assertThat(client.ask("flush_all")).isEqualTo("OK");
         assertThat(TextClient.items(client.ask("get session page")))
                 .map(TextClient.Item::key)
                 .containsExactly("session");
+    }
+
+    private static void applySettings(OneThreadCluster cluster, int node, ClusterConfig file) {
+        byte[] order = new SettingsOrder(
+                        cluster.node(node).settings().version(), FileSettings.wantedBy(file.settings()))
+                .encode(file.name(), file.peerSecret());
+        assertThat(cluster.client(node)
+                        .ask(TextClient.store("append", RingOrder.KEY, 0, new String(order, ISO_8859_1))))
+                .isEqualTo("STORED");
+    }
+
+    /** Of three nodes, the node from which the proxy has the later settings stays down. */
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "3, true"})
+    void aFlushObeysTheSettingsThatARevertHasBroughtBack(int nodes, boolean refusesAtFirst) {
+        OneThreadCluster cluster = allowing(27, options -> {
+            options.nodes = nodes;
+            options.settings = options.settings.with(Schema.REFUSE_FLUSH_ALL, refusesAtFirst);
+        });
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        String atFirst = client.ask("flush_all");
+        assertThat(atFirst).isEqualTo(refusesAtFirst ? "CLIENT_ERROR flush_all not allowed" : "OK");
+        List<MemoryDisk> snapshots = cluster.nodes().stream()
+                .map(node -> cluster.disk(node).copy(node))
+                .toList();
+        applySettings(cluster, 1, cluster.config().with(Schema.REFUSE_FLUSH_ALL, !refusesAtFirst));
+        cluster.runMillis(500);
+        assertThat(client.ask("flush_all")).isNotEqualTo(atFirst);
+
+        int leader = cluster.leaderOf(0);
+        cluster.nodes().forEach(cluster::kill);
+        cluster.nodes().forEach(node -> cluster.replaceDisk(node, snapshots.get(node - 1)));
+        cluster.nodes().stream().filter(node -> nodes == 1 || node != leader).forEach(cluster::start);
+        cluster.runMillis(500);
+        assertThat(client.ask("flush_all")).isEqualTo(atFirst);
     }
 
     /** Three proxies run at a time, and each is killed with an {@code incr} in flight. */

@@ -74,7 +74,7 @@ public final class ProxyCommand extends Subcommand {
             paramLabel = "FILE",
             description =
                     "Clients must log in. Each line of the file has user:password. The proxy logs in at the nodes as"
-                            + " the user whose name sorts first. SIGHUP reads the file again.")
+                            + " one of these users. SIGHUP reads the file again.")
     private Optional<Path> authFile = Optional.empty();
 
     @Option(names = "--exit-with-parent", hidden = true, description = "Exit when standard input ends.")

@@ -1,13 +1,18 @@
 package io.ringleader.net.tcp;
 
 import io.ringleader.loop.Loop;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Looks up host names for one loop. Each address in flight has a thread of its own, because a look-up may block. Suppose
@@ -15,23 +20,50 @@ import java.util.function.UnaryOperator;
  */
 final class HostNames {
     private final Loop loop;
-    private final UnaryOperator<InetSocketAddress> blockingLookUp;
+    private final Function<InetSocketAddress, List<InetSocketAddress>> blockingLookUp;
 
     /** The callers that wait for each address in flight. */
-    private final Map<InetSocketAddress, List<Consumer<InetSocketAddress>>> waiting = new HashMap<>();
+    private final Map<InetSocketAddress, List<Consumer<List<InetSocketAddress>>>> waiting = new HashMap<>();
 
     HostNames(Loop loop) {
-        this(loop, address -> new InetSocketAddress(address.getHostString(), address.getPort()));
+        this(loop, HostNames::allAddresses);
     }
 
-    HostNames(Loop loop, UnaryOperator<InetSocketAddress> blockingLookUp) {
+    /** @param blockingLookUp returns all addresses of a name, or only the unresolved address if the name is unknown */
+    HostNames(Loop loop, Function<InetSocketAddress, List<InetSocketAddress>> blockingLookUp) {
         this.loop = loop;
         this.blockingLookUp = blockingLookUp;
     }
 
-    /** Passes the result to {@code then} in a later task of the loop. It is unresolved if the name is unknown. */
+    private static List<InetSocketAddress> allAddresses(InetSocketAddress name) {
+        try {
+            return Stream.of(InetAddress.getAllByName(name.getHostString()))
+                    .map(host -> new InetSocketAddress(host, name.getPort()))
+                    .toList();
+        } catch (UnknownHostException e) {
+            return List.of(name);
+        }
+    }
+
+    /** Passes the first address to {@code then} in a later task of the loop. It is unresolved if the name is unknown. */
     void resolve(InetSocketAddress address, Consumer<InetSocketAddress> then) {
-        List<Consumer<InetSocketAddress>> callers = waiting.computeIfAbsent(address, first -> new ArrayList<>());
+        resolveAll(address, all -> then.accept(all.get(0)));
+    }
+
+    /**
+     * Like {@link #resolve}, but consecutive turns get all addresses of the name, IPv4 first. The addresses are sorted, because
+     * a name server that rotates its answers could otherwise give each turn the same dead address.
+     */
+    void resolveInTurn(InetSocketAddress address, int turn, Consumer<InetSocketAddress> then) {
+        Comparator<InetSocketAddress> order = Comparator.comparing(
+                        (InetSocketAddress each) -> each.getAddress() instanceof Inet6Address)
+                .thenComparing(InetSocketAddress::toString);
+        resolveAll(
+                address, all -> then.accept(all.stream().sorted(order).toList().get(Math.floorMod(turn, all.size()))));
+    }
+
+    private void resolveAll(InetSocketAddress address, Consumer<List<InetSocketAddress>> then) {
+        List<Consumer<List<InetSocketAddress>>> callers = waiting.computeIfAbsent(address, first -> new ArrayList<>());
         callers.add(then);
         if (callers.size() == 1) {
             Thread thread = new Thread(() -> lookUp(address), "resolver of " + address.getHostString());
@@ -43,7 +75,7 @@ final class HostNames {
     private void lookUp(InetSocketAddress address) {
         Runnable answer;
         try {
-            InetSocketAddress resolved = blockingLookUp.apply(address);
+            List<InetSocketAddress> resolved = blockingLookUp.apply(address);
             answer = () -> waiting.remove(address).forEach(caller -> caller.accept(resolved));
         } catch (RuntimeException | Error e) {
             answer = () -> {

@@ -223,6 +223,16 @@ public final class TcpNetwork implements Network {
         hostNames.resolve(address, resolved -> connectResolved(resolved, handler));
     }
 
+    @Override
+    public void connectInTurn(InetSocketAddress address, int turn, ConnectionHandler handler) {
+        loop.requireLoopThread();
+        if (address.isUnresolved()) {
+            hostNames.resolveInTurn(address, turn, resolved -> connectResolved(resolved, handler));
+        } else {
+            connectResolved(address, handler);
+        }
+    }
+
     private void connectResolved(InetSocketAddress address, ConnectionHandler handler) {
         if (address.isUnresolved()) {
             TcpConnection.callClosed(handler, "cannot connect to " + describe(address) + ": the host name is unknown");

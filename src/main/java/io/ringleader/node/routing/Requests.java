@@ -30,6 +30,11 @@ final class Requests {
         return batches.remove(id);
     }
 
+    boolean isFor(long id, int partition) {
+        Batch batch = batches.get(id);
+        return batch != null && batch.partition() == partition;
+    }
+
     /** From now on, no result of a request with the present bytes of the batch counts. */
     void end(Batch batch) {
         batch.endRequests(batches.keySet());

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +31,7 @@ class HostNamesTest extends SelectorLoopHarness {
             if (address.getHostString().equals("slow")) {
                 awaitInTask(slowAnswer);
             }
-            return FOUND;
+            return List.of(FOUND);
         });
     }
 
@@ -58,6 +61,25 @@ class HostNamesTest extends SelectorLoopHarness {
         slowAnswer.countDown();
         both.get(20, SECONDS);
         assertThat(lookUps).hasValue(1);
+    }
+
+    @Test
+    void theAddressesOfANameTakeTurnsEvenIfTheNameServerRotatesThem() throws Exception {
+        List<InetSocketAddress> all = List.of(
+                new InetSocketAddress("127.0.0.2", 1),
+                new InetSocketAddress("127.0.0.3", 1),
+                new InetSocketAddress("::1", 1));
+        List<InetSocketAddress> answer = new ArrayList<>(all);
+        names = new HostNames(loop, address -> {
+            Collections.rotate(answer, 1);
+            return List.copyOf(answer);
+        });
+        for (int turn : new int[] {0, 1, 2, 3}) {
+            CompletableFuture<InetSocketAddress> result = new CompletableFuture<>();
+            loop.execute(
+                    () -> names.resolveInTurn(InetSocketAddress.createUnresolved("all", 1), turn, result::complete));
+            assertThat(result.get(20, SECONDS)).isEqualTo(all.get(turn % 3));
+        }
     }
 
     @Test
