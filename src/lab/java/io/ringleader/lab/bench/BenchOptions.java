@@ -2,6 +2,7 @@ package io.ringleader.lab.bench;
 
 import io.ringleader.ring.Ring;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -35,7 +36,7 @@ import java.util.stream.Collectors;
  */
 public record BenchOptions(
         Protocol protocol,
-        List<InetSocketAddress> servers,
+        List<SocketAddress> servers,
         int connections,
         int pipeline,
         int threads,
@@ -96,8 +97,10 @@ public record BenchOptions(
     /** @throws BenchException if a value is not possible; the message names the option of the command line */
     public void check() throws BenchException {
         require(!servers.isEmpty(), "--servers names none; write host:port, and more with commas between.");
-        for (InetSocketAddress server : servers) {
-            require(!server.isUnresolved(), "the host of --servers " + server.getHostString() + " is not known.");
+        for (SocketAddress server : servers) {
+            if (server instanceof InetSocketAddress tcp) {
+                require(!tcp.isUnresolved(), "the host of --servers " + tcp.getHostString() + " is not known.");
+            }
         }
         between("--connections", connections, 1, CONNECTIONS_MAX);
         between("--pipeline", pipeline, 1, PIPELINE_MAX);
@@ -138,9 +141,7 @@ public record BenchOptions(
         if (protocol != Protocol.MEMCACHED) {
             text.add("--protocol " + protocol);
         }
-        text.add(servers.stream()
-                .map(server -> server.getHostString() + ":" + server.getPort())
-                .collect(Collectors.joining(",", "--servers ", "")));
+        text.add(servers.stream().map(Connection::text).collect(Collectors.joining(",", "--servers ", "")));
         text.add("--connections " + connections + " --pipeline " + pipeline);
         text.add("--threads " + threads + " --keys " + keys + " --distribution " + distribution);
         text.add("--value-bytes " + valueMinBytes + (valueMaxBytes == valueMinBytes ? "" : "-" + valueMaxBytes));
@@ -166,7 +167,7 @@ public record BenchOptions(
      */
     public static final class Builder {
         private final Protocol protocol;
-        private final List<InetSocketAddress> servers;
+        private final List<? extends SocketAddress> servers;
         private int connections = 1;
         private int pipeline = 1;
         private int threads = 1;
@@ -185,7 +186,7 @@ public record BenchOptions(
         private int partitions;
         private boolean mixedWrites;
 
-        public Builder(Protocol protocol, List<InetSocketAddress> servers) {
+        public Builder(Protocol protocol, List<? extends SocketAddress> servers) {
             this.protocol = protocol;
             this.servers = servers;
         }
@@ -263,7 +264,7 @@ public record BenchOptions(
         public BenchOptions build() {
             return new BenchOptions(
                     protocol,
-                    servers,
+                    List.copyOf(servers),
                     connections,
                     pipeline,
                     threads,

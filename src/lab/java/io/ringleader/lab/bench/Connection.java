@@ -2,6 +2,8 @@ package io.ringleader.lab.bench;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -24,7 +26,7 @@ final class Connection implements Dialect.Answers {
     private static final int RESERVE_BYTES = 4 << 10;
 
     private final int number;
-    private final InetSocketAddress server;
+    private final SocketAddress server;
     private final Supplier<Dialect> dialects;
     private final Operations operations;
     private final Tally tally;
@@ -56,7 +58,7 @@ final class Connection implements Dialect.Answers {
      */
     Connection(
             int number,
-            InetSocketAddress server,
+            SocketAddress server,
             int pipeline,
             int valueMaxBytes,
             Supplier<Dialect> dialects,
@@ -90,24 +92,40 @@ final class Connection implements Dialect.Answers {
 
     /** @throws BenchException if the server cannot be reached */
     void connect(Selector selector) throws BenchException {
-        if (server.isUnresolved()) {
-            throw new BenchException("the host name " + server.getHostString() + " is unknown (--servers).");
+        if (server instanceof InetSocketAddress tcp && tcp.isUnresolved()) {
+            throw new BenchException("the host name " + tcp.getHostString() + " is unknown (--servers).");
         }
         try {
-            channel = SocketChannel.open();
-            channel.socket().connect(server, CONNECT_TIMEOUT_MILLIS);
+            channel = open();
+            if (server instanceof InetSocketAddress) {
+                channel.socket().connect(server, CONNECT_TIMEOUT_MILLIS);
+            } else {
+                channel.connect(server);
+            }
             channel.configureBlocking(false);
             key = channel.register(selector, SelectionKey.OP_READ, this);
             established();
         } catch (IOException e) {
             close();
-            throw new BenchException("cannot connect to " + server.getHostString() + ":" + server.getPort() + ": "
-                    + e.getMessage() + ". Is the server running, and are these addresses right (--servers)?");
+            throw new BenchException("cannot connect to " + text(server) + ": " + e.getMessage()
+                    + ". Is the server running, and are these addresses right (--servers)?");
         }
     }
 
+    static String text(SocketAddress server) {
+        return server instanceof InetSocketAddress tcp ? tcp.getHostString() + ":" + tcp.getPort() : server.toString();
+    }
+
+    private SocketChannel open() throws IOException {
+        return server instanceof InetSocketAddress
+                ? SocketChannel.open()
+                : SocketChannel.open(StandardProtocolFamily.UNIX);
+    }
+
     private void established() throws IOException {
-        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        if (server instanceof InetSocketAddress) {
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        }
         established = true;
         first = 0;
         next = 0;
@@ -228,7 +246,7 @@ final class Connection implements Dialect.Answers {
             dialect = dialects.get();
             in.clear();
             out.clear();
-            channel = SocketChannel.open();
+            channel = open();
             channel.configureBlocking(false);
             boolean connected = channel.connect(server);
             key = channel.register(selector, connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);

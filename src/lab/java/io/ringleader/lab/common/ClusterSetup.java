@@ -60,9 +60,14 @@ public final class ClusterSetup {
 
     /** Returns the command that runs a proxy until the calling process ends. */
     public static List<String> proxy(List<String> program, List<InetSocketAddress> nodes, InetSocketAddress listen) {
+        return proxy(program, nodes, text(listen));
+    }
+
+    /** @param listen the value of {@code --listen} */
+    public static List<String> proxy(List<String> program, List<InetSocketAddress> nodes, String listen) {
         String servers = String.join(",", nodes.stream().map(ClusterSetup::text).toList());
         List<String> command = new ArrayList<>(program);
-        command.addAll(List.of("proxy", "--servers", servers, "--listen", text(listen), "--exit-with-parent"));
+        command.addAll(List.of("proxy", "--servers", servers, "--listen", listen, "--exit-with-parent"));
         return command;
     }
 

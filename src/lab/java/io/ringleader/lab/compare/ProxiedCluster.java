@@ -4,9 +4,12 @@ import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.common.ClusterSetup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Three nodes whose clients connect through Ringleader's proxies, or through HAProxy. */
 final class ProxiedCluster extends ZonedCluster {
@@ -15,17 +18,28 @@ final class ProxiedCluster extends ZonedCluster {
     /** 0 for HAProxy. */
     private final int proxies;
 
-    private ProxiedCluster(String name, int proxies) {
+    private final boolean hasZones;
+
+    /** Null unless there is exactly one proxy, which also listens here. */
+    UnixDomainSocketAddress socket;
+
+    private ProxiedCluster(String name, int proxies, boolean hasZones) {
         super(name, ReadPolicy.Mode.INDEX, Ringleader.PROGRAM);
         this.proxies = proxies;
+        this.hasZones = hasZones;
     }
 
     static ProxiedCluster withProxies(int count) {
-        return new ProxiedCluster("Ringleader, " + count + (count == 1 ? " proxy" : " proxies"), count);
+        return new ProxiedCluster("Ringleader, " + count + (count == 1 ? " proxy" : " proxies"), count, false);
+    }
+
+    /** Each proxy reads in its zone, and reaches the nodes of the other zones through delayed links. */
+    static ProxiedCluster withProxyInEachZone() {
+        return new ProxiedCluster("Ringleader, proxies", NODES, true);
     }
 
     static ProxiedCluster withHaproxy() {
-        return new ProxiedCluster("HAProxy", 0);
+        return new ProxiedCluster("HAProxy", 0, false);
     }
 
     @Override
@@ -39,15 +53,35 @@ final class ProxiedCluster extends ZonedCluster {
     }
 
     @Override
+    Optional<String> zoneOf(int node) {
+        return hasZones ? Optional.of("zone" + node) : Optional.empty();
+    }
+
+    @Override
     void start(Path directory) throws IOException {
         super.start(directory);
         List<InetSocketAddress> nodes = List.copyOf(servers);
+        List<InetSocketAddress> farNodes = new ArrayList<>();
+        for (InetSocketAddress node : nodes) {
+            farNodes.add(delays.fromAfar(node));
+        }
         servers.clear();
+        socket = proxies == 1 ? UnixDomainSocketAddress.of(directory.resolve("proxy.sock")) : null;
         for (int number = 1; number <= Math.max(1, proxies); number++) {
             InetSocketAddress address = local(number, FIRST_PORT + place);
             Path log = directory.resolve("proxy" + number + ".log");
             if (proxies == 0) {
                 launchHaproxy(nodes, address, log);
+            } else if (hasZones) {
+                List<InetSocketAddress> seen = new ArrayList<>(farNodes);
+                seen.set(number - 1, nodes.get(number - 1));
+                launchProxy(
+                        seen,
+                        address,
+                        log,
+                        "--only-servers",
+                        "--zone",
+                        zoneOf(number).orElseThrow());
             } else {
                 launchProxy(nodes, address, log);
             }
@@ -57,12 +91,14 @@ final class ProxiedCluster extends ZonedCluster {
     }
 
     /** Many proxies on one machine would compile for a long time, so they use only Java's first compiler. */
-    private void launchProxy(List<InetSocketAddress> nodes, InetSocketAddress address, Path log) throws IOException {
-        String flags = Conditions.JAVA_OPTIONS + (proxies > 1 ? " -XX:TieredStopAtLevel=1" : "");
-        launchJava(
-                log,
-                ClusterSetup.proxy(
-                        List.of("env", "RINGLEADER_JAVA_OPTS=" + flags, Ringleader.PROGRAM), nodes, address));
+    private void launchProxy(List<InetSocketAddress> nodes, InetSocketAddress address, Path log, String... options)
+            throws IOException {
+        String flags = Conditions.JAVA_OPTIONS + (proxies > NODES ? " -XX:TieredStopAtLevel=1" : "");
+        String listen = ClusterSetup.text(address) + (socket == null ? "" : "," + socket);
+        List<String> command = new ArrayList<>(
+                ClusterSetup.proxy(List.of("env", "RINGLEADER_JAVA_OPTS=" + flags, Ringleader.PROGRAM), nodes, listen));
+        command.addAll(List.of(options));
+        launchJava(log, command);
     }
 
     private void launchHaproxy(List<InetSocketAddress> nodes, InetSocketAddress address, Path log) throws IOException {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** Measures three nodes behind one proxy, behind HAProxy, and behind 20 proxies. These rows have a table of their own. */
 final class ThroughProxies {
@@ -17,7 +18,15 @@ final class ThroughProxies {
     private static final int KEYS = 2_000;
 
     /** @param rate 0 if each client sends its next command when it has its answer */
-    private record Traffic(int clients, double getRatio, int rate, int valueMaxBytes) {}
+    private record Traffic(int clients, double getRatio, int rate, int valueMaxBytes, boolean usesUnixSocket) {
+        Traffic(int clients, double getRatio, int rate, int valueMaxBytes) {
+            this(clients, getRatio, rate, valueMaxBytes, false);
+        }
+
+        boolean suits(ProxiedCluster system) {
+            return !usesUnixSocket || system.socket != null;
+        }
+    }
 
     private record Turn(double perSecond, double nodeMicros, double peakMiB) {}
 
@@ -26,6 +35,8 @@ final class ThroughProxies {
     private static final Traffic SETS = new Traffic(60, 0, 0, Load.VALUE_BYTES);
     private static final Traffic GETS = new Traffic(60, 1, 0, Load.VALUE_BYTES);
     private static final Traffic STEADY_SETS = new Traffic(60, 0, 2_000, Load.VALUE_BYTES);
+    private static final Traffic MIX = new Traffic(60, 0.9, 0, Load.VALUE_BYTES);
+    private static final Traffic UNIX_MIX = new Traffic(60, 0.9, 0, Load.VALUE_BYTES, true);
     /** This load comes last, because it replaces the values that the gets read. */
     private static final Traffic LARGE = new Traffic(200, 0.5, 0, 20_000);
 
@@ -34,6 +45,8 @@ final class ThroughProxies {
             new Line(new Row(PREFIX + "nodes' processor time for such a set", "µs", false), SETS, Turn::nodeMicros),
             new Line(new Row(PREFIX + "the same at 2,000 sets per second", "µs", false), STEADY_SETS, Turn::nodeMicros),
             new Line(new Row(PREFIX + "gets of 60 waiting clients", "per second", true), GETS, Turn::perSecond),
+            new Line(new Row(PREFIX + "nine gets to one set", "per second", true), MIX, Turn::perSecond),
+            new Line(new Row(PREFIX + "the same through a Unix socket", "per second", true), UNIX_MIX, Turn::perSecond),
             new Line(
                     new Row(PREFIX + "peak memory of a proxy, 200 clients, up to 20 KB", "MiB", false),
                     LARGE,
@@ -62,15 +75,15 @@ final class ThroughProxies {
             for (ProxiedCluster system : systems) {
                 turns.start(system);
                 ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
-                turns.warmUp(system, List.of(SETS, GETS), traffic -> ReadModes.load(options(system, traffic, 1)));
+                List<Traffic> warming = Stream.of(SETS, GETS, UNIX_MIX)
+                        .filter(traffic -> traffic.suits(system))
+                        .toList();
+                turns.warmUp(system, warming, traffic -> ReadModes.load(options(system, traffic, 1)));
             }
-            for (Traffic traffic : lines.stream().map(Line::traffic).distinct().toList()) {
-                for (int round = 1; round <= rounds; round++) {
-                    for (ProxiedCluster system : Turns.order(systems, round)) {
-                        add(system, traffic, round, turns.measure(system, () -> measure(system, traffic)));
-                    }
-                }
-            }
+            List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
+            measureInTurn(
+                    loads.stream().filter(traffic -> !traffic.equals(LARGE)).toList(), rounds);
+            measureInTurn(loads.stream().filter(LARGE::equals).toList(), rounds);
         } catch (BenchException e) {
             throw new IOException("The rows of proxies could not be measured: " + e.getMessage(), e);
         } finally {
@@ -78,6 +91,20 @@ final class ThroughProxies {
         }
         turns.report("proxy.md", Table.ofFirstBesideOthers(figures.rows(), ThroughProxies::title, figures, systems));
         return !isAnyMissing && lines.equals(LINES);
+    }
+
+    /** A system gets all loads of a round one after the other, so that its rows can be compared, too. */
+    private void measureInTurn(List<Traffic> loads, int rounds)
+            throws IOException, InterruptedException, BenchException {
+        for (int round = 1; round <= rounds; round++) {
+            for (ProxiedCluster system : Turns.order(systems, round)) {
+                for (Traffic traffic : loads) {
+                    if (traffic.suits(system)) {
+                        add(system, traffic, round, turns.measure(system, () -> measure(system, traffic)));
+                    }
+                }
+            }
+        }
     }
 
     private Turn measure(ProxiedCluster system, Traffic traffic)
@@ -107,8 +134,9 @@ final class ThroughProxies {
         }
     }
 
-    private static BenchOptions options(Candidate system, Traffic traffic, double forSeconds) {
-        return new BenchOptions.Builder(system.protocol, system.servers)
+    private static BenchOptions options(ProxiedCluster system, Traffic traffic, double forSeconds) {
+        return new BenchOptions.Builder(
+                        system.protocol, traffic.usesUnixSocket ? List.of(system.socket) : system.servers)
                 .connections(traffic.clients, 1)
                 .keys(KEYS)
                 .valueBytes(Load.VALUE_BYTES, traffic.valueMaxBytes)

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Three nodes at three addresses, so that their leaders are spread. The links between the nodes may be delayed. */
 class ZonedCluster extends Candidate {
@@ -48,6 +49,11 @@ class ZonedCluster extends Candidate {
         return new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
     }
 
+    /** A node without a zone is a zone of its own, so only proxies need the names. */
+    Optional<String> zoneOf(int node) {
+        return Optional.empty();
+    }
+
     @Override
     void start(Path directory) throws IOException {
         int clientPort = FIRST_PORT + PORTS_PER_CLUSTER * place;
@@ -56,6 +62,7 @@ class ZonedCluster extends Candidate {
             InetSocketAddress peer = local(id, clientPort + 1);
             setup.node(id, local(id, clientPort), delays.fromAfar(peer), Path.of("node" + id))
                     .and("peer_listen", peer);
+            zoneOf(id).ifPresent(zone -> setup.and("zone", zone));
             servers.add(local(id, clientPort));
         }
         Path file = setup.write(directory.resolve("cluster.toml"));

@@ -73,6 +73,7 @@ final class Zones {
             systems.add(new ZonedCluster("old " + systems.size(), Mode.INDEX, program));
         }
         if (!comparesBuilds) {
+            systems.add(ProxiedCluster.withProxyInEachZone());
             systems.add(new ZonedCluster("Ringleader, read leases", Mode.LOCAL, Ringleader.PROGRAM));
             systems.addAll(List.of(new Etcd(), Redis.valkey(true)));
         }

@@ -7,12 +7,15 @@ import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** The process of a proxy for a {@link NamespaceCluster}. Like the clients, it reaches all nodes even if their links are cut. */
 public final class BridgeProxy {
     private static final int FIRST_PORT = 14_300;
+    /** Every third proxy has no zone, and so reads only at the leaders. */
+    private static final int ZONELESS_PERIOD = 3;
 
     private final int number;
     private final InetSocketAddress address;
@@ -39,7 +42,11 @@ public final class BridgeProxy {
     public void start() throws IOException {
         List<InetSocketAddress> servers =
                 nodes.stream().map(NamespaceNode::clientAddress).toList();
-        process = Children.start(ClusterSetup.proxy(nodes.get(0).program(), servers, address), Map.of(), log);
+        List<String> command = new ArrayList<>(ClusterSetup.proxy(nodes.get(0).program(), servers, address));
+        if (number % ZONELESS_PERIOD != 0) {
+            command.addAll(List.of("--zone", nodes.get(number % nodes.size()).zone()));
+        }
+        process = Children.start(command, Map.of(), log);
     }
 
     /** @throws AssertionError if the process has ended */

@@ -30,6 +30,7 @@ public final class NamespaceNode {
     private final int id;
     private final String namespace;
     private final String host;
+    private final String zone;
     private final Path directory;
     private final int heapMiB;
     private final Optional<Path> changedClasses;
@@ -43,11 +44,17 @@ public final class NamespaceNode {
         this.id = id;
         namespace = network.namespace(machine);
         host = network.host(machine);
+        zone = "machine" + machine;
         portOffset = PORTS_PER_NODE * (id - machine);
         this.directory = directory;
         this.heapMiB = heapMiB;
         this.changedClasses = changedClasses;
         disk = new SmallDisk(directory, id);
+    }
+
+    /** Each machine is a zone. Only the file of a cluster for proxies names the zones. */
+    String zone() {
+        return zone;
     }
 
     public int id() {

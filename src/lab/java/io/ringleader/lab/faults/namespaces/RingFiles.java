@@ -63,7 +63,12 @@ final class RingFiles implements AutoCloseable {
 
     private void write(Collection<NamespaceNode> nodes) throws IOException {
         ClusterSetup setup = new ClusterSetup(settings);
-        nodes.forEach(node -> setup.node(node.id(), node.clientAddress(), node.peerAddress(), node.data()));
+        for (NamespaceNode node : nodes) {
+            setup.node(node.id(), node.clientAddress(), node.peerAddress(), node.data());
+            if (Boolean.TRUE.equals(settings.get("cluster.allow_proxies"))) {
+                setup.and("zone", node.zone()); // so that proxies can read at followers
+            }
+        }
         setup.write(directory.resolve(NEWEST));
         for (NamespaceNode node : nodes) {
             setup.write(of(directory, node.id()));
