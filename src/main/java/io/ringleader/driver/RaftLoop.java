@@ -21,7 +21,6 @@ import java.util.Random;
 /** The owner of a {@link Raft}: it passes events to the Raft, and carries out the effects, all on the Raft thread. */
 final class RaftLoop implements Transport.Receiver, Closeable {
     private static final System.Logger LOG = System.getLogger(RaftLoop.class.getName());
-    private static final int TICK_MILLIS = 10;
     private static final int MAILBOX_BYTES = 16 << 20;
 
     final Mailbox<Task> raftThread = new Mailbox<>(MAILBOX_BYTES);
@@ -35,10 +34,7 @@ final class RaftLoop implements Transport.Receiver, Closeable {
     private final Transport transport;
     private final Raft raft;
     private final Snapshots snapshots;
-    /** Each burst ticks. If two ticks are further apart than this, the rest of the time is a pause. */
-    private final long tickGapMaxNanos;
-
-    private long tickedNanos;
+    private final Ticks ticks;
     private boolean isRemoved;
     private volatile Replica.Status published;
 
@@ -66,8 +62,7 @@ final class RaftLoop implements Transport.Receiver, Closeable {
                 raft, requests, transport::send, transport::canForwardTo, random.nextLong(), System.nanoTime());
         voters = new Voters(raft, transport::send, System.nanoTime());
         snapshots = new Snapshots(raft, files, machine, settings.snapshotLogBytes(), raftThread, applyThread);
-        tickGapMaxNanos = TICK_MILLIS * 1_000_000L + settings.raft().heartbeatNanos();
-        tickedNanos = System.nanoTime();
+        ticks = new Ticks(raft, settings.raft(), System.nanoTime());
         publishStatus();
         log.replace(LogRecords.compact(records)); // last, because the file stays open
     }
@@ -112,10 +107,10 @@ final class RaftLoop implements Transport.Receiver, Closeable {
 
     /** Runs all tasks that wait, so that they share one write to the disk (group commit). */
     void runBurst() throws IOException {
-        for (Task task : raftThread.takeAll(TICK_MILLIS)) {
+        for (Task task : raftThread.takeAll(Ticks.INTERVAL_MILLIS)) {
             task.run();
         }
-        tick(System.nanoTime());
+        ticks.tick(System.nanoTime());
         publishStatus();
         voters.poll(System.nanoTime());
         forwarding.announceCommit();
@@ -129,16 +124,6 @@ final class RaftLoop implements Transport.Receiver, Closeable {
         } while (!effects.isEmpty() && !isRemoved);
         snapshots.takeIfDue(System.nanoTime());
         requests.dropLostProposals();
-    }
-
-    /** A long wait for the disk is a pause, too: this thread sends no heartbeats meanwhile, so it can expect no replies. */
-    void tick(long nowNanos) {
-        long pausedNanos = nowNanos - tickedNanos - tickGapMaxNanos;
-        if (pausedNanos > 0) {
-            raft.paused(pausedNanos, nowNanos);
-        }
-        tickedNanos = nowNanos;
-        raft.tick(nowNanos);
     }
 
     /** Call this before requests complete, so that the status is never older than a result that the program has seen. */

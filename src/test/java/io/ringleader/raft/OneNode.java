@@ -180,6 +180,12 @@ final class OneNode implements NodeEvents {
         nowNanos += nanos;
     }
 
+    /** Moves the clock, and reports this time as a pause of the owner. */
+    void pause(long nanos) {
+        nowNanos += nanos;
+        raft().paused(nanos, nowNanos);
+    }
+
     long now() {
         return nowNanos;
     }

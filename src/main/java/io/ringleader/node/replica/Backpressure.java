@@ -14,8 +14,8 @@ import io.ringleader.raft.Raft;
  * node with a merely slow disk drops nothing, because each repetition could arrive during a sync, too.
  */
 record Backpressure(GroupCommit groupCommit, ApplyQueue applyQueue, Unsynced unsynced, long diskHangsNanos) {
-    boolean admit(PartitionGroup group, Message message, long nowNanos) {
-        boolean logWaits = groupCommit.space().logWaits() || groupCommit.checkStalled(diskHangsNanos, nowNanos);
+    boolean admit(PartitionGroup group, Message message, long runningNanos) {
+        boolean logWaits = groupCommit.space().logWaits() || groupCommit.checkStalled(diskHangsNanos, runningNanos);
         if (logWaits && waitsForDisk(group.raft, message)) {
             return false;
         } else if (message instanceof InstallSnapshot) {

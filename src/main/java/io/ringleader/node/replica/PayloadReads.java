@@ -1,6 +1,5 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
 import io.ringleader.storage.disk.DiskFullException;
 import io.ringleader.storage.disk.DiskWork;
@@ -10,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Reads the payloads of old entries back from the log on disk, because only the newest payloads are in memory. The log
@@ -21,15 +21,17 @@ final class PayloadReads {
     final Stall stall = new Stall();
 
     private final RaftLinks links;
-    private final Clock clock;
+    /** See {@link Pauses#runningNanos}. */
+    private final LongSupplier runningNanos;
+
     private final GroupCommit groupCommit;
     private final Consumer<Runnable> raftLoop;
     /** The buffer into which entries are read from the disk; null before the first read. Used only by the read loop. */
     private ByteBuffer buffer;
 
-    PayloadReads(RaftLinks links, Clock clock, GroupCommit groupCommit, Consumer<Runnable> raftLoop) {
+    PayloadReads(RaftLinks links, LongSupplier runningNanos, GroupCommit groupCommit, Consumer<Runnable> raftLoop) {
         this.links = links;
-        this.clock = clock;
+        this.runningNanos = runningNanos;
         this.groupCommit = groupCommit;
         this.raftLoop = raftLoop;
     }
@@ -72,7 +74,7 @@ final class PayloadReads {
 
     /** The time of the read begins only now. With a slow disk, the syncs before it would make it seem to hang. */
     private void handOver(Request request, Optional<EntryReader> located, boolean mayRetry) {
-        stall.onHandOver(clock.monotonicNanos());
+        stall.onHandOver(runningNanos.getAsLong());
         links.readLoop()
                 .execute(() -> DiskWork.onceThereIsSpace(
                         links.readLoop(),

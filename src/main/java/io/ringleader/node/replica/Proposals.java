@@ -50,6 +50,8 @@ final class Proposals {
      * one batch of writes for each channel, and one batch of reads for each node.
      */
     private final TreeMap<Integer, BatchRequest> early = new TreeMap<>();
+    /** No write in {@link #early} has waited for the first commit since before this time. */
+    private long earlySinceNanos;
     /** The last term in which this leader knew the time of the partition; 0 if there was none. */
     private long timeKnownInTerm;
     /** The last index of the log when this leader learned the time. Its proposals come after this index. */
@@ -171,6 +173,22 @@ final class Proposals {
         }
         List<BatchRequest> taken = List.copyOf(early.values());
         early.clear();
+        countUncommitted();
+        return taken;
+    }
+
+    /** Called regularly. Removes and returns the early writes if one of them may have waited this long for a commit. */
+    List<BatchRequest> takeOldEarlyWrites(long nanos, long nowNanos) {
+        if (early.isEmpty() || raft.commitIndex() == raft.lastIndex()) {
+            earlySinceNanos = nowNanos;
+        }
+        if (nowNanos - earlySinceNanos < nanos) {
+            return NONE;
+        }
+        earlySinceNanos = nowNanos;
+        List<BatchRequest> taken =
+                early.values().stream().filter(BatchRequest::write).toList();
+        early.values().removeIf(BatchRequest::write);
         countUncommitted();
         return taken;
     }

@@ -57,6 +57,11 @@ public final class RaftFactory {
         this.servers = servers;
     }
 
+    /** After a silence of this length, a node resets its connection to a peer, and so discards the writes in it. */
+    long writeDelayMaxNanos() {
+        return config.electionTimeoutMaxNanos() * 3 / 2;
+    }
+
     private static RaftConfig raftConfig(ClusterConfig config) {
         Limits limits = config.limits();
         return new RaftConfig(

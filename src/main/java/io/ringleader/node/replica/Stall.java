@@ -2,7 +2,10 @@ package io.ringleader.node.replica;
 
 import static io.ringleader.invariant.Invariant.expect;
 
-/** Notices that another loop, such as the log or the store, has work from the raft loop and finishes none of it. */
+/**
+ * Notices that another loop, such as the log or the store, has work from the raft loop and finishes none of it. All
+ * times are {@linkplain Pauses#runningNanos running times}, because the other loop cannot work while the process pauses.
+ */
 final class Stall {
     private long handed;
     /** The other loop may write this field. */

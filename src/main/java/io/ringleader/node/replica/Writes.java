@@ -79,6 +79,14 @@ final class Writes {
         }
     }
 
+    /**
+     * Called at each tick. Refuses the writes that have waited this long for the first commit of a new leader. Suppose
+     * the leader waits 5 s for its first replies: it would then propose writes whose clients may have given up.
+     */
+    void refuseOldEarlyWrites(PartitionGroup group, long nanos, long nowNanos) {
+        group.proposals.takeOldEarlyWrites(nanos, nowNanos).forEach(this::refuseAsBusy);
+    }
+
     /** Refuses a request. If its sender still waits for the result, the sender repeats the request soon. */
     void refuseAsBusy(BatchRequest request) {
         resultSender.sendResult(request.from(), BatchResult.failed(request.id(), Status.BUSY));

@@ -110,7 +110,7 @@ class RaftHostTest extends RaftHostHarness {
     void aReadOfOldEntriesDoesNotHangWhileItWaitsForSyncs() {
         GroupCommit gate = new GroupCommit();
         gate.add(new LogWriter.Append(PARTITION, List.of(new HardState(1, 0)), 0));
-        PayloadReads reads = new PayloadReads(null, world, gate, loop::execute);
+        PayloadReads reads = new PayloadReads(null, world::monotonicNanos, gate, loop::execute);
         Entry entry = new Entry(1, 1, EntryType.NOOP, new byte[0]);
         reads.read(new PayloadReads.Request(PARTITION, List.of(entry), read -> {}, failure -> {}));
         world.runMillis(10_000);

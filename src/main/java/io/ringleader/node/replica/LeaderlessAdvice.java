@@ -1,0 +1,117 @@
+package io.ringleader.node.replica;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.node.Servers;
+import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Message;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs why partitions stay without a leader, and what the operator can do. Each cause is logged at most once a minute.
+ * The pauses of this node do not count towards any time here.
+ */
+final class LeaderlessAdvice {
+    private static final Logger log = LoggerFactory.getLogger(LeaderlessAdvice.class);
+
+    private static final long CHECK_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
+    private static final long LEADERLESS_NANOS = 10 * CHECK_NANOS;
+    private static final long ADVICE_NANOS = 60 * CHECK_NANOS;
+    /** A voter without a leader asks for preliminary votes, or answers, several times in this many election timeouts. */
+    private static final int HEARD_TIMEOUTS = 10;
+
+    private enum Cause {
+        NO_MAJORITY(". Start the nodes that are down. If no majority can return with its data,"
+                + " run \"ringleader recover --config FILE\""),
+        DISKS(", although a majority is connected. Check the disks of the nodes: they are slow, full or hang"),
+        LATE_ANSWERS(", although a majority is connected. The other nodes answer late. Check the network and the"
+                + " processor time of the nodes, or raise the election timeouts");
+
+        final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+    }
+
+    private record Replica(int partition, long server) {}
+
+    private final Groups groups;
+    private final HealthReports health;
+    private final Pauses pauses;
+    private final long heardNanos;
+    /** When each replica has last taken part in a preliminary vote. Older times are removed at each check. */
+    private final Map<Replica, Long> heard = new HashMap<>();
+    /** By partition: the first of the checks in a row at which it had no leader. */
+    private Map<Integer, Long> leaderlessSince = Map.of();
+
+    private final Map<Cause, Long> nextAdviceNanos = new EnumMap<>(Cause.class);
+    private long nextCheckNanos = Long.MIN_VALUE;
+
+    LeaderlessAdvice(Groups groups, HealthReports health, Pauses pauses, RaftTimes times) {
+        this.groups = groups;
+        this.health = health;
+        this.pauses = pauses;
+        heardNanos = HEARD_TIMEOUTS * times.electionTimeoutMinNanos();
+    }
+
+    /**
+     * A message proves that a voter has its data, but a connection does not: a reverted replica sends no messages, and a
+     * node that has lost its disk has a replica with another id.
+     */
+    void onMessage(int partition, Message message, long nowNanos) {
+        if (message instanceof Message.PreVote || message instanceof Message.PreVoteReply) {
+            heard.put(new Replica(partition, message.from()), pauses.runningNanos(nowNanos));
+        }
+    }
+
+    void tick(long nowNanos) {
+        long runningNanos = pauses.runningNanos(nowNanos);
+        if (runningNanos < nextCheckNanos) {
+            return;
+        }
+        nextCheckNanos = runningNanos + CHECK_NANOS;
+        heard.values().removeIf(atNanos -> runningNanos - atNanos >= heardNanos);
+        Map<Integer, Long> since = new HashMap<>();
+        Map<Cause, List<Integer>> partitions = new EnumMap<>(Cause.class);
+        for (PartitionGroup group : groups.all()) {
+            if (group.isReverted() || !group.hasLeader(nowNanos)) {
+                long sinceNanos = leaderlessSince.getOrDefault(group.partition, runningNanos);
+                since.put(group.partition, sinceNanos);
+                if (runningNanos - sinceNanos >= LEADERLESS_NANOS) {
+                    partitions
+                            .computeIfAbsent(causeIn(group, nowNanos), cause -> new ArrayList<>())
+                            .add(group.partition);
+                }
+            }
+        }
+        leaderlessSince = since;
+        partitions.forEach((cause, affected) -> {
+            if (runningNanos >= nextAdviceNanos.getOrDefault(cause, Long.MIN_VALUE)) {
+                nextAdviceNanos.put(cause, runningNanos + ADVICE_NANOS);
+                log.warn("Partitions {} have no leader{}", affected, cause.text);
+            }
+        });
+    }
+
+    private Cause causeIn(PartitionGroup group, long nowNanos) {
+        if (group.raft.configuration().equals(Configuration.NONE)) {
+            return Cause.NO_MAJORITY; // this replica has no data, and knows no voters
+        }
+        LongPredicate takesPart = voter ->
+                voter == group.raft.id() ? !group.isReverted() : heard.containsKey(new Replica(group.partition, voter));
+        // Such a voter may take no part in elections, although it has its data.
+        LongPredicate hasBadDisk = voter -> health.isConnected(Servers.nodeOf(voter))
+                && !health.of(Servers.nodeOf(voter), nowNanos).hasFastDisk();
+        if (group.raft.configuration().isMajority(takesPart.and(hasBadDisk.negate()))) {
+            return Cause.LATE_ANSWERS;
+        }
+        return group.raft.configuration().isMajority(takesPart.or(hasBadDisk)) ? Cause.DISKS : Cause.NO_MAJORITY;
+    }
+}
