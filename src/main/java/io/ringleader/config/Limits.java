@@ -155,7 +155,10 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         return chosen.containsKey(Size.TRANSACTION_QUEUE);
     }
 
-    /** The results, records of transactions and holds that all partitions of a node remember for proxies. */
+    /**
+     * The results that all partitions of a node remember for proxies. The locks, records and holds of their transactions have a
+     * second limit of this size. Leaders throttle proxies above a limit, and stop the growth at twice the limit.
+     */
     public long proxyStateMaxBytes() {
         return Math.max(memoryBytes() / 16, 4 * batchMaxBytes());
     }

@@ -11,13 +11,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Lets a partition apply each batch only once, even if a node repeats the batch.
+ * Lets a partition apply each batch only once, even if a router repeats the batch. Each node and each proxy has a router.
  *
- * <p>A node sends its batches in <em>channels</em>, which §6.3 of the thesis calls client sessions. A channel has one
+ * <p>A router sends its batches in <em>channels</em>, which §6.3 of the thesis calls client sessions. A channel has one
  * batch in flight, so this table needs only the {@link LastBatch} of each channel.
  *
- * <p>A node is two <em>senders</em>: one for plain writes, and one for the entries of transactions. Each sender has
+ * <p>A router is two <em>senders</em>: one for plain writes, and one for the entries of transactions. Each sender has
  * {@link ChannelIds#CHANNELS} channels. They share one sequence of numbers, and their batches may be applied in any order.
+ *
+ * <p>A channel never expires, so the table recognises a copy however late it arrives. The table stays small because the ids of
+ * routers are reused: a node keeps its id when it restarts, and a new proxy borrows the id of a vanished proxy. The new process
+ * has a higher <em>incarnation</em>, which makes the batches of all earlier processes stale. Only the results of a channel can go
+ * earlier, when an {@linkplain ProxyState.NextBatch empty batch} replaces them.
  */
 public final class DuplicateTable {
 
@@ -32,7 +37,7 @@ public final class DuplicateTable {
     /** By sender: the newest batch of all its channels. */
     private final Map<Integer, LastBatch> newest = new HashMap<>();
 
-    /** See {@link ProxyState#bytes}. */
+    /** See {@link ProxyState#resultBytes}. */
     private long freeableBytes;
 
     private long heapBytes;

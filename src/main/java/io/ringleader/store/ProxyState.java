@@ -9,10 +9,10 @@ import java.util.List;
 
 /** Tells what a partition remembers for proxies: results, records of transactions, and holds. */
 public final class ProxyState {
-    /** Results up to this size stay until the next batch of their channel. */
+    /** Results up to this size stay until the next batch of their channel, because freeing them is not worth an entry. */
     static final int KEPT_RESULT_BYTES = 64;
 
-    /** About how much heap the last batch of a channel takes without its results, or a hold. */
+    /** About how much heap the last batch of a channel takes without its results. */
     static final int ENTRY_BYTES = 128;
 
     /**
@@ -41,20 +41,19 @@ public final class ProxyState {
         return isOfProxy && batch.results().length > KEPT_RESULT_BYTES ? Regions.of(batch.results().length) : 0;
     }
 
-    static long bytesOf(TransactionRecord record) {
-        return ChannelIds.mayBeProxy(record.id.node())
-                ? 2L * ENTRY_BYTES + (long) Integer.BYTES * record.participants.length
-                : 0;
+    /** Returns how much heap the remembered results take that can become free. */
+    public long resultBytes() {
+        return duplicates.freeableBytes();
     }
 
-    /** Returns how much heap can become free. A hold does not name its sender, so the few holds of nodes count, too. */
-    public long bytes() {
-        return duplicates.freeableBytes() + transactionBytes();
-    }
-
-    /** Returns the part of {@link #bytes} that records of transactions and holds take. */
-    public long transactionBytes() {
-        return transactions.proxyBytes();
+    /** Visits all records of the partition. A hold does not name its sender, so the few holds of nodes count, too. */
+    public void addTransactionsTo(TransactionTally tally, int partition) {
+        for (TransactionRecord record : transactions.records()) {
+            if (ChannelIds.mayBeProxy(record.id.node())) {
+                tally.add(partition, record);
+            }
+        }
+        tally.addHolds(transactions.holdsAndAwaitedKeys());
     }
 
     /** Returns a batch for each channel whose results can become free. */

@@ -35,7 +35,6 @@ final class TransactionRecords {
 
         void put(TransactionRecord record) {
             int at = search(record.id.number());
-            proxyBytes += ProxyState.bytesOf(record) - (at >= 0 ? ProxyState.bytesOf(records[at]) : 0);
             if (at >= 0) {
                 records[at] = record;
                 return;
@@ -53,7 +52,6 @@ final class TransactionRecords {
         }
 
         void remove(int at) {
-            proxyBytes -= ProxyState.bytesOf(records[at]);
             System.arraycopy(numbers, at + 1, numbers, at, count - at - 1);
             System.arraycopy(records, at + 1, records, at, count - at - 1);
             records[--count] = null;
@@ -68,8 +66,6 @@ final class TransactionRecords {
                 if (state == State.PREPARED || (state == State.COMMITTED && !alsoCommitted)) {
                     numbers[kept] = numbers[next];
                     records[kept++] = records[next];
-                } else {
-                    proxyBytes -= ProxyState.bytesOf(records[next]);
                 }
             }
             if (kept < next) {
@@ -83,13 +79,6 @@ final class TransactionRecords {
 
     /** The records of each incarnation of each coordinator. The keys are ids with the number 0. */
     private final TreeMap<TransactionId, OfProcess> processes = new TreeMap<>();
-
-    /** See {@link ProxyState#bytes}. */
-    private long proxyBytes;
-
-    long proxyBytes() {
-        return proxyBytes;
-    }
 
     private static TransactionId processOf(TransactionId id) {
         return new TransactionId(id.node(), id.incarnation(), 0);

@@ -622,6 +622,7 @@ final class Transactions {
             parts.reset(record.parts, 0, record.parts.length);
             while (parts.next()) {
                 locks.lock(parts, record.waitUntilMillis);
+                record.lockedKeys++;
             }
             prepared.add(record.parts.length);
             items.reserve(record.reservedBytes);
@@ -708,8 +709,12 @@ final class Transactions {
         return locks.size();
     }
 
-    long proxyBytes() {
-        return records.proxyBytes() + (long) ProxyState.ENTRY_BYTES * awaited.size();
+    Collection<TransactionRecord> records() {
+        return records.all();
+    }
+
+    int holdsAndAwaitedKeys() {
+        return awaited.size();
     }
 
     Stream<TransactionId> refusedBefore(long timeMillis) {
@@ -762,10 +767,6 @@ final class Transactions {
             }
         }
         require(keys.size() == locks.size() && keys.stream().allMatch(locks::keeps), "the locks equal a recount");
-        require(
-                records.proxyBytes()
-                        == records.all().stream().mapToLong(ProxyState::bytesOf).sum(),
-                "the memory for proxies equals a recount");
         require(partsBytes == prepared.bytes(), "the memory of prepared transactions equals a recount");
         require(reservedBytes == items.reservedBytes(), "the reserved room equals a recount");
     }

@@ -44,7 +44,7 @@ final class BatchCheck {
     private static final int PREFIXES_MAX = 64;
 
     /** The largest result, apart from its key and value. */
-    private static final int RESULT_BYTES = 40;
+    static final int RESULT_BYTES = 40;
 
     /**
      * A batch that may go to a replica.
@@ -61,7 +61,12 @@ final class BatchCheck {
         this.sizes = sizes;
     }
 
-    /** @throws MalformedBytesException if the proxy with this ticket must not send the request. The text has no key or value */
+    /**
+     * Checks the request, and may change its bytes. The request must have the id and the incarnation of the link's ticket.
+     * Otherwise a client could use up the numbers of another sender's batches, whose writes would then be lost.
+     *
+     * @throws MalformedBytesException if the proxy with this ticket must not send the request. The text has no key or value
+     */
     Checked checkAndCut(BatchRequest request, ProxyTicket ticket) {
         byte[] bytes = request.bytes();
         demand(request.id() >= 0, "request id");
@@ -127,8 +132,11 @@ final class BatchCheck {
                 + (returnsValue(command) ? Math.min(command.valueLimit(), sizes.itemMaxBytes()) : 0L);
     }
 
+    /** Arithmetic may have the option VALUE, too, but returns only a number. */
     static boolean returnsValue(CommandReader command) {
-        return command.op() == Op.GET || command.op() == Op.GAT || command.has(Options.VALUE);
+        return command.op() == Op.GET
+                || command.op() == Op.GAT
+                || (command.op() == Op.FETCH && command.has(Options.VALUE));
     }
 
     private static void checkCacheFlush(CommandReader command) {
@@ -153,15 +161,23 @@ final class BatchCheck {
             demand(isPartition(participants[i]) && (i == 0 || participants[i - 1] < participants[i]), "participant");
         }
         demand(Arrays.binarySearch(participants, partition) >= 0, "list of participants");
-        demand(
-                ByteWriter.getInt(bytes, prepare.valueOffset() + TransactionCommands.LOCK_WAIT_AT) >= 0,
-                "wait for locks");
+        overwriteLockWait(prepare);
         int from = TransactionCommands.partsAt(bytes, prepare.valueOffset());
         if (prepare.op() == Op.RUN) {
             return checkRun(new CommandReader().reset(bytes, from, prepare.position() - from), partition);
         }
         checkParts(new PartReader().reset(bytes, from, prepare.position() - from), partition);
         return 0;
+    }
+
+    /**
+     * Lets plain commands wait as long for the locks of a proxy as for the locks of this node. Suppose a proxy could choose a
+     * wait of 0, and locked a key again and again: all commands for this key would fail. A different wait is no reason to refuse
+     * the batch, because the proxy may have learned an earlier command timeout.
+     */
+    private void overwriteLockWait(CommandReader prepare) {
+        int at = prepare.valueOffset() + TransactionCommands.LOCK_WAIT_AT;
+        ByteWriter.setInt(prepare.buffer(), at, sizes.commandTimeoutMillis() / 2);
     }
 
     private long checkRun(CommandReader command, int partition) {

@@ -2,65 +2,41 @@ package io.ringleader.node.link;
 
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
-import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
-import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
-import io.ringleader.node.transaction.TransactionHolds;
-import io.ringleader.store.PartitionStore;
 import io.ringleader.store.ProxyState;
 import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
-import io.ringleader.store.command.CommandReader;
-import io.ringleader.store.command.Encodable;
-import io.ringleader.store.command.Op;
-import io.ringleader.store.command.TransactionCommands;
-import io.ringleader.store.command.TransactionId;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.function.ToLongFunction;
 
 /**
- * Limits the heap of the {@link ProxyState} of all partitions of this node. Above the limit, leaders cut the batches of proxies
- * before the first command that would leave much behind. Even an empty batch frees the last results of its channel, and the
- * proxy sends the remaining commands again.
+ * Limits what the partitions of this node {@linkplain ProxyState remember} for proxies. A leader passes each batch of a proxy
+ * through the {@link ResultLimit} and the {@link TransactionLimit}. The two limits are separate, so that large results delay no
+ * transaction, and the other way round. A proxy that has vanished frees nothing, so the {@link LeftoverSweep} does this instead.
  *
- * <p>A proxy that has vanished frees nothing. So the store loop also sweeps for all that is older than the command timeout.
+ * <p>All this happens before a batch enters the log. So nodes with different limits still apply each entry alike. Only the raft
+ * loop uses this class.
  */
 public final class ProxyLeftovers {
-
-    /** Above the limit, this class measures at this interval. Otherwise each batch of a proxy causes a measurement. */
-    private static final long FULL_NANOS = 5 * Clock.NANOS_PER_MILLI;
-
-    /** Above the limit, a batch has at most this many commands. */
-    private static final int SMALL_COMMANDS_MAX = 4;
-
-    private static final int COMMAND_BYTES = 64;
-
-    /** No router uses this id, so a proxy ignores the result. */
-    private static final long NO_REQUEST = -1;
-
-    private record Found(int partition, ProxyState.NextBatch batch) {}
+    private record Channel(int partition, int id) {}
 
     private final Environment env;
-    private final StoreHost stores;
-    private final RaftHost replicas;
-    private final Router router;
     private final IntPredicate isOfNode;
-    private final long limitBytes;
-    private final long timeoutMillis;
+    private final long sweepNanos;
+    private final ResultLimit results;
+    private final TransactionLimit transactions;
+    private final LeftoverSweep sweep;
 
-    /** What the last sweep has found; null until the sweeps begin. Only the store loop uses it. */
-    private Set<Found> found;
+    /** The channels whose last proposed batch was cut to nothing, with the number of this batch. */
+    private final Map<Channel, Long> emptied = new HashMap<>();
 
-    private volatile boolean isFull;
-    private volatile boolean isMeasuring;
+    private boolean isStarted;
 
     public ProxyLeftovers(
             ClusterConfig config,
@@ -70,122 +46,66 @@ public final class ProxyLeftovers {
             Router router,
             IntPredicate isOfNode) {
         this.env = env;
-        this.stores = stores;
-        this.replicas = replicas;
-        this.router = router;
         this.isOfNode = isOfNode;
-        limitBytes = config.limits().proxyStateMaxBytes();
-        timeoutMillis = config.timeouts().commandTimeoutMillis();
+        long limitBytes = config.limits().proxyStateMaxBytes();
+        long timeoutMillis = config.timeouts().commandTimeoutMillis();
+        sweepNanos = timeoutMillis * Clock.NANOS_PER_MILLI;
+        results = new ResultLimit(env.storeLoop(), stores, limitBytes);
+        transactions = new TransactionLimit(env, stores, replicas, limitBytes);
+        sweep = new LeftoverSweep(env, stores, replicas, router, isOfNode, limitBytes, timeoutMillis);
     }
 
-    /** Returns the batch that a leader proposes in place of this batch. Called on the raft loop. */
+    /** Begins to measure and to sweep. A node that accepts no links needs this only when a peer passes on a proxy's batch. */
+    public void start() {
+        if (!isStarted) {
+            isStarted = true;
+            tick();
+        }
+    }
+
+    private void tick() {
+        emptied.clear(); // otherwise the channels of vanished proxies would stay
+        results.measureSoon();
+        transactions.measureSoon();
+        env.storeLoop().execute(sweep::run);
+        env.raftLoop().schedule(sweepNanos, this::tick);
+    }
+
+    /** Returns the batch that a leader proposes in place of this batch; empty if the leader answers BUSY instead. */
     public Optional<BatchRequest> limit(BatchRequest write) {
         int sender = ChannelIds.nodeOf(write.channelId());
         if (!ChannelIds.mayBeProxy(sender) || isOfNode.test(sender)) {
             return Optional.of(write);
         }
-        measureSoon();
-        return Optional.of(isFull ? withSmallCommands(write) : write);
-    }
-
-    private static BatchRequest withSmallCommands(BatchRequest write) {
-        int end = CommandBatch.HEADER_BYTES;
-        CommandReader command = new CommandReader().reset(write.bytes(), end, write.bytes().length - end);
-        int count = 0;
-        for (; count < SMALL_COMMANDS_MAX && command.next() && !leavesMuch(command); count++) {
-            end = command.position();
+        start();
+        BatchRequest admitted = results.cut(write);
+        if (ChannelIds.isOfTransactions(write.channelId())) {
+            admitted = transactions.admit(admitted, !results.isOverfull());
         }
-        return write.cutAfter(count, end);
-    }
-
-    private static boolean leavesMuch(CommandReader command) {
-        return switch (command.op()) {
-            case Op.PREPARE, Op.RUN, Op.FETCH -> true;
-            case Op.HOLD -> command.exptime() > 0;
-            default -> BatchCheck.returnsValue(command);
-        };
-    }
-
-    /** The first call also begins the sweeps. */
-    public void measureSoon() {
-        if (!isMeasuring) {
-            isMeasuring = true;
-            env.storeLoop().execute(this::measure);
+        if (admitted.commandCount() == 0 && write.commandCount() > 0) {
+            return onCutToNothing(admitted);
         }
+        if (!emptied.isEmpty()) {
+            emptied.remove(channelOf(write));
+        }
+        return Optional.of(admitted);
     }
 
-    private long sum(ToLongFunction<ProxyState> size) {
-        long bytes = 0;
-        for (PartitionStore store : stores.stores()) {
-            bytes += size.applyAsLong(store.memory().ofProxies());
-        }
-        return bytes;
+    /**
+     * The first empty batch of a channel is worth an entry. If an earlier copy of the batch was applied, the proxy gets the
+     * remembered results. Otherwise the empty batch frees the channel's last results, and the proxy at once sends its commands
+     * again with the next number.
+     *
+     * <p>A second empty batch would free nothing, and the proxy would go on filling the log in a tight loop. So the leader
+     * answers BUSY, after which a router backs off.
+     */
+    private Optional<BatchRequest> onCutToNothing(BatchRequest empty) {
+        long number = CommandBatch.sequence(empty.bytes(), 0);
+        long firstNumber = emptied.computeIfAbsent(channelOf(empty), any -> number);
+        return number == firstNumber ? Optional.of(empty) : Optional.empty();
     }
 
-    private void measure() {
-        long bytes = sum(ProxyState::bytes);
-        isFull = bytes > limitBytes;
-        isMeasuring = isFull;
-        if (isFull) {
-            env.storeLoop().schedule(FULL_NANOS, this::measure);
-        }
-        if (found == null) {
-            found = Set.of();
-            sweep();
-        }
-    }
-
-    private void sweep() {
-        // Forgetting a refusal ends its proxy, which may be healthy. So this happens only if it frees much room.
-        boolean mustForget = isFull && sum(ProxyState::transactionBytes) > limitBytes / 2;
-        Set<Found> now = new LinkedHashSet<>();
-        for (PartitionStore store : stores.stores()) {
-            int partition = store.partition();
-            long oldMillis = stores.times.millis(partition) - timeoutMillis;
-            ProxyState state = store.memory().ofProxies();
-            state.freeingBatches().forEach(batch -> now.add(new Found(partition, batch)));
-            state.holdersExpiredAt(oldMillis).stream()
-                    .filter(holder -> TransactionHolds.isOfSession(holder, 0)) // a backup releases its own hold
-                    .forEach(holder -> askIfLeading(partition, out -> TransactionCommands.hold(out, holder, 0)));
-            if (mustForget) {
-                state.afterRefusals(oldMillis).forEach(next -> forgetRefusals(partition, state, next));
-            }
-        }
-        now.stream().filter(found::contains).forEach(this::proposeIfLeading);
-        found = now;
-        env.storeLoop().schedule(timeoutMillis * Clock.NANOS_PER_MILLI, this::sweep);
-    }
-
-    /** A refusal must stay as long as its PREPARE may arrive. So one sweep fences off the proxy, and the next sweep forgets. */
-    private void forgetRefusals(int partition, ProxyState state, TransactionId next) {
-        if (isOfNode.test(next.node())) {
-            return;
-        }
-        if (state.hasSeen(next)) {
-            askIfLeading(partition, out -> TransactionCommands.forget(out, next, true));
-        } else {
-            proposeIfLeading(new Found(
-                    partition,
-                    new ProxyState.NextBatch(ChannelIds.number(next.node(), true, 0), next.incarnation(), 0)));
-        }
-    }
-
-    private void proposeIfLeading(Found empty) {
-        int proxy = ChannelIds.nodeOf(empty.batch.channelId());
-        env.raftLoop().execute(() -> {
-            PartitionGroup group = replicas.group(empty.partition);
-            if (group != null && group.raft.isLeader() && !isOfNode.test(proxy)) {
-                Marks.reached("a leader frees the results of a proxy");
-                replicas.onRequest(new BatchRequest(proxy, NO_REQUEST, empty.partition, true, 0, empty.batch.encode()));
-            }
-        });
-    }
-
-    private void askIfLeading(int partition, Encodable command) {
-        env.clientLoop().execute(() -> {
-            if (router.leaders.isLeading(partition)) {
-                router.askTransaction(partition, command, COMMAND_BYTES, 0, ResultHandler.IGNORE, 0);
-            }
-        });
+    private static Channel channelOf(BatchRequest write) {
+        return new Channel(write.partition(), write.channelId());
     }
 }

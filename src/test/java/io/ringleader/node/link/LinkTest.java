@@ -19,7 +19,6 @@ import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +34,7 @@ class LinkTest {
     private final String name = cluster.keyOf(0, 0);
     private final byte[] key = name.getBytes(US_ASCII);
     private final Encodable gat = out -> CommandWriter.withNumber(out, Op.GAT, key, 0, key.length, 0);
+    private final Encodable touch = out -> CommandWriter.withNumber(out, Op.TOUCH, key, 0, key.length, 0);
 
     private BatchResult write(Encodable command) {
         return link.ask(link.writes(0, 0, List.of(command)));
@@ -134,6 +134,14 @@ class LinkTest {
         assertThat(cluster.nowMillis() - beganMillis).isBetween(1_000L, 1_500L);
     }
 
+    @Test
+    void aProxyCannotShortenTheWaitForItsLocks() {
+        ByteWriter part = new ByteWriter();
+        new Part().begin(key, 0, key.length).remove().writeTo(part);
+        write(out -> TransactionCommands.prepare(out, link.transaction(1), 1, 0, new int[] {0, 1}, part));
+        assertThat(cluster.client(2).ask(TextClient.set(name, 0, "v"))).isEqualTo("STORED");
+    }
+
     @ParameterizedTest
     @CsvSource({"true, 150", "false, 650"})
     void aDeadOrFrozenProxyHoldsAKeyOnlyBriefly(boolean isDead, long maxMillis) {
@@ -174,8 +182,7 @@ class LinkTest {
         leaveTooManyResults();
         long limitBytes = cluster.config().limits().proxyStateMaxBytes();
         assertThat(memory("results_bytes")).isBetween(limitBytes, limitBytes + 3 * VALUE_BYTES);
-        assertThat(write(out -> CommandWriter.withNumber(out, Op.TOUCH, key, 0, key.length, 0))
-                        .answered())
+        assertThat(write(touch).answered())
                 .as("a write without a value in its result")
                 .isEqualTo(1);
 
@@ -185,27 +192,71 @@ class LinkTest {
     }
 
     @Test
-    void theRefusedTransactionsOfAVanishedProxyDoNotStopOtherProxiesForGood() {
-        ManualLink vanishing = ManualLink.identified(cluster);
-        ByteWriter part = new ByteWriter();
-        new Part().begin(key, 0, key.length).absent().writeTo(part);
-        for (long first = 1; first < 1_200; first += 600) {
-            vanishing.send(vanishing.writes(
-                    0,
-                    0,
-                    LongStream.range(first, first + 600)
-                            .<Encodable>mapToObj(number -> out -> TransactionCommands.prepare(
-                                    out, vanishing.transaction(number), 1, 0, new int[] {0, 1}, part))
-                            .toList()));
-        }
-        cluster.runMillis(100);
-        vanishing.connection.close("killed");
-        cluster.runMillis(1_000);
-        write(gat);
-        assertThat(write(gat).answered()).isZero();
+    void theResultsOfVanishedProxiesDoNotDelaySmallResults() {
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        leaveTooManyResults();
+        long beganMillis = cluster.nowMillis();
+        assertThat(client.ask("gat 0 missing")).isEqualTo("END");
+        assertThat(client.ask("ma counter N0 J7 v")).contains("7");
+        assertThat(link.ask(link.writes(0, 0, Collections.nCopies(200, touch))).answered())
+                .isEqualTo(200);
+        assertThat(write(prepare(link.transaction(1), 0, 1)).answered()).isEqualTo(1);
+        assertThat(cluster.nowMillis() - beganMillis).isLessThan(200);
+    }
 
-        cluster.runMillis(3 * cluster.options().commandTimeoutMillis);
-        assertThat(write(gat).answered()).isEqualTo(1);
+    @Test
+    void aBatchWithoutRoomIsNotRepeatedThroughTheLog() {
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        leaveTooManyResults();
+        long indexBefore = cluster.raft(1).lastIndex();
+        client.send("gat 0 " + name, answer -> {});
+        cluster.runMillis(1_000);
+        assertThat(client.waiting()).isEqualTo(1);
+        assertThat(cluster.raft(1).lastIndex() - indexBefore).isLessThan(5);
+    }
+
+    @Test
+    void aCopyOfAnAppliedBatchGetsItsResultsAboveTheLimit() {
+        cluster.set(1, name, "v".repeat(VALUE_BYTES));
+        LinkMessage.Ask batch = link.writes(0, 0, List.of(gat));
+        link.ask(batch);
+        leaveTooManyResults();
+        for (int copy = 0; copy < 2; copy++) {
+            assertThat(link.ask(batch).results()).hasSizeGreaterThan(VALUE_BYTES);
+        }
+    }
+
+    @Test
+    void manySmallResultsAreLimitedToo() {
+        cluster.set(1, name, "v".repeat(2_000));
+        Encodable smallGat = out -> {
+            CommandWriter.limit(out, 2_000);
+            gat.encode(out);
+        };
+        for (int proxy = 0; proxy < 5; proxy++) {
+            ManualLink each = ManualLink.identified(cluster);
+            for (int channel = 0; channel < ChannelIds.CHANNELS; channel++) {
+                each.ask(each.writes(0, channel, Collections.nCopies(12, smallGat)));
+            }
+        }
+        long limitBytes = cluster.config().limits().proxyStateMaxBytes();
+        assertThat(memory("results_bytes")).isBetween(2 * limitBytes, 2 * limitBytes + (80 << 10));
+        assertThat(link.ask(link.writes(0, 0, Collections.nCopies(200, touch))).answered())
+                .isBetween(10, 25);
+    }
+
+    @Test
+    void aLinkThatClosesWithinABatchReleasesItsMemory() {
+        ByteWriter half = new ByteWriter();
+        half.putInt(20_000);
+        half.putBytes(new byte[10_000], 0, 10_000);
+        link.isSilent = true;
+        link.connection.write(half.array(), 0, half.length());
+        cluster.runMillis(50);
+        assertThat(memory("commands_bytes")).isGreaterThanOrEqualTo(20_000);
+        link.connection.close("killed");
+        cluster.runMillis(50);
+        assertThat(memory("commands_bytes")).isLessThan(1_000);
     }
 
     @Test

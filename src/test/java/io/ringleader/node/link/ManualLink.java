@@ -24,6 +24,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** A link to a simulated node, on which a test plays the proxy. It sends pings until it is closed or silenced. */
 final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
@@ -57,7 +58,10 @@ final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
             options.peerSecret = Optional.of("secret");
             choices.accept(options);
         });
-        cluster.runUntil(() -> cluster.leaderOf(0) == 1 && cluster.leaderOf(1) == 1, 20_000, "node 1 leads");
+        cluster.runUntil(
+                () -> IntStream.range(0, cluster.options().partitions).allMatch(each -> cluster.leaderOf(each) == 1),
+                20_000,
+                "node 1 leads");
         cluster.runMillis(2_000);
         return cluster;
     }

@@ -1,0 +1,132 @@
+package io.ringleader.node.link;
+
+import io.ringleader.mark.Marks;
+import io.ringleader.node.BatchRequest;
+import io.ringleader.node.Environment;
+import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.replica.PartitionGroup;
+import io.ringleader.node.replica.RaftHost;
+import io.ringleader.node.routing.ResultHandler;
+import io.ringleader.node.routing.Router;
+import io.ringleader.node.transaction.TransactionHolds;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.ProxyState;
+import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.IntPredicate;
+
+/**
+ * Frees the results, holds and records that vanished proxies have left in the partitions that this node leads. The store loop
+ * runs a sweep once in each command timeout.
+ *
+ * <p>A leader frees the results of a channel by proposing an empty batch in the proxy's name, with the channel's next number.
+ * The channel itself stays, so no batch can take effect twice. Suppose batch 7 of a channel has large results, and two sweeps
+ * have found them. Then the leader proposes an empty batch 8, which replaces these results:
+ *
+ * <ul>
+ *   <li>The proxy no longer needs the results, because the commands of batch 7 have timed out.
+ *   <li>A late copy of batch 7 is stale, and has no effect.
+ *   <li>If the proxy lives and sends its own batch 8, the partition takes this batch for a copy, and answers no command. The
+ *       proxy then sends the commands again as batch 9.
+ * </ul>
+ */
+final class LeftoverSweep {
+    private static final int COMMAND_BYTES = 64;
+
+    /** No router uses this id, so a proxy ignores the result. */
+    private static final long NO_REQUEST = -1;
+
+    private record EmptyBatch(int partition, ProxyState.NextBatch header) {}
+
+    private final Environment env;
+    private final StoreHost stores;
+    private final RaftHost replicas;
+    private final Router router;
+    private final IntPredicate isOfNode;
+    private final long limitBytes;
+    private final long timeoutMillis;
+
+    /** The batches that would have freed results at the previous sweep. */
+    private Set<EmptyBatch> previousCandidates = Set.of();
+
+    /** @param limitBytes the {@link TransactionLimit} */
+    LeftoverSweep(
+            Environment env,
+            StoreHost stores,
+            RaftHost replicas,
+            Router router,
+            IntPredicate isOfNode,
+            long limitBytes,
+            long timeoutMillis) {
+        this.env = env;
+        this.stores = stores;
+        this.replicas = replicas;
+        this.router = router;
+        this.isOfNode = isOfNode;
+        this.limitBytes = limitBytes;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    void run() {
+        // Forgetting a refused transaction ends its proxy, which may be healthy. So this is the last resort.
+        boolean mustForget = TransactionLimit.tallyOf(stores).refusedBytes() > limitBytes;
+        Set<EmptyBatch> candidates = new LinkedHashSet<>();
+        for (PartitionStore store : stores.stores()) {
+            int partition = store.partition();
+            long oldMillis = stores.times.millis(partition) - timeoutMillis;
+            ProxyState state = store.memory().ofProxies();
+            state.freeingBatches().forEach(header -> candidates.add(new EmptyBatch(partition, header)));
+            state.holdersExpiredAt(oldMillis).stream()
+                    .filter(holder -> TransactionHolds.isOfSession(holder, 0)) // a backup releases its own hold
+                    .forEach(holder -> askIfLeading(partition, out -> TransactionCommands.hold(out, holder, 0)));
+            if (mustForget) {
+                state.afterRefusals(oldMillis).forEach(next -> forgetRefusedTransactions(partition, state, next));
+            }
+        }
+        candidates.stream().filter(previousCandidates::contains).forEach(this::proposeIfLeading);
+        previousCandidates = candidates;
+    }
+
+    /**
+     * The record of a refused transaction must stay as long as its PREPARE may arrive. Otherwise this partition could vote YES
+     * for a transaction that the other participants have aborted. So one sweep fences off the proxy with an empty batch of the
+     * next incarnation, and a later sweep forgets the records.
+     *
+     * @param next the first transaction of the next incarnation
+     */
+    private void forgetRefusedTransactions(int partition, ProxyState state, TransactionId next) {
+        if (isOfNode.test(next.node())) {
+            return;
+        }
+        if (state.hasSeen(next)) {
+            askIfLeading(partition, out -> TransactionCommands.forget(out, next, true));
+        } else {
+            int channelId = ChannelIds.number(next.node(), true, 0);
+            proposeIfLeading(new EmptyBatch(partition, new ProxyState.NextBatch(channelId, next.incarnation(), 0)));
+        }
+    }
+
+    private void proposeIfLeading(EmptyBatch batch) {
+        int proxy = ChannelIds.nodeOf(batch.header.channelId());
+        env.raftLoop().execute(() -> {
+            PartitionGroup group = replicas.group(batch.partition);
+            if (group != null && group.raft.isLeader() && !isOfNode.test(proxy)) {
+                Marks.reached("a leader frees the results of a proxy");
+                replicas.onRequest(
+                        new BatchRequest(proxy, NO_REQUEST, batch.partition, true, 0, batch.header.encode()));
+            }
+        });
+    }
+
+    private void askIfLeading(int partition, Encodable command) {
+        env.clientLoop().execute(() -> {
+            if (router.leaders.isLeading(partition)) {
+                router.askTransaction(partition, command, COMMAND_BYTES, 0, ResultHandler.IGNORE, 0);
+            }
+        });
+    }
+}
