@@ -71,7 +71,11 @@ public enum Feature {
     /** One question to a node confirms the reads of many partitions. */
     READ_ROUNDS(13),
     /** Nodes accept links from proxies, and settle the transactions of proxies. */
-    PROXIES(13);
+    PROXIES(13),
+
+    // ---- release 0.9.0
+    /** Nodes announce the ids of their proxies, and pass requests for ids on to the leader of partition 0. */
+    PROXY_IDS(14);
 
     private final int since;
 

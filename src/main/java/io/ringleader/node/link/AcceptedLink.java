@@ -19,21 +19,20 @@ import java.util.List;
 /**
  * The node's end of one link. The link takes the place of one client, and its input and output count in the budgets for
  * clients. Only the client loop uses this class.
+ *
+ * <p>First the node describes itself. Then a new proxy borrows a ticket, and each proxy identifies itself with its ticket. After
+ * that, the proxy sends only batches.
  */
-final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.Receiver, Budget.Waiter {
-    /** This much output needs no claim. Above it, the link reads no more requests. */
-    private static final int UNCLAIMED_BYTES = 4 << 10;
-
+final class AcceptedLink
+        implements ConnectionHandler, OpenSession, LinkFrames.Receiver, Budget.Waiter, IdLender.Borrower {
     /** The most that a message needs in addition to its batch or its results. */
     private static final int ENVELOPE_BYTES = 64;
 
-    /** How long a link keeps room for a repeated request. A router backs off for at most one tick. */
-    private static final int KEPT_TICKS = 3;
+    final AnswerRoom room;
 
     private final ProxyLinks owner;
     private final ClientServices services;
     private final int number;
-    private final Budget.Claim output;
     private final Pace inputPace = new Pace();
     private final Pace outputPace = new Pace();
 
@@ -51,13 +50,8 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     /** Null until the proxy has identified itself. */
     private ProxyTicket ticket;
 
+    /** A link gets at most one ticket, although the proxy repeats its request until the ticket has arrived. */
     private boolean hasBorrowed;
-
-    /** The room that {@link #awaitRoom} waits for, or keeps. */
-    private long keptBytes;
-
-    private int keptTicks;
-    private boolean isKeptRoomUsed;
 
     /** How much output the proxy had taken at the last tick. */
     private long takenBytes;
@@ -66,7 +60,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         this.owner = owner;
         this.services = services;
         number = services.sessionNumbers().getAsInt();
-        output = services.memory().answers.claim(() -> keptTicks = KEPT_TICKS);
+        room = new AnswerRoom(services.memory().answers);
     }
 
     @Override
@@ -87,19 +81,29 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         return ticket;
     }
 
+    @Override
+    public int number() {
+        return number;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
     // ---- input
 
     @Override
     public int onBytes(ByteBuffer in) {
         lastInputNanos = services.clock().monotonicNanos();
         if (services.stops().closeIfStopped(lastInputNanos)) {
-            return 0;
+            return 0; // this node was frozen, so the clients of the waiting batches may have given up
         }
         int neededBytes = frames.read(in, this);
         owner.passRequests();
         return neededBytes;
     }
 
+    /** Stops reading while the message has no memory, or while the proxy does not take its results. TCP then stops the proxy. */
     @Override
     public boolean admit(int length) {
         int maxBytes = ticket == null ? LinkFrames.SHORT_BYTES : owner.sizes.acceptedMaxBytes() + ENVELOPE_BYTES;
@@ -114,7 +118,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     }
 
     private boolean hasBacklog() {
-        return connection.pendingOutputBytes() > output.bytes() + UNCLAIMED_BYTES;
+        return room.isExceededBy(connection.pendingOutputBytes());
     }
 
     private boolean claimInput(int length) {
@@ -148,17 +152,25 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
             refuse("A message is cut off, or of an unknown kind.");
             return;
         }
-        if (described == null || (message instanceof LinkMessage.Ask) != (ticket != null)) {
+        if (!isExpected(message)) {
             refuse("The messages are in the wrong order.");
         } else if (message instanceof LinkMessage.Ask ask) {
             owner.onAsk(this, ask);
         } else if (message instanceof LinkMessage.Identify identify) {
             owner.onIdentify(this, identify.ticket());
         } else if (message instanceof LinkMessage.Borrow borrow && !hasBorrowed) {
-            LinkMessage reply = owner.lend(borrow.usedElsewhere());
-            hasBorrowed = reply instanceof LinkMessage.Lent;
-            frames.send(reply);
+            if (!owner.lender.tryToLend(this, borrow.usedElsewhere())) {
+                frames.send(owner.usedIds()); // the proxy passes them on to the leader with its next request
+            }
         }
+    }
+
+    private boolean isExpected(LinkMessage message) {
+        if (described == null) {
+            return false;
+        }
+        boolean isBatch = message instanceof LinkMessage.Ask;
+        return ticket == null ? !isBatch : isBatch;
     }
 
     @Override
@@ -168,7 +180,10 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
 
     // ---- output
 
-    /** Sends the description if it has changed. After a recovery, the link ends with this message. */
+    /**
+     * Sends the description if it has changed. After a recovery, the link ends with this message, because the proxy's batches
+     * belong to the history before the recovery.
+     */
     void describe(NodeDescription node) {
         if (!node.equals(described)) {
             frames.send(new LinkMessage.Described(node));
@@ -191,56 +206,45 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
         frames.send(new LinkMessage.Leads(partition));
     }
 
-    /** Sends the result if it has room. Otherwise the proxy asks again; a write gets {@code LOST}, because it was applied. */
+    @Override
+    public void onLent(int id, long incarnation) {
+        hasBorrowed = true;
+        frames.send(new LinkMessage.Lent(owner.signed(id, incarnation)));
+    }
+
+    /**
+     * Sends the result if it has room. Otherwise the proxy asks again. A write then gets {@code LOST}, and not {@code BUSY}:
+     * after {@code BUSY}, the proxy might tell its client that the write was not applied.
+     */
     void answer(BatchResult result, boolean isOfReads) {
-        long pendingBytes = connection.pendingOutputBytes();
-        int most =
-                Math.max(1, result.answered()); // the arrays also have places for unanswered reads, which are not sent
-        long numbers = (long) Math.min(most, result.changes().length) + Math.min(most, result.writers().length);
-        long bytes = ENVELOPE_BYTES + result.results().length + Long.BYTES * numbers;
-        // A value may be from before item_max_bytes was lowered.
+        long bytes = sizeOf(result);
         if (bytes > Math.min(owner.outputMaxBytes, owner.frameMaxBytes)) {
-            fail(result.requestId(), BatchResult.Status.TOO_LARGE);
-            return;
-        }
-        long totalBytes = pendingBytes + bytes;
-        releaseUnused();
-        boolean isShort = bytes <= OpenRequests.REQUEST_BYTES;
-        boolean mayClaim = isShort || (pendingBytes < services.outputMaxBytes() && totalBytes <= owner.outputMaxBytes);
-        if (totalBytes <= UNCLAIMED_BYTES || (mayClaim && output.growNow(totalBytes, Budget.ANY)) || isShort) {
-            if (bytes + UNCLAIMED_BYTES >= keptBytes && !output.isWaiting()) {
-                keptBytes = 0;
-            }
+            fail(result.requestId(), BatchResult.Status.TOO_LARGE); // a value from before item_max_bytes was lowered
+        } else if (makeRoomFor(bytes)) {
+            room.onAnswer(bytes);
             frames.send(new LinkMessage.Answer(result));
         } else {
             Marks.reached("the result for a proxy has no room");
-            awaitRoom(bytes);
+            room.reserve(bytes);
             fail(result.requestId(), isOfReads ? BatchResult.Status.BUSY : BatchResult.Status.LOST);
         }
     }
 
-    /** Waits in the budget for a refused request, which the proxy will repeat. Otherwise waiting clients would starve the proxy. */
-    void awaitRoom(long resultBytes) {
-        if (keptBytes == 0 && resultBytes > UNCLAIMED_BYTES) {
-            keptBytes = Math.min(
-                    resultBytes + UNCLAIMED_BYTES,
-                    services.memory().answers.size().reserveBytes());
-            keptTicks = KEPT_TICKS;
-            isKeptRoomUsed = false;
-            output.grow(keptBytes, Budget.ANY);
-        }
+    private static long sizeOf(BatchResult result) {
+        // The arrays also have places for unanswered reads, which are not sent.
+        int sentMax = Math.max(1, result.answered());
+        long numbers = (long) Math.min(sentMax, result.changes().length) + Math.min(sentMax, result.writers().length);
+        return ENVELOPE_BYTES + result.results().length + Long.BYTES * numbers;
     }
 
-    /** Gives the kept room to one request with large results. Returns false if the request needs room of its own. */
-    boolean useKeptRoom(long resultBytes) {
-        boolean fits =
-                !isKeptRoomUsed && resultBytes > UNCLAIMED_BYTES && keptBytes >= resultBytes && !output.isWaiting();
-        isKeptRoomUsed |= fits;
-        return fits;
-    }
-
-    private void releaseUnused() {
-        output.shrink(Math.max(connection.pendingOutputBytes(), keptBytes));
+    /** A short answer is sent even without a claim, because a refusal would hardly be shorter. The link then stops reading. */
+    private boolean makeRoomFor(long answerBytes) {
+        long pendingBytes = connection.pendingOutputBytes();
+        long totalBytes = pendingBytes + answerBytes;
+        room.shrinkTo(pendingBytes);
+        boolean isShort = answerBytes <= OpenRequests.REQUEST_BYTES;
+        boolean mayClaim = isShort || (pendingBytes < services.outputMaxBytes() && totalBytes <= owner.outputMaxBytes);
+        return totalBytes <= AnswerRoom.UNCLAIMED_BYTES || (mayClaim && room.tryToClaim(totalBytes)) || isShort;
     }
 
     void fail(long requestId, BatchResult.Status status) {
@@ -249,7 +253,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
 
     @Override
     public void onOutputDrained() {
-        releaseUnused();
+        room.shrinkTo(connection.pendingOutputBytes());
         outputPace.reset();
         connection.setReading(true);
     }
@@ -259,17 +263,14 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     void tick(long nowNanos) {
         frames.tick();
         closeIfNotReading(nowNanos);
-        if (keptBytes > 0 && !output.isWaiting() && --keptTicks == 0) {
-            keptBytes = 0;
-            releaseUnused();
-        }
+        room.tick(connection.pendingOutputBytes());
         boolean takesBacklog = hasBacklog() && frames.takenBytes() > takenBytes;
         takenBytes = frames.takenBytes();
         if (!hasBacklog()) {
             connection.setReading(input == null || !input.isWaiting());
         }
         if (takesBacklog || (input != null && input.isWaiting())) {
-            frames.forgetSilence(); // this node does not read now
+            frames.forgetSilence(); // this node does not read now, so it cannot hear the pings
         } else if (frames.isDead(owner.sizes.electionMaxMillis())) {
             refuse("The proxy is silent.");
         } else if (input != null
@@ -283,7 +284,7 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     }
 
     private void closeIfNotReading(long nowNanos) {
-        if (connection.pendingOutputBytes() <= UNCLAIMED_BYTES) {
+        if (connection.pendingOutputBytes() <= AnswerRoom.UNCLAIMED_BYTES) {
             outputPace.reset();
         } else if (outputPace.checkStalled(frames.takenBytes(), nowNanos, services.memory().answers)) {
             refuse("The proxy does not read its results.");
@@ -335,9 +336,9 @@ final class AcceptedLink implements ConnectionHandler, OpenSession, LinkFrames.R
     @Override
     public void onClosed(String reason) {
         isClosed = true;
-        output.release();
+        room.release();
         if (input != null) {
-            input.release();
+            input.release(); // the link has closed within a long message
         }
         services.sessions().remove(this);
         services.admission().leave(this);

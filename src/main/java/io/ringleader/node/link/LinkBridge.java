@@ -2,11 +2,13 @@ package io.ringleader.node.link;
 
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.cluster.SettingsInForce;
+import io.ringleader.node.peer.IdMessage;
 import io.ringleader.node.peer.Outbox;
 import io.ringleader.node.peer.PeerDirectory;
 import io.ringleader.node.peer.Relay;
@@ -39,6 +41,8 @@ public final class LinkBridge implements Outbox.Proxies {
         void onResult(int proxy, BatchResult result);
 
         void onLeads(int partition);
+
+        void onProxyIds(int node, IdMessage message);
     }
 
     private record Addressed(int proxy, BatchResult result) {}
@@ -50,11 +54,12 @@ public final class LinkBridge implements Outbox.Proxies {
     private final Supplier<SettingsInForce> settings;
     private final RaftHost replicas;
     private final Relay relay;
+    private final Outbox outbox;
     private final LoopRef<? extends Listener> links;
 
     private List<Addressed> results = new ArrayList<>();
 
-    // As in the last report; null before the first link
+    // As in the last report; null until this node has heard of a proxy
     private SettingsInForce reportedSettings;
     private Report reported;
 
@@ -66,6 +71,7 @@ public final class LinkBridge implements Outbox.Proxies {
             Supplier<SettingsInForce> settings,
             RaftHost replicas,
             Relay relay,
+            Outbox outbox,
             LoopRef<? extends Listener> links) {
         this.self = self;
         this.config = config;
@@ -74,6 +80,7 @@ public final class LinkBridge implements Outbox.Proxies {
         this.settings = settings;
         this.replicas = replicas;
         this.relay = relay;
+        this.outbox = outbox;
         this.links = links;
     }
 
@@ -123,6 +130,22 @@ public final class LinkBridge implements Outbox.Proxies {
             }
             links.run(own -> own.onLeads(partition));
         }
+    }
+
+    /** Reports first, because the listener must know whether this node leads partition 0, even if it has no link. */
+    public void onProxyIds(int node, IdMessage message) {
+        if (config.get(Schema.ALLOW_PROXIES)) {
+            report();
+            links.run(own -> own.onProxyIds(node, message));
+        }
+    }
+
+    void sendToNode(int node, IdMessage message) {
+        outbox.send(node, message);
+    }
+
+    void announce(IdMessage message) {
+        outbox.announce(message);
     }
 
     void tick() {

@@ -12,6 +12,7 @@ import io.ringleader.node.peer.PeerCodec;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.ChannelIds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -85,7 +86,8 @@ public final class LinkCodec {
         int kind = in.get();
         return switch (kind) {
             case PeerCodec.RELAYED_REQUEST -> new LinkMessage.Ask(in.getInt(), PeerCodec.readRequest(proxy, in));
-            case BORROW -> new LinkMessage.Borrow(BitSet.valueOf(PeerCodec.readBytes(in)));
+            case BORROW ->
+                new LinkMessage.Borrow(BitSet.valueOf(PeerCodec.readBytes(in)).get(0, ChannelIds.PROXIES));
             case IDENTIFY -> new LinkMessage.Identify(readTicket(in));
             default -> throw new IllegalArgumentException("No message of a proxy has the kind " + kind + ".");
         };

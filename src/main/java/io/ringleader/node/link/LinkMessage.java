@@ -9,7 +9,7 @@ import java.util.BitSet;
 public sealed interface LinkMessage {
     // ---- from the proxy
 
-    /** Asks the leader of partition 0 for an id. Other nodes answer with {@link UsedIds}. */
+    /** Asks for an id. The node answers with {@link Lent}, or with {@link UsedIds} if it has no id yet. See {@link IdLender}. */
     record Borrow(BitSet usedElsewhere) implements LinkMessage {}
 
     /** Names the id of this link. The node answers with {@link Welcome} or {@link Revoked}. */

@@ -1,5 +1,7 @@
 package io.ringleader.node.link;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.store.command.ChannelIds;
@@ -74,6 +76,7 @@ final class OpenRequests {
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(id -> remove(id.proxy, id.request));
+        expect(!isEmpty() || counts.isEmpty(), "no channel counts a request that has ended");
     }
 
     boolean isEmpty() {

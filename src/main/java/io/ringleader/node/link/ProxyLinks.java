@@ -1,5 +1,7 @@
 package io.ringleader.node.link;
 
+import static io.ringleader.invariant.Invariant.expect;
+
 import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ProxyTicket;
@@ -10,6 +12,7 @@ import io.ringleader.net.Connection;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.peer.IdMessage;
 import io.ringleader.node.routing.Readiness;
 import io.ringleader.node.session.ClientServices;
 import io.ringleader.node.session.NodeCommands;
@@ -17,11 +20,9 @@ import io.ringleader.node.transaction.TransactionResolver;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,9 +31,6 @@ import java.util.random.RandomGenerator;
 
 /** Accepts the links of proxies, knows which link has which id, and passes on their requests and results. Runs on the client loop. */
 public final class ProxyLinks implements NodeCommands.Links, TransactionResolver.Proxies, LinkBridge.Listener {
-    /** After a start or an outage, running proxies get this long to name their ids before this node lends any. */
-    private static final long RECONNECT_NANOS = 1_500 * Clock.NANOS_PER_MILLI;
-
     private static final String TAKEN =
             "the cluster has not heard from this proxy for too long, and has given its id away";
 
@@ -43,6 +41,7 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     final long frameMaxBytes;
 
     final NodeDescription.Sizes sizes;
+    final IdLender lender;
 
     /** All links encode their messages here. It keeps its array, so that a large answer needs no new one. */
     final ByteWriter scratch = ByteWriter.keeping(1 << 20);
@@ -64,12 +63,11 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     private List<LinkMessage.Ask> asks = new ArrayList<>();
     private List<Budget.Claim> claims = new ArrayList<>();
 
-    /** Null before the first link. */
+    /** Null until this node has heard of a proxy. */
     private LinkBridge.Report report;
 
     private volatile int proxyCount;
     private boolean isTicking;
-    private long lastOutageNanos;
 
     /**
      * @param commits the budget for transactions
@@ -96,12 +94,13 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         frameMaxBytes = config.limits().frameMaxBytes();
         check = new BatchCheck(services.router(), sizes);
         ids = new IdPool(isOfNode, random);
+        lender = new IdLender(ids, services.clock(), bridge);
         open = new OpenRequests(services.memory().answers);
     }
 
     /** Called when the node opens its ports. */
     public void start() {
-        lastOutageNanos = services.clock().monotonicNanos();
+        lender.onOutage();
     }
 
     /** Returns how many proxies have identified themselves on a link to this node. Any thread may call this. */
@@ -120,21 +119,25 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         } else if (version != LinkCodec.VERSION) {
             refuse.accept("this node is older than the proxy. Upgrade the nodes first");
         } else if (readiness.isCutOff() || entry.inForce().isEmpty()) {
-            lastOutageNanos = services.clock().monotonicNanos();
+            lender.onOutage();
             refuse.accept(readiness.trouble().orElse("this node does not belong to a cluster yet"));
         } else if (!entry.version().allKnow(Feature.PROXIES)) {
             refuse.accept("the nodes have not agreed on their version yet. If this lasts, check that all nodes have"
                     + " release 0.8.0 or later");
         } else {
+            // The session is still reading the command, so it can give up its connection only in a later task.
             services.loop().execute(() -> connection.handOver(new AcceptedLink(this, services)));
         }
     }
 
     void add(AcceptedLink link) {
         links.add(link);
-        if (isTicking) {
-            bridge.run(LinkBridge::report);
-        } else {
+        bridge.run(LinkBridge::report); // the proxy waits for the description, which only the raft loop can make
+        startTicking();
+    }
+
+    private void startTicking() {
+        if (!isTicking) {
             isTicking = true;
             bridge.run(LinkBridge::tick);
         }
@@ -142,8 +145,9 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
 
     void remove(AcceptedLink link) {
         links.remove(link);
+        lender.forget(link);
         if (link.ticket() != null) {
-            byId.remove(link.ticket().id(), link);
+            byId.remove(link.ticket().id(), link); // a newer link may have taken over the id
             proxyCount = byId.size();
         }
     }
@@ -151,10 +155,11 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
     @Override
     public void onReport(LinkBridge.Report newest) {
         report = newest;
+        lender.onLeadingTerm(newest.leadingTerm());
         links.forEach(link -> link.describe(newest.node()));
     }
 
-    /** Each tick passes through the raft loop, so the pings stop if that loop hangs. */
+    /** Each tick passes through the raft loop. So the pings stop if that loop hangs, and the proxies turn to other nodes. */
     @Override
     public void onTick() {
         long nowNanos = services.clock().monotonicNanos();
@@ -167,12 +172,19 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
                 link.revoke("a new node has the id of this proxy");
             }
         });
-        ids.tick(byId.keySet());
+        expect(links.stream().allMatch(this::getsItsResults), "each open link with an id gets the results for this id");
+        lender.tick(byId.keySet(), !links.isEmpty());
         open.removeOlderThan(nowNanos - sizes.electionMaxMillis() * Clock.NANOS_PER_MILLI);
-        isTicking = !links.isEmpty() || !open.isEmpty();
+        isTicking = !links.isEmpty() || !open.isEmpty() || lender.hearsOfProxies();
         if (isTicking) {
             services.loop().schedule(LinkFrames.TICK_NANOS, () -> bridge.run(LinkBridge::tick));
         }
+    }
+
+    private boolean getsItsResults(AcceptedLink link) {
+        return link.isClosed()
+                || link.ticket() == null
+                || link.equals(byId.get(link.ticket().id()));
     }
 
     // ---- ids
@@ -181,42 +193,46 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         return new LinkMessage.UsedIds(ids.used());
     }
 
-    LinkMessage lend(BitSet usedElsewhere) {
-        boolean mayLend =
-                report.leadingTerm() > 0 && services.clock().monotonicNanos() - lastOutageNanos >= RECONNECT_NANOS;
-        OptionalInt id = mayLend ? ids.take(usedElsewhere) : OptionalInt.empty();
-        return id.isEmpty()
-                ? usedIds()
-                : new LinkMessage.Lent(signed(id.getAsInt(), ids.nextIncarnation(report.leadingTerm())));
-    }
-
-    private ProxyTicket signed(int id, long incarnation) {
+    /** Returns a ticket with the proofs of this node. */
+    ProxyTicket signed(int id, long incarnation) {
         return ProxyTicket.signed(id, incarnation, report.node().origin().clusterId(), config);
     }
 
+    /** Gives the id to this link, unless another link has a better right to it. Each id has one link, which gets its results. */
     void onIdentify(AcceptedLink link, ProxyTicket shown) {
         ProxyTicket ticket = signed(shown.id(), shown.incarnation());
         AcceptedLink holder = byId.get(ticket.id());
-        int order = holder == null
-                ? 1
-                : Long.compare(ticket.incarnation(), holder.ticket().incarnation());
         if (!ids.isForProxies(ticket.id()) || !ticket.sharesProofWith(shown)) {
             link.revoke("the id of this proxy is no longer valid, for example because cluster.peer_secret has changed");
-        } else if (order < 0) {
+        } else if (holder == null) {
+            welcome(link, ticket);
+        } else if (ticket.incarnation() < holder.ticket().incarnation()) {
             link.revoke(TAKEN);
-        } else if (order == 0 && holder.isHeard()) {
-            link.refuse("Another link has its id."); // the proxy may run on a copy of another proxy's memory
+        } else if (ticket.incarnation() > holder.ticket().incarnation()) {
+            holder.revoke(TAKEN);
+            welcome(link, ticket);
+        } else if (holder.isHeard()) {
+            // Suppose somebody has cloned a running proxy. Both copies would use the same numbers for different
+            // batches.
+            link.refuse("Another link has its id.");
         } else {
-            if (holder != null && order > 0) {
-                holder.revoke(TAKEN);
-            } else if (holder != null) {
-                holder.drop("the proxy has a new link");
-            }
-            byId.put(ticket.id(), link);
-            proxyCount = byId.size();
-            ids.onUse(ticket.id());
-            link.welcome(ticket, report.led());
+            holder.drop("the proxy has a new link"); // the proxy has noticed the broken connection before this node
+            welcome(link, ticket);
         }
+    }
+
+    private void welcome(AcceptedLink link, ProxyTicket ticket) {
+        byId.put(ticket.id(), link);
+        proxyCount = byId.size();
+        ids.onUse(ticket.id());
+        lender.forget(link);
+        link.welcome(ticket, report.led());
+    }
+
+    @Override
+    public void onProxyIds(int node, IdMessage message) {
+        lender.onMessage(node, message);
+        startTicking();
     }
 
     @Override
@@ -233,14 +249,15 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         return messageBytes <= commands.size().reserveBytes() ? commands : commits;
     }
 
+    /** Accepts a request only if its results have room. Otherwise a proxy that reads nothing could fill the heap with them. */
     void onAsk(AcceptedLink link, LinkMessage.Ask ask) {
         try {
             BatchCheck.Checked checked = check.checkAndCut(ask.request(), link.ticket());
-            long resultBytes = link.useKeptRoom(checked.resultBytes()) ? 0 : checked.resultBytes();
+            long resultBytes = link.room.tryToTakeReservation(checked.resultBytes()) ? 0 : checked.resultBytes();
             if (open.add(checked.request(), resultBytes, services.clock().monotonicNanos())) {
                 asks.add(new LinkMessage.Ask(ask.target(), checked.request()));
             } else {
-                link.awaitRoom(resultBytes);
+                link.room.reserve(resultBytes);
                 link.fail(ask.request().id(), BatchResult.Status.BUSY);
             }
         } catch (MalformedBytesException e) {
@@ -253,7 +270,7 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         claims.add(claim);
     }
 
-    /** Passes the collected requests to the raft loop in one task. */
+    /** Passes the collected requests to the raft loop in one task, and releases the memory of their input afterwards. */
     void passRequests() {
         if (!asks.isEmpty()) {
             List<LinkMessage.Ask> passed = asks;
@@ -264,10 +281,14 @@ public final class ProxyLinks implements NodeCommands.Links, TransactionResolver
         if (!claims.isEmpty()) {
             List<Budget.Claim> passed = claims;
             claims = new ArrayList<>();
+            // The detour ends when the raft loop has taken the batches. Suppose that loop hangs, and the claims ended
+            // now:
+            // the links would read on, and their batches would pile up in its queue.
             bridge.run(own -> services.loop().execute(() -> passed.forEach(Budget.Claim::release)));
         }
     }
 
+    /** Drops the result if the proxy has no link any more. The proxy then repeats its batch at another node. */
     @Override
     public void onResult(int proxy, BatchResult result) {
         boolean isOfReads = open.isOfReads(proxy, result.requestId());

@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -15,13 +16,33 @@ class IdPoolTest {
 
     @Test
     void noProxyGetsTheIdOfANodeOrAnIdThatAnotherNodeHears() {
-        assertThat(pool.take(BitSet.valueOf(new long[] {0b10}))).hasValue(ChannelIds.FIRST_PROXY + 2);
+        assertThat(pool.take(BitSet.valueOf(new long[] {0b10}), 0)).hasValue(ChannelIds.FIRST_PROXY + 2);
     }
 
     @Test
     void aFullPoolLendsNothing() {
-        assertThat(Stream.generate(() -> pool.take(new BitSet())).takeWhile(OptionalInt::isPresent))
+        assertThat(Stream.generate(() -> pool.take(new BitSet(), 1)).takeWhile(OptionalInt::isPresent))
                 .hasSize(ChannelIds.PROXIES - 1);
+    }
+
+    @Test
+    void theLeadersOfSuccessiveTermsLendDifferentIdsButDoNotUseUpThePool() {
+        List<Integer> firstIds = IntStream.rangeClosed(1, 1_000)
+                .mapToObj(term -> new IdPool(id -> false, new Random(1))
+                        .take(new BitSet(), term)
+                        .orElseThrow())
+                .toList();
+        assertThat(firstIds.subList(0, 128)).doesNotHaveDuplicates();
+        assertThat(firstIds).allMatch(id -> id < ChannelIds.FIRST_PROXY + 128);
+    }
+
+    @Test
+    void anIdIsReusedAfterAMinuteEvenInAnotherTerm() {
+        int first = pool.take(new BitSet(), 1).orElseThrow();
+        IntStream.range(0, 600).forEach(tick -> pool.tick(List.of()));
+        assertThat(pool.take(new BitSet(), 1).orElseThrow()).isNotEqualTo(first);
+        pool.tick(List.of());
+        assertThat(pool.take(new BitSet(), 2)).hasValue(first);
     }
 
     @Test

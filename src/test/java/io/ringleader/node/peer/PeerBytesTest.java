@@ -26,6 +26,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,6 +118,10 @@ class PeerBytesTest {
         messages.put("ReadQuestion", out -> ReadRoundCodec.write(out, question));
         ReadRound answer = new ReadRound.Answer(8, List.of(new ReadRound.Reported(1, new TermReport(FROM, TO, 5, 6))));
         messages.put("ReadAnswer", out -> ReadRoundCodec.write(out, answer));
+        BitSet ids = BitSet.valueOf(new byte[] {5, 1});
+        messages.put("IdsInUse", out -> IdCodec.write(out, new IdMessage.InUse(ids)));
+        messages.put("BorrowId", out -> IdCodec.write(out, new IdMessage.Borrow(7, ids)));
+        messages.put("LentId", out -> IdCodec.write(out, new IdMessage.Lent(7, 64_513, 9)));
         return messages;
     }
 
@@ -159,6 +164,9 @@ class PeerBytesTest {
         CacheUsage          420000000100000000000000280000000000000029
         ReadQuestion        480000000000000008000000010000000100000000000700030000000000090002
         ReadAnswer          49000000000000000800000001000000010000000000070003000000000009000200000000000000050000000000000006
+        IdsInUse            4a000000020501
+        BorrowId            4b00000007000000020501
+        LentId              4c000000070000fc010000000000000009
         CacheUses           4300000001000000080102030405060708
         """;
 

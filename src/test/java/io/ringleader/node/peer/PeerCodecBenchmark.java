@@ -156,6 +156,9 @@ public class PeerCodecBenchmark {
         public void onCache(int node, CacheMessage message) {}
 
         @Override
+        public void onProxyIds(int node, IdMessage message) {}
+
+        @Override
         public void onClone(int node, int original, long process) {}
 
         @Override
