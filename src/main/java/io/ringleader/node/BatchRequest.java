@@ -49,6 +49,10 @@ public record BatchRequest(
 
     /** Returns whether a proxy has chosen the receiver for its zone, and not as the leader, see {@link #idInZone}. */
     public boolean isInZone() {
+        return isInZone(id);
+    }
+
+    public static boolean isInZone(long id) {
         return id >= IN_ZONE;
     }
 

@@ -32,7 +32,7 @@ final class Requests {
 
     boolean isFor(long id, int partition) {
         Batch batch = batches.get(id);
-        return batch != null && batch.partition() == partition;
+        return batch != null && batch.partition() == partition && !BatchRequest.isInZone(id);
     }
 
     /** From now on, no result of a request with the present bytes of the batch counts. */

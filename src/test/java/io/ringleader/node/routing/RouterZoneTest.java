@@ -130,6 +130,14 @@ class RouterZoneTest extends RouterHarness {
     }
 
     @Test
+    void aResultFromTheZoneDoesNotDecideTheRulesOfTheProxy() {
+        Asked near = sendGet(key);
+        assertThat(side.router.awaits(near.request().id(), 0)).isFalse();
+        side.fail(near, Status.BUSY);
+        assertThat(side.router.awaits(side.next().request().id(), 0)).isTrue();
+    }
+
+    @Test
     void readsFollowTheZonesOfANewRing() {
         adopt(Map.of(NEAR, "far", LEADER, "there", 4, "here"));
         assertThat(serve(sendGet(key))).isEqualTo(4);
