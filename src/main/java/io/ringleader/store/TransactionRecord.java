@@ -65,9 +65,6 @@ final class TransactionRecord {
      */
     byte[] parts = NO_PARTS;
 
-    /** The number of parts. Snapshots do not contain it. */
-    int lockedKeys;
-
     TransactionRecord(TransactionId id, State state, long timeMillis) {
         this.id = id;
         this.state = state;
@@ -83,7 +80,6 @@ final class TransactionRecord {
         waitUntilMillis = 0;
         reservedBytes = 0;
         parts = NO_PARTS;
-        lockedKeys = 0;
     }
 
     void writeTo(ByteWriter out) {

@@ -2,8 +2,10 @@ package io.ringleader.store;
 
 import io.ringleader.store.command.TransactionId;
 import java.nio.IntBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -23,6 +25,9 @@ public final class TransactionTally {
     /** The participants belong to the key, because a faulty proxy may name other participants in each PREPARE. */
     private record Transaction(TransactionId id, IntBuffer participants) {}
 
+    private record Participant(int partition, TransactionId id) {}
+
+    private final Map<Participant, List<Long>> changedKeys = new HashMap<>();
     private final Set<Transaction> prepared = new HashSet<>();
     private final Map<Integer, Long> preparedBytes = new HashMap<>();
     private long bytes;
@@ -33,11 +38,14 @@ public final class TransactionTally {
      * participant. Suppose a proxy names 64 participants, but sends a PREPARE to only one of them. Then a leader asks the 63
      * other participants for their votes, and each of them stores a record that refuses the transaction.
      */
-    public void addPrepared(int partition, TransactionId id, int[] participants, int keys) {
-        long ownBytes = (long) LOCK_BYTES * keys + (long) Integer.BYTES * participants.length;
+    public void addPrepared(int partition, TransactionId id, int[] participants, LockedKeys keys) {
+        long ownBytes = (long) LOCK_BYTES * keys.count() + (long) Integer.BYTES * participants.length;
         boolean isFirst = prepared.add(new Transaction(id, IntBuffer.wrap(participants)));
         bytes += ownBytes + (isFirst ? (long) RECORD_BYTES * participants.length : 0);
         preparedBytes.merge(partition, ownBytes + RECORD_BYTES, Long::sum);
+        changedKeys
+                .computeIfAbsent(new Participant(partition, id), any -> new ArrayList<>())
+                .addAll(keys.changed());
     }
 
     public void addHolds(int count) {
@@ -46,12 +54,21 @@ public final class TransactionTally {
 
     void add(int partition, TransactionRecord record) {
         if (record.state == TransactionRecord.State.PREPARED) {
-            addPrepared(partition, record.id, record.participants, record.lockedKeys);
+            addPrepared(
+                    partition,
+                    record.id,
+                    record.participants,
+                    LockedKeys.ofParts(record.parts, 0, record.parts.length));
             return;
         }
         long recordBytes = RECORD_BYTES + (long) Integer.BYTES * record.participants.length;
         bytes += recordBytes;
         refusedBytes += record.state == TransactionRecord.State.REFUSED ? recordBytes : 0;
+    }
+
+    /** Returns the {@linkplain LockedKeys#changed changed keys} of a prepared transaction; empty for any other id. */
+    public List<Long> changedKeys(int partition, TransactionId id) {
+        return changedKeys.getOrDefault(new Participant(partition, id), List.of());
     }
 
     public long bytes() {

@@ -622,7 +622,6 @@ final class Transactions {
             parts.reset(record.parts, 0, record.parts.length);
             while (parts.next()) {
                 locks.lock(parts, record.waitUntilMillis);
-                record.lockedKeys++;
             }
             prepared.add(record.parts.length);
             items.reserve(record.reservedBytes);

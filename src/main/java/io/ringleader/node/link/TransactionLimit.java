@@ -6,19 +6,22 @@ import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
+import io.ringleader.store.LockedKeys;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.TransactionTally;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
-import io.ringleader.store.command.PartReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,6 +44,14 @@ final class TransactionLimit {
      * @param index the index of the entry in the log of its partition
      */
     private record Charge(int partition, long index, Consumer<TransactionTally> addTo) {}
+
+    private enum Verdict {
+        ADMIT,
+        /** The leader replaces the entry, see {@link TransactionLimit#writeRefusal}. */
+        REFUSE,
+        /** The batch ends before the entry. The proxy sends the remaining entries again. */
+        CUT
+    }
 
     private final Environment env;
     private final StoreHost stores;
@@ -69,15 +80,19 @@ final class TransactionLimit {
         byte[] bytes = write.bytes();
         int from = CommandBatch.HEADER_BYTES;
         CommandReader entry = new CommandReader().reset(bytes, from, bytes.length - from);
+        Admission admission = new Admission(write.partition(), admitsRuns);
         ByteWriter changed = null; // most batches stay as they are, and need no copy
         int count = 0;
-        for (; entry.next() && admitHold(write.partition(), entry); count++, from = entry.position()) {
-            boolean isRefused = (entry.op() == Op.RUN && !admitsRuns) || !admitPrepare(write.partition(), entry);
-            if (isRefused && changed == null) {
+        for (; entry.next(); count++, from = entry.position()) {
+            Verdict verdict = admission.decide(entry);
+            if (verdict == Verdict.CUT) {
+                break;
+            }
+            if (verdict == Verdict.REFUSE && changed == null) {
                 changed = new ByteWriter();
                 changed.putBytes(bytes, 0, from);
             }
-            if (isRefused) {
+            if (verdict == Verdict.REFUSE) {
                 writeRefusal(changed, entry);
             } else if (changed != null) {
                 changed.putBytes(bytes, from, entry.position() - from);
@@ -90,36 +105,71 @@ final class TransactionLimit {
         return count == write.commandCount() ? write : write.cutAfter(count, from);
     }
 
-    /** Returns false if the entry begins a hold that has no room. A hold must wait then, because nobody would repeat it. */
-    private boolean admitHold(int partition, CommandReader entry) {
-        if (entry.op() != Op.HOLD || entry.exptime() == 0) {
-            return true;
+    /** Decides about the entries of one batch, in their order, and charges the admitted entries. */
+    private final class Admission {
+        private final int partition;
+        private final boolean admitsRuns;
+        private final Set<TransactionId> ended = new HashSet<>();
+
+        /** The hashes of the changed keys of the ended transactions. */
+        private final Set<Long> unlocked = new HashSet<>();
+
+        Admission(int partition, boolean admitsRuns) {
+            this.partition = partition;
+            this.admitsRuns = admitsRuns;
         }
-        measureSoon();
-        if (isOverfull()) {
-            return false;
+
+        Verdict decide(CommandReader entry) {
+            return switch (entry.op()) {
+                case Op.PREPARE -> decideOnPrepare(entry);
+                case Op.RUN -> admitsRuns ? decideOnPrepare(entry) : Verdict.REFUSE;
+                case Op.HOLD -> entry.exptime() > 0 ? decideOnHold() : Verdict.ADMIT;
+                case Op.COMMIT, Op.ABORT, Op.WITHDRAW -> admitEnd(idOf(entry));
+                default -> Verdict.ADMIT;
+            };
         }
-        charge(partition, sum -> sum.addHolds(1));
-        return true;
+
+        private Verdict admitEnd(TransactionId id) {
+            if (ended.add(id)) {
+                unlocked.addAll(tally.changedKeys(partition, id));
+            }
+            return Verdict.ADMIT;
+        }
+
+        private Verdict decideOnPrepare(CommandReader entry) {
+            int[] participants = TransactionCommands.participants(entry.buffer(), entry.valueOffset());
+            if (participants.length == 1) {
+                return Verdict.ADMIT; // a single participant commits at once, without locks and without a record
+            }
+            measureSoon();
+            if (!hasRoom(partition)) {
+                return Verdict.REFUSE;
+            }
+            LockedKeys keys = LockedKeys.of(entry);
+            // Replicas serve waiting reads only between two log entries. Suppose each batch of a proxy unlocks a key
+            // and locks
+            // it again: no read would ever find the key free.
+            if (!Collections.disjoint(unlocked, keys.changed())) {
+                return Verdict.CUT;
+            }
+            TransactionId id = idOf(entry);
+            charge(partition, sum -> sum.addPrepared(partition, id, participants, keys));
+            return Verdict.ADMIT;
+        }
+
+        /** A hold without room must wait, because its session would not repeat it. */
+        private Verdict decideOnHold() {
+            measureSoon();
+            if (isOverfull()) {
+                return Verdict.CUT;
+            }
+            charge(partition, sum -> sum.addHolds(1));
+            return Verdict.ADMIT;
+        }
     }
 
-    /** Returns false if the entry is a PREPARE or RUN that has no room. */
-    private boolean admitPrepare(int partition, CommandReader entry) {
-        if (entry.op() != Op.PREPARE && entry.op() != Op.RUN) {
-            return true;
-        }
-        int[] participants = TransactionCommands.participants(entry.buffer(), entry.valueOffset());
-        if (participants.length == 1) {
-            return true; // a single participant commits at once, without locks and without a record
-        }
-        measureSoon();
-        if (!hasRoom(partition)) {
-            return false;
-        }
-        TransactionId id = TransactionId.read(entry.buffer(), entry.valueOffset());
-        int keys = countKeys(entry);
-        charge(partition, sum -> sum.addPrepared(partition, id, participants, keys));
-        return true;
+    private static TransactionId idOf(CommandReader entry) {
+        return TransactionId.read(entry.buffer(), entry.valueOffset());
     }
 
     /**
@@ -136,32 +186,13 @@ final class TransactionLimit {
         return tally.bytes() > 2 * limitBytes;
     }
 
-    /** Each command of a run counts as a key. */
-    private static int countKeys(CommandReader prepare) {
-        int from = TransactionCommands.partsAt(prepare.buffer(), prepare.valueOffset());
-        int length = prepare.position() - from;
-        int keys = 0;
-        if (prepare.op() == Op.RUN) {
-            CommandReader command = new CommandReader().reset(prepare.buffer(), from, length);
-            while (command.next()) {
-                keys++;
-            }
-        } else {
-            PartReader part = new PartReader().reset(prepare.buffer(), from, length);
-            while (part.next()) {
-                keys++;
-            }
-        }
-        return keys;
-    }
-
     /**
      * Writes a FORGET in place of the PREPARE or RUN. Its vote is NOTHING, which tells the coordinator that this partition has
      * not prepared the transaction. Like the PREPARE, the FORGET also removes the records of the coordinator's finished
      * transactions. Otherwise these records could keep the room that the next attempt needs.
      */
     private static void writeRefusal(ByteWriter out, CommandReader prepare) {
-        TransactionId id = TransactionId.read(prepare.buffer(), prepare.valueOffset());
+        TransactionId id = idOf(prepare);
         long oldest = ByteWriter.getLong(prepare.buffer(), prepare.valueOffset() + TransactionCommands.OLDEST_AT);
         if (oldest > 1) {
             TransactionCommands.forget(out, new TransactionId(id.node(), id.incarnation(), oldest - 1), true);

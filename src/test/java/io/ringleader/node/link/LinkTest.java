@@ -19,6 +19,7 @@ import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,10 @@ class LinkTest {
         ByteWriter parts = new ByteWriter();
         new Part().begin(key, 0, key.length).store(0, 0, key, 0, key.length).writeTo(parts);
         return out -> TransactionCommands.prepare(out, id, 1, 1_500, participants, parts);
+    }
+
+    private Encodable abort(long number) {
+        return out -> TransactionCommands.about(out, Op.ABORT, link.transaction(number));
     }
 
     private long memory(String row) {
@@ -140,6 +145,30 @@ class LinkTest {
         new Part().begin(key, 0, key.length).remove().writeTo(part);
         write(out -> TransactionCommands.prepare(out, link.transaction(1), 1, 0, new int[] {0, 1}, part));
         assertThat(cluster.client(2).ask(TextClient.set(name, 0, "v"))).isEqualTo("STORED");
+    }
+
+    @Test
+    void aReadIsServedWhileAProxyUnlocksAndLocksItsKeyInEachBatch() {
+        write(prepare(link.transaction(1), 0, 1));
+        TextClient reader = cluster.client(2);
+        reader.send("get " + name, answer -> assertThat(answer).isEqualTo("END"));
+        cluster.runMillis(20);
+        assertThat(reader.waiting()).isEqualTo(1);
+        link.ask(link.writes(0, 0, List.of(abort(1), prepare(link.transaction(2), 0, 1))));
+        cluster.runMillis(20);
+        assertThat(reader.waiting()).isZero();
+    }
+
+    @Test
+    void oneBatchMayEndAndBeginTransactionsThatOnlyCheckTheSameKey() {
+        ByteWriter part = new ByteWriter();
+        new Part().begin(key, 0, key.length).absent().writeTo(part);
+        LongFunction<Encodable> check = number ->
+                out -> TransactionCommands.prepare(out, link.transaction(number), 1, 1_500, new int[] {0, 1}, part);
+        write(check.apply(1));
+        assertThat(link.ask(link.writes(0, 0, List.of(abort(1), check.apply(2))))
+                        .answered())
+                .isEqualTo(2);
     }
 
     @ParameterizedTest
