@@ -149,7 +149,7 @@ public final class Proxy {
             return "this proxy reaches no node. " + dialler.failures();
         }
         return ticket == null
-                ? "this proxy waits for an id, which needs a link to the leader of partition 0 and fewer than "
+                ? "this proxy waits for an id, which needs the leader of partition 0 and fewer than "
                         + ChannelIds.PROXIES + " other proxies"
                 : "no partition has answered this proxy yet";
     }
