@@ -13,7 +13,7 @@ x-node: &node
 services:
   memcached:
     image: ringleader
-    command: ["proxy", "--servers", "node1,node2,node3", "--listen", "0.0.0.0:11211", "--http", "0.0.0.0:15211"]
+    command: ["proxy", "--cluster", "main", "--servers", "node1,node2,node3", "--listen", "0.0.0.0:11211", "--http", "0.0.0.0:15211"]
     restart: unless-stopped # a proxy ends on purpose if it needs a new start
     mem_limit: 256m # enough for values of 1 MiB
     depends_on: [node1, node2, node3]

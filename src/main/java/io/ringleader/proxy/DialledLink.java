@@ -274,9 +274,11 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         if (!isClosed) {
             isClosed = true;
             isReached = false;
-            // A node's port for peers closes the connection without a word.
+            // A node's port for peers closes the connection without a word, and so does a tunnel to a dead node.
             boolean isMute = connection != null && !hasAnswered && !isDead();
-            listener.onClosed(this, isMute ? reason + ". Is this the port for clients?" : reason);
+            listener.onClosed(
+                    this,
+                    isMute ? reason + ". Is this the port for clients? If it is a tunnel, does its node run?" : reason);
         }
     }
 }

@@ -26,10 +26,13 @@ final class RefusingHandler implements RequestHandler {
     private final ClientStats stats;
     private final ByteWriter out = new ByteWriter();
 
-    /** Whether the present get has its error, which answers all its keys. */
-    private boolean isInKeys;
+    /** The parser passes {@code get a b} as one request for each key. The client expects only one error, at the first key. */
+    private boolean hasRefusedGet;
 
-    /** Whether the client may not know that a request has failed. Then its later commands must not take effect. */
+    /**
+     * Whether the connection must end after these errors. Suppose a client sends {@code set k ... noreply}, and so never learns
+     * that this write was refused. Once the proxy is ready, the later commands of this client would take effect without it.
+     */
     private boolean mustClose;
 
     RefusingHandler(String reason, ClientStats stats) {
@@ -41,10 +44,12 @@ final class RefusingHandler implements RequestHandler {
     boolean answer(ByteBuffer in, Connection connection) {
         ProtocolLimits limits = ProtocolLimits.ofItemMaxBytes(CommandBatch.MAX_ITEM_MAX_BYTES);
         Protocol protocol = Protocol.of(in.get(in.position()), limits, Optional.empty());
-        if (protocol.consume(in, this) > 0 && protocol.refuseValue()) {
+        boolean lacksBytes = protocol.consume(in, this) > 0;
+        if (lacksBytes && protocol.refuseValue()) { // a write gets its error even if its value is incomplete
             protocol.consume(in, this);
             mustClose = true;
         }
+        // A new parser would read the rest of an unfinished request as commands.
         mustClose |= in.hasRemaining() || (protocol instanceof TextProtocol text && !text.isBetweenRequests());
         in.position(in.limit());
         connection.write(out.array(), 0, out.length());
@@ -64,17 +69,19 @@ final class RefusingHandler implements RequestHandler {
     @Override
     public void command(Request request) {
         Reply reply = request.reply();
-        if (!isInKeys) {
+        if (!hasRefusedGet) {
             stats.onFailure(reply);
             reply.writeFailure((request.isWrite() ? "not applied: " : "not read: ") + reason, out);
         }
-        isInKeys = reply.isPart();
-        mustClose |= !reply.reportsFailures() || reply.isLastIfFailed();
+        hasRefusedGet = reply.isPart(); // until endOfKeys()
+        boolean clientMissesError = !reply.reportsFailures();
+        boolean errorEndsConnection = reply.isLastIfFailed();
+        mustClose |= clientMissesError || errorEndsConnection;
     }
 
     @Override
     public void endOfKeys() {
-        isInKeys = false;
+        hasRefusedGet = false;
     }
 
     /** After an error, the parser may be in the middle of a value. */

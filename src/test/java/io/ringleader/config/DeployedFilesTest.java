@@ -49,6 +49,7 @@ class DeployedFilesTest {
     private static void requireServers(Path file, String cluster) throws Exception {
         ClusterConfig config = ConfigFile.parse(cluster.replace("CHANGE ME", "0123456789abcdef"), file);
         assertThat(config.get(Schema.ALLOW_PROXIES)).isTrue();
+        assertThat(found(file, "\"--cluster\", \"(.*?)\"")).isEqualTo(config.name());
         assertThat(found(file, "\"--servers\", \"(.*?)\"").split(",", -1))
                 .extracting(host -> new HostPort(host, 11211))
                 .isEqualTo(config.nodes().stream().map(NodeConfig::client).toList());

@@ -1,5 +1,6 @@
 package io.ringleader.it;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.browser.JsonReader;
@@ -9,8 +10,12 @@ import io.ringleader.lab.common.SocketClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -126,6 +131,32 @@ class ProxyIT {
     }
 
     @Test
+    void aProxyServesAtEachAddressAndSocketUntilItStops() throws IOException {
+        Path socket = processes.directory().resolve("socket");
+        List<Integer> ports = List.of(Ports.free(), Ports.free());
+        String listen = "--listen=127.0.0.1:" + ports.get(0) + "," + socket + ",127.0.0.1:" + ports.get(1);
+        String servers = "--servers=localhost:" + singleNode().getPort();
+        Process proxy = processes.start(
+                Processes.java(64, "proxy", servers, "--cluster=main", listen, "--unix-mask=660"),
+                socket.resolveSibling("proxy.log"));
+        for (int port : ports) {
+            Await.untilPasses("port " + port + " serves", Children.PATIENCE, () -> {
+                try (SocketClient client = new SocketClient(port)) {
+                    assertThat(client.set("k", "v")).isEqualTo("STORED");
+                }
+            });
+        }
+        try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            client.write(US_ASCII.encode("mg k v\r\nquit\r\n"));
+            assertThat(Channels.newInputStream(client)).hasContent("VA 1\r\nv\r\n");
+        }
+        assertThat(Files.getPosixFilePermissions(socket)).isEqualTo(PosixFilePermissions.fromString("rw-rw----"));
+        proxy.toHandle().destroy();
+        Children.awaitExit(proxy);
+        assertThat(socket).doesNotExist();
+    }
+
+    @Test
     void aProxyWhoseHeapIsTooSmallSaysSoAndFails() throws IOException {
         ProcessProxy proxy = new ProcessProxy(processes, List.of(singleNode("-I2m")));
         assertThat(Children.awaitExit(proxy.process)).isEqualTo(1);
@@ -177,7 +208,7 @@ class ProxyIT {
         }
     }
 
-    /** Runs the entry point of the image with the arguments and the memory of the example. Only the addresses differ. */
+    /** Runs the entry point of the image with the arguments and the memory of the example. Only the addresses and the name differ. */
     private void start(Example example, String key, ProcessNode node) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "env",
@@ -186,6 +217,7 @@ class ProxyIT {
         command.addAll(list("deploy/Containerfile", "ENTRYPOINT"));
         command.addAll(example.words(key));
         command.set(command.indexOf("--servers") + 1, "127.0.0.1:" + node.clientPort);
+        command.set(command.indexOf("--cluster") + 1, "it");
         if (!command.contains("--listen")) {
             command.add("--listen=127.0.0.1:" + example.port);
         }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +32,7 @@ class TlsRecipeIT {
     private static EmbeddedCluster cluster;
     private static Path certificates;
 
-    private record Proxy(int port, Path log) {
+    private record Proxy(int port, Path log, Process process) {
         void awaitLog(String text) {
             Await.untilPasses(
                     "HAProxy logs " + text,
@@ -51,13 +52,15 @@ class TlsRecipeIT {
         certificates = newCertificates();
         cluster = EmbeddedCluster.start(3);
         for (int i = 0; i < 3; i++) {
-            String configuration = blockWith("listen ringleader-tls")
-                    .replace("10.0.0.1:11443", loopback(TLS_PORTS.get(i)))
-                    .replace(
-                            "10.0.0.1:11211",
-                            loopback(cluster.addresses().get(i).getPort()));
-            startProxy(configuration, TLS_PORTS.get(i));
+            startProxyOfNode(TLS_PORTS.get(i), cluster.addresses().get(i).getPort());
         }
+    }
+
+    private static Proxy startProxyOfNode(int tlsPort, int nodePort) throws IOException {
+        String configuration = blockWith("listen ringleader-tls")
+                .replace("10.0.0.1:11443", loopback(tlsPort))
+                .replace("10.0.0.1:11211", loopback(nodePort));
+        return startProxy(configuration, tlsPort);
     }
 
     @AfterAll
@@ -100,6 +103,46 @@ class TlsRecipeIT {
                 blockWith("default-server").replace("/etc/haproxy/node.crt", newCertificates() + "/node.crt"));
     }
 
+    /** The cluster has only the first node of the recipe, so the other two tunnels lead nowhere. */
+    @Test
+    void theProxyOfRingleaderServesThroughItsTunnelsAndNeverDialsAroundThem() throws IOException {
+        ProcessCluster single =
+                ProcessCluster.alone(PROCESSES, Map.of("cluster.allow_proxies", true, "cluster.name", "\"shop\""));
+        List<Integer> tlsPorts = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Integer> tunnelPorts = List.of(Ports.free(), Ports.free(), Ports.free());
+        String tunnels = blockWith("listen to-node1");
+        String command = blockWith("--only-servers").strip();
+        for (int node = 1; node <= 3; node++) {
+            String tunnel = loopback(tunnelPorts.get(node - 1));
+            tunnels = tunnels.replace("127.0.0.1:1144" + node, tunnel)
+                    .replace("10.0.0." + node + ":11443", loopback(tlsPorts.get(node - 1)));
+            command = command.replace("127.0.0.1:1144" + node, tunnel);
+        }
+        Proxy ofNode = startProxyOfNode(tlsPorts.get(0), single.node(1).clientPort);
+        startProxy(tunnels, tunnelPorts.get(0));
+        int port = Ports.free();
+        int http = Ports.free();
+        command += " --listen " + loopback(port) + " --http " + loopback(http);
+        Path log = PROCESSES.directory().resolve("proxy.log");
+        PROCESSES.start(
+                Processes.java(64, command.replaceFirst("^ringleader ", "").split(" ", -1)), log);
+        single.start();
+        Await.until(
+                "the proxy is ready",
+                SOON,
+                () -> ProcessProxy.http(http, "/readyz").startsWith("200"));
+        try (SocketClient client = new SocketClient(port)) {
+            assertThat(client.set("hello", "world")).isEqualTo("STORED");
+        }
+
+        ofNode.process().destroyForcibly();
+        Await.until(
+                "the proxy reaches no node",
+                SOON,
+                () -> ProcessProxy.http(http, "/readyz").startsWith("503"));
+        assertThat(log).content().doesNotContain(loopback(single.node(1).clientPort));
+    }
+
     private static void assertNoNodeAnswers(String servers) throws IOException {
         Proxy proxy = startProxyOfApplication(servers);
         proxy.awaitLog("has no server available");
@@ -134,9 +177,9 @@ class TlsRecipeIT {
         Path file = PROCESSES.directory().resolve("haproxy.cfg");
         Files.writeString(file, configuration.replace("/etc/haproxy", certificates.toString()));
         Path log = file.resolveSibling("haproxy.log");
-        PROCESSES.start(List.of("haproxy", "-n", "100", "-f", file.toString()), log);
+        Process process = PROCESSES.start(List.of("haproxy", "-n", "100", "-f", file.toString()), log);
         Await.untilPasses("HAProxy listens", SOON, () -> new SocketClient(port).close());
-        return new Proxy(port, log);
+        return new Proxy(port, log, process);
     }
 
     private static String loopback(int port) {

@@ -90,9 +90,7 @@ public final class LocalCommand implements Callable<Integer> {
                 log,
                 restart,
                 timing,
-                started -> serves(cluster, started)
-                        ? startProxy(proxy).map(line -> banner(started, line, data))
-                        : Optional.empty());
+                started -> finishStart(cluster, started, proxy));
         if (cluster.isChanging()) {
             Thread change = new Thread(new LocalChange(cluster, supervisor, log)::run, "change");
             change.setDaemon(true);
@@ -102,10 +100,18 @@ public final class LocalCommand implements Callable<Integer> {
         return supervisor.run() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    /** Returns the proxy's part of the banner; empty while the proxy starts. */
-    private static Optional<String> startProxy(Optional<LocalProxy> proxy) {
+    /**
+     * Takes the last steps of the start, and returns the banner when all are done. The proxy starts only when the nodes serve,
+     * because it would otherwise fill the log with warnings.
+     */
+    private Optional<String> finishStart(
+            LocalCluster cluster, List<SupervisedNode> started, Optional<LocalProxy> proxy) {
+        if (!serves(cluster, started)) {
+            return Optional.empty();
+        }
         proxy.ifPresent(LocalProxy::start);
-        return proxy.isPresent() ? proxy.get().bannerLine() : Optional.of("");
+        Optional<String> proxyLine = proxy.isPresent() ? proxy.get().bannerLine() : Optional.of("");
+        return proxyLine.map(line -> banner(started, line, data));
     }
 
     /** Stops all processes. Called when the virtual machine stops, for example because of Ctrl-C or SIGTERM. */

@@ -116,6 +116,7 @@ final class LocalProxy {
                 .collect(Collectors.joining(","));
         List<String> arguments = new ArrayList<>(
                 List.of("proxy", "--servers", servers, "--listen", HOST + ":" + port, "--exit-with-parent"));
+        arguments.add("--cluster=" + config.name());
         config.settings().find(Schema.AUTH_FILE).ifPresent(file -> arguments.add("--auth-file=" + file));
         return arguments;
     }

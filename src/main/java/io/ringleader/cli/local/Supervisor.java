@@ -78,7 +78,8 @@ final class Supervisor {
      *     output. It must exit when its standard input ends, because this is how it notices that the supervisor was
      *     killed
      * @param byHand returns the command with which the user can start a dead node again
-     * @param banner returns the text to print when the cluster is ready; empty if it is not ready yet
+     * @param banner called again and again once the nodes accept clients, and may finish the start. Returns the text to
+     *     print when the cluster is ready; empty if it is not ready yet
      */
     Supervisor(
             List<NodeConfig> nodes,

@@ -43,7 +43,7 @@ public final class ProxyCommand extends Subcommand {
             names = "--cluster",
             paramLabel = "NAME",
             description =
-                    "Serve only the cluster with this cluster.name, and wait while only others answer (any name).")
+                    "Serve only the cluster with this cluster.name, and wait while only other clusters answer (any name).")
     private Optional<String> cluster = Optional.empty();
 
     @Option(
@@ -51,7 +51,11 @@ public final class ProxyCommand extends Subcommand {
             description = "Dial only --servers, and never the addresses in the ring. Use this with TLS tunnels.")
     private boolean onlyServers;
 
-    @Option(names = "--zone", paramLabel = "NAME", description = "The zone in which the proxy runs (none).")
+    @Option(
+            names = "--zone",
+            paramLabel = "NAME",
+            description =
+                    "Read at the replicas in this zone, instead of the leaders. This needs nodes of release 0.9.0 or later.")
     private Optional<String> zone = Optional.empty();
 
     @Option(
@@ -122,7 +126,8 @@ public final class ProxyCommand extends Subcommand {
                         .distinct()
                         .toList(),
                 onlyServers,
-                cluster.map(text -> parse("--cluster", text, OptionValues::name)),
+                // The unit of systemd passes an empty name if its variable is not set.
+                cluster.filter(text -> !text.isEmpty()).map(text -> parse("--cluster", text, OptionValues::name)),
                 zone.map(text -> parse("--zone", text, OptionValues::name)),
                 own,
                 http.map(text -> parse("--http", text, HostPort::of)));

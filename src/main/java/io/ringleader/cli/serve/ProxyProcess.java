@@ -131,7 +131,8 @@ final class ProxyProcess {
         }
         proxy.start();
         log.info(
-                "A proxy for {} starts at {}, for up to {} clients: {}",
+                "A proxy for {} at {} starts at {}, for up to {} clients: {}",
+                options.cluster().map(name -> "the cluster " + name).orElse("any cluster"),
                 options.servers(),
                 options.listen(),
                 options.maxConnections(),

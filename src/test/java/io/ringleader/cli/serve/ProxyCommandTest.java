@@ -37,6 +37,12 @@ class ProxyCommandTest {
     }
 
     @Test
+    void anEmptyNameMeansAnyCluster() {
+        assertThat(checked("--servers=a", "--cluster=").cluster()).isEmpty();
+        assertThat(checked("--servers=a", "--cluster=shop").cluster()).contains("shop");
+    }
+
+    @Test
     void aPathThatIsTooLongForASocketIsRefused() {
         assertThatThrownBy(() -> checked("--servers=a", "--listen=/" + "a".repeat(102)))
                 .hasMessageContainingAll("--listen: ", "Use a shorter path");
@@ -55,7 +61,7 @@ class ProxyCommandTest {
             --servers=a --listen=a:1,  | --listen: "" is not an address
             --servers=a --listen=b:/c  | --listen: "b:/c" is not an address
             --servers=a --unix-mask=8  | --unix-mask: "8" is no file mode
-            --servers=a --cluster=     | --cluster: "" is not a name
+            --servers=a --cluster=a,b  | --cluster: "a,b" is not a name
             --servers=a --zone=a/b     | --zone: "a/b" is not a name
             """)
     void aWrongValueIsNamedWithItsOption(String options, String message) {
