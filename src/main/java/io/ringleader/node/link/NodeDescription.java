@@ -44,7 +44,8 @@ public record NodeDescription(
     /**
      * The settings of the cluster that sessions follow.
      *
-     * @param isOfLeader whether the node leads partition 0, whose log has the settings
+     * @param isOfLeader whether the node leads partition 0, whose log has the settings. Only proxies of release
+     *     0.8.0 read this field
      */
     public record Rules(
             long version,
