@@ -46,6 +46,14 @@ public interface Connection {
         return false;
     }
 
+    /**
+     * Returns whether bytes have arrived at this machine that the handler has not seen yet. For a moment after the handler
+     * has seen the last bytes, the answer may still be true. A call can cost a system call.
+     */
+    default boolean hasUnreadInput() {
+        return false;
+    }
+
     /** Makes {@link #close} also drop the output that the kernel has taken. Otherwise the kernel keeps sending it. */
     default void resetOnClose() {}
 

@@ -34,7 +34,10 @@ public interface Network {
         throw new IOException("Cannot listen at " + socket + ": this network has no unix sockets.");
     }
 
-    /** Stops accepting connections, at all addresses. Open connections stay. Must be called on the loop. */
+    /**
+     * Stops accepting connections, at all addresses. Open connections stay, and connections that the kernel has already
+     * accepted still get their handlers. Must be called on the loop, and not by a handler.
+     */
     void stopListening();
 
     /**

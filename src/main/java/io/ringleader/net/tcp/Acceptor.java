@@ -60,7 +60,12 @@ final class Acceptor implements SelectorLoop.Pollable {
 
     @Override
     public void onReady(SelectionKey readyKey) {
-        for (int count = 0; count < ACCEPTS_PER_TURN_MAX; count++) {
+        accept(ACCEPTS_PER_TURN_MAX);
+    }
+
+    /** Accepts the connections that wait in the kernel, but at most this many. */
+    void accept(int maxConnections) {
+        for (int count = 0; count < maxConnections && channel.isOpen(); count++) {
             SocketChannel accepted;
             try {
                 accepted = channel.accept();

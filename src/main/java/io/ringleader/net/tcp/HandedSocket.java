@@ -154,6 +154,18 @@ final class HandedSocket implements Runnable, SelectorLoop.Pollable {
         return !isReading || isOffering || ahead != null;
     }
 
+    /**
+     * Takes back the permit, so that the connection may read from the channel. Returns false if input has left the kernel
+     * and has not been handled yet. {@link #want} gives the permit again.
+     */
+    boolean tryWithdrawPermit() {
+        if (ahead != null || (isReading && !PERMIT.compareAndSet(this, GIVEN, NONE))) {
+            return false;
+        }
+        isReading = false;
+        return true;
+    }
+
     /** Like {@link SocketChannel#read(ByteBuffer)}. */
     int read(ByteBuffer target) throws IOException {
         if (readFailure != null) {

@@ -65,6 +65,8 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
 
     private boolean reading = true;
     private boolean inputEnded;
+    /** The byte that {@link #hasUnreadInput} has taken from the kernel, for the next read; null if there is none. */
+    private ByteBuffer peeked;
 
     private boolean presentAgainDue;
     private boolean flushQueued;
@@ -222,6 +224,22 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         return input.isWaiting();
     }
 
+    /** Java cannot look into a unix socket without reading, so this method reads one byte ahead. */
+    @Override
+    public boolean hasUnreadInput() {
+        loop.requireLoopThread();
+        if (state != State.OPEN || inputEnded) {
+            return false;
+        }
+        if (peeked != null || input.isWaiting() || (handed != null && !handed.tryWithdrawPermit())) {
+            return true;
+        }
+        ByteBuffer one = ByteBuffer.allocate(1);
+        peeked = receive(one) > 0 ? one.flip() : null;
+        updateInterest();
+        return peeked != null;
+    }
+
     @Override
     public void onGranted() {
         input.onGranted();
@@ -254,6 +272,15 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
      * this connection.
      */
     private int receive(ByteBuffer target) {
+        if (peeked != null) {
+            // Read on behind the byte. Otherwise a caller that often asks for unread input would get one byte at a
+            // time.
+            target.put(peeked);
+            peeked = null;
+            int more = receive(target);
+            updateInterest();
+            return state == State.CLOSED ? -1 : 1 + Math.max(0, more);
+        }
         try {
             return handed == null ? channel.read(target) : handed.read(target);
         } catch (IOException e) {
@@ -610,8 +637,11 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         boolean wantsInput =
                 state == State.LINGERING || (state == State.OPEN && reading && !inputEnded && !input.isWaiting());
         int interest = (wantsInput ? SelectionKey.OP_READ : 0) | (waitingForKernel ? SelectionKey.OP_WRITE : 0);
+        if (wantsInput && peeked != null) {
+            loop.execute(this::read); // no selector reports this byte
+        }
         if (handed != null) {
-            handed.want(wantsInput, waitingForKernel);
+            handed.want(wantsInput && peeked == null, waitingForKernel);
         } else if (key != null && key.isValid() && interest != key.interestOps()) {
             key.interestOps(interest);
         }

@@ -197,8 +197,9 @@ public final class TcpNetwork implements Network {
     @Override
     public void stopListening() {
         loop.requireLoopThread();
-        for (SelectionKey key : loop.selector().keys()) {
+        for (SelectionKey key : List.copyOf(loop.selector().keys())) {
             if (key.attachment() instanceof Acceptor acceptor && acceptor.isOf(this)) {
+                acceptor.accept(ACCEPT_BACKLOG + 1); // Linux queues one connection more than the backlog
                 acceptor.close();
             }
         }

@@ -6,6 +6,7 @@ import static io.ringleader.invariant.Invariant.isAudited;
 import io.ringleader.memcached.Protocol;
 import io.ringleader.memcached.RequestHandler;
 import io.ringleader.net.Connection;
+import io.ringleader.node.session.OpenSession.Rest;
 import io.ringleader.store.command.ByteWriter;
 import java.nio.ByteBuffer;
 
@@ -22,8 +23,10 @@ final class ClientConnection {
     private boolean isOpen;
     /** Whether no more commands are read. The connection is closed when all commands in the queue are answered. */
     private boolean isClosing;
-    /** Whether the connection is closed as soon as all commands that have arrived are answered. */
+    /** Whether the connection is closed as soon as all commands that were read are answered. */
     private boolean isEnding;
+    /** Like {@link #isEnding}, but the connection also waits for unread input, and for the end of a request. */
+    private boolean isDraining;
     /** Whether a request waits in the input buffer, because the queue has no room for it. */
     private boolean isStalled;
 
@@ -99,6 +102,16 @@ final class ClientConnection {
         return input.hasMore();
     }
 
+    /** See {@link OpenSession#rest}. */
+    Rest rest() {
+        if (isClosing) {
+            return Rest.NONE;
+        } else if (isStalled || socket.hasUnreadInput()) {
+            return Rest.UNREAD;
+        }
+        return input.hasMore() ? Rest.INCOMPLETE : Rest.NONE;
+    }
+
     // ---- output
 
     void write(ByteWriter replies) {
@@ -139,9 +152,15 @@ final class ClientConnection {
         isClosing |= atOnce;
     }
 
-    /** After {@link #quit} or {@link #end}, closes the connection if the last reply was written. */
+    /** See {@link OpenSession#drain}. */
+    void drain() {
+        isDraining = true;
+        closeIfAnswered();
+    }
+
+    /** After {@link #quit}, {@link #end} or {@link #drain}, closes the connection if the last reply was written. */
     void closeIfAnswered() {
-        if (queue.isEmpty() && (isClosing || (isEnding && !isStalled))) {
+        if (queue.isEmpty() && (isClosing || (isEnding && !isStalled) || (isDraining && rest() == Rest.NONE))) {
             socket.closeAfterOutput();
         }
     }

@@ -3,6 +3,7 @@ package io.ringleader.node.session;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.Network;
+import io.ringleader.node.session.OpenSession.Rest;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -10,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes client connections before the node stops: accepts no new connections, and closes each connection as soon as
- * all its commands are answered.
+ * Closes client connections before a node or a proxy stops: accepts no new connections, and closes each connection as soon
+ * as all input that has arrived is executed and answered. Suppose a job sends writes with {@code noreply}, and ends right
+ * before the stop. Its writes may still be in the kernel, and the job would never learn that they were dropped.
  */
 public final class ClientDrain {
     private static final Logger log = LoggerFactory.getLogger(ClientDrain.class);
@@ -19,7 +21,7 @@ public final class ClientDrain {
     /**
      * Before the node stops, it waits until the clients have closed their ends of the connections, too. But it does not
      * wait for a client that has received all its replies and has sent nothing for this long. Such a client notices
-     * later that its connection is closed.
+     * later that its connection is closed. The node also waits only this long for more bytes of an incomplete request.
      */
     private static final long SILENT_NANOS = 1_000_000_000L;
 
@@ -41,7 +43,8 @@ public final class ClientDrain {
      */
     private long stopReadingNanos;
 
-    private boolean stoppedReading;
+    /** How many clients have sent input that is not executed. */
+    private int cutOff;
 
     /**
      * @param done called once: when the node need not wait for any client and all transactions have ended, or when the
@@ -66,27 +69,47 @@ public final class ClientDrain {
         long nowNanos = clock.monotonicNanos();
         stopReadingNanos = nowNanos + Math.max(0, deadlineNanos - nowNanos) / 2;
         network.stopListening();
-        List.copyOf(sessions).forEach(session -> session.end(false));
+        List.copyOf(sessions).forEach(OpenSession::drain);
         loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
     private void check() {
         long nowNanos = clock.monotonicNanos();
-        long waitedFor = sessions.stream()
-                .map(OpenSession::state)
-                .filter(state -> state.owing() || nowNanos - state.lastCommandNanos() < SILENT_NANOS)
-                .count();
-        if ((waitedFor == 0 && transactionsEnded.getAsBoolean()) || nowNanos >= deadlineNanos) {
-            if (waitedFor > 0) {
-                log.warn("{} clients still had unanswered commands or sent new ones when the time was up.", waitedFor);
-            }
-            done.run();
+        int waitedFor = 0;
+        for (OpenSession session : List.copyOf(sessions)) {
+            waitedFor += advance(session, nowNanos) ? 1 : 0;
+        }
+        if (nowNanos < deadlineNanos && (waitedFor > 0 || !transactionsEnded.getAsBoolean())) {
+            loop.schedule(CHECK_INTERVAL_NANOS, this::check);
             return;
         }
-        if (!stoppedReading && nowNanos >= stopReadingNanos) {
-            stoppedReading = true;
-            List.copyOf(sessions).forEach(session -> session.end(true));
+        if (cutOff > 0) {
+            log.warn(
+                    "The stop has dropped input of {} clients: they sent more than there was time for, or did not finish a request.",
+                    cutOff);
         }
-        loop.schedule(CHECK_INTERVAL_NANOS, this::check);
+        if (waitedFor > 0) {
+            log.warn("{} clients still had unanswered commands or sent new ones when the time was up.", waitedFor);
+        }
+        done.run();
+    }
+
+    /** Ends the session if its time has come. Returns whether the stop must wait for its client. */
+    private boolean advance(OpenSession session, long nowNanos) {
+        session.drain();
+        SessionState state = session.state();
+        boolean isActive = state.owing() || nowNanos - state.lastCommandNanos() < SILENT_NANOS;
+        if (isActive && nowNanos < stopReadingNanos) {
+            return true;
+        }
+        Rest rest = session.rest();
+        if (rest == Rest.UNREAD && nowNanos < stopReadingNanos) {
+            return true;
+        }
+        if (isActive || rest != Rest.NONE) {
+            cutOff += rest == Rest.NONE ? 0 : 1;
+            session.end(true);
+        }
+        return isActive;
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
+import io.ringleader.net.Connection;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -12,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -283,6 +286,54 @@ class HandOverTest {
         assertThat(client.read(ByteBuffer.allocate(9))).isEqualTo(5);
     }
 
+    /** The turns move the input from the kernel to the ring, and then to the connection, which does not read. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1", "1, 2"})
+    void unreadInputIsNoticedWhereverItWaitsAndArrivesLater(int socketLoops, int turnsBefore) throws IOException {
+        serve(socketLoops, SelectorLoopHarness.INPUT, 1024 * KIB, 64 * KIB);
+        SocketChannel client = connect();
+        Connection connection = handlers.get(0).connection;
+        client.write(request().limit(4));
+        turns(socketLoops, 0, socketLoops, 0);
+        assertThat(connection.hasUnreadInput()).isFalse();
+
+        turns(0, socketLoops);
+        client.write(request().position(4));
+        connection.setReading(false);
+        turns(Arrays.copyOf(new int[] {socketLoops, 0}, turnsBefore));
+        assertThat(connection.hasUnreadInput()).isTrue();
+
+        connection.setReading(true);
+        turns(0, socketLoops, 0);
+        assertThat(client.read(ByteBuffer.allocate(9))).isEqualTo(5);
+        assertThat(connection.hasUnreadInput()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theQuestionForUnreadInputDoesNotShortenTheNextRead(int socketLoops) throws IOException {
+        serve(socketLoops, SelectorLoopHarness.INPUT, 1024 * KIB, 64 * KIB);
+        connect().write(request());
+        TcpConnection connection = network.connections().get(0);
+        assertThat(connection.hasUnreadInput()).isTrue();
+        connection.read();
+        assertThat(network.stats().bytesIn()).isEqualTo(5);
+    }
+
+    @Test
+    void connectionsThatWaitInTheKernelAreServedAfterTheListeningHasStopped() throws IOException {
+        serve(0, SelectorLoopHarness.INPUT, 1024 * KIB, 64 * KIB);
+        turns(0);
+        while (channels.size() < 80) {
+            channels.add(SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("s"))));
+            channels.get(channels.size() - 1).write(request());
+        }
+        network.stopListening();
+        turns(0, 0);
+        assertThat(network.stats().bytesOut()).isEqualTo(80 * 5);
+        assertThat(directory.resolve("s")).doesNotExist();
+    }
+
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("seeds", 24));
     }
@@ -309,6 +360,9 @@ class HandOverTest {
                 turns(loop);
             }
             int number = random.nextInt(clients.size());
+            if (seed % 2 == 1 && step % 7 == 0) {
+                handlers.get(number).connection.hasUnreadInput(); // must not change the order of the input
+            }
             if (clients.get(number).channel.isOpen()) {
                 act(random, clients.get(number), handlers.get(number), step >= readsFrom);
             }

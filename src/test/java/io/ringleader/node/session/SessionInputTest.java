@@ -71,9 +71,22 @@ class SessionInputTest extends SessionHarness {
         assertThat(side.asked).isEmpty();
     }
 
+    @Test
+    void aDrainingSessionWaitsForTheRestOfARequest() {
+        String text = "set " + key + " 0 0 2\r\nab\r\n";
+        for (int cut = 1; cut < text.length(); cut++) {
+            Client draining = side.client().says(text.substring(0, cut));
+            draining.session.drain();
+            draining.says(text.substring(cut));
+            side.answer(side.next(), Result.STORED);
+            assertThat(draining.heard()).isEqualTo("STORED\r\n");
+            assertThat(draining.closing).isTrue();
+        }
+    }
+
     /** The rest of the command may never come. */
     @Test
-    void aStoppingNodeDoesNotWaitForTheRestOfACommand() {
+    void anEndingSessionDoesNotWaitForTheRestOfACommand() {
         String text = "set " + key + " 0 0 2\r\nab\r\nget " + key + " " + key + "\r\nversion\r\ndelete " + key
                 + "\r\nnonsense\r\nget " + key + "\r\nset " + key + " 0 0 9000\r\nabcdef";
         for (int cut = 0; cut <= text.length(); cut++) {
