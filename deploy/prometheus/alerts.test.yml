@@ -284,21 +284,105 @@ tests:
         exp_alerts:
           - exp_labels: { job: ringleader, partition: "1", severity: critical }
             exp_annotations: { summary: "Replicas of partition 1 of ringleader had different states. The memory of a machine may be broken." }
-  # The first panels of the dashboard, while node b is down and then both nodes
+  # A proxy dies. Its job has a name like a job of nodes, but it does not count as a node.
   - interval: 15s
     input_series:
+      - { series: 'up{job="ringleader-pods", instance="p"}', values: "1 1 0x40" }
+      - { series: 'ringleader_proxy_build_info{job="ringleader-pods", instance="p"}', values: "1 1 stale" }
+      - { series: 'up{job="pods", instance="another application"}', values: "0x40" }
+    alert_rule_test:
+      - { eval_time: 75s, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - eval_time: 90s
+        alertname: RingleaderProxyDown
+        exp_alerts:
+          - exp_labels: { job: ringleader-pods, instance: p, severity: critical }
+            exp_annotations: { summary: "The proxy p does not answer, so its application may have no database." }
+      - { eval_time: 10m, alertname: RingleaderNodeDown, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RingleaderAllDown, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+  # A password has changed on the nodes. After its restart, node 1 refuses the proxy until the proxy gets the new password.
+  - interval: 15s
+    input_series:
+      - { series: 'up{job="proxies", instance="p"}', values: "1x40" }
+      - { series: 'ringleader_proxy_build_info{job="proxies", instance="p"}', values: "1x40" }
+      - { series: 'ringleader_proxy_links_refused{job="proxies", instance="p"}', values: "0 0 1x18 0x20" }
+    alert_rule_test:
+      - { eval_time: 75s, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - eval_time: 90s
+        alertname: RingleaderProxyRefused
+        exp_alerts:
+          - exp_labels: { job: proxies, instance: p, severity: warning }
+            exp_annotations: { summary: "Nodes refuse the proxy p. Restart no other node, or the proxy may lose its last link." }
+      - { eval_time: 90s, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 6m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+  # A node dies, in a job that also has a proxy.
+  - interval: 15s
+    input_series:
+      - { series: 'up{job="ringleader", instance="a"}', values: "1 1 0x40" }
+      - { series: 'ringleader_build_info{job="ringleader", instance="a"}', values: "1 1 stale" }
+      - { series: 'up{job="ringleader", instance="p"}', values: "1x42" }
+      - { series: 'ringleader_proxy_build_info{job="ringleader", instance="p"}', values: "1x42" }
+      - { series: 'ringleader_proxy_links_refused{job="ringleader", instance="p"}', values: "0x42" }
+      - { series: 'ringleader_proxy_node_reached{job="ringleader", instance="p", node="1"}', values: "1 1 0x40" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 2m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: RingleaderNodeDown
+        exp_alerts:
+          - exp_labels: { job: ringleader, instance: a, severity: warning }
+            exp_annotations: { summary: "a does not answer. Another failure may stop partitions." }
+  # A rolling restart: two nodes are down for two minutes each, and then the proxy for 45 s. One refusal passes at once.
+  - interval: 15s
+    input_series:
+      - { series: 'up{job="pods", instance="a"}', values: "1 0x7 1x20" }
+      - { series: 'ringleader_build_info{job="pods", instance="a"}', values: "1 stale _x7 1x20" }
+      - { series: 'up{job="pods", instance="b"}', values: "1x9 0x7 1x11" }
+      - { series: 'ringleader_build_info{job="pods", instance="b"}', values: "1x9 stale _x7 1x11" }
+      - { series: 'up{job="pods", instance="p"}', values: "1x19 0 0 0 1x6" }
+      - { series: 'ringleader_proxy_build_info{job="pods", instance="p"}', values: "1x19 stale _ _ 1x6" }
+      - { series: 'ringleader_proxy_links_refused{job="pods", instance="p"}', values: "0x8 1 0x9 stale _ _ 0x6" }
+      - { series: 'ringleader_proxy_node_reached{job="pods", instance="p", node="1"}', values: "1 0x8 1x9" }
+      - { series: 'ringleader_proxy_node_reached{job="pods", instance="p", node="2"}', values: "1x9 0x7 1 1" }
+    alert_rule_test:
+      - { eval_time: 135s, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 135s, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - { eval_time: 255s, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 255s, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - { eval_time: 330s, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 330s, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - { eval_time: 6m, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 6m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+  # A refused proxy stops, and leaves service discovery 30 s later.
+  - interval: 15s
+    input_series:
+      - { series: 'up{job="pods", instance="p"}', values: "1 1 0 0 stale" }
+      - { series: 'ringleader_proxy_build_info{job="pods", instance="p"}', values: "1 1 stale" }
+      - { series: 'ringleader_proxy_links_refused{job="pods", instance="p"}', values: "1 1 stale" }
+    alert_rule_test:
+      - { eval_time: 90s, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 90s, alertname: RingleaderProxyRefused, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RingleaderProxyDown, exp_alerts: [] }
+      - { eval_time: 10m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+  # The first panels of the dashboard, while node b is down and then both nodes. The proxy p does not count as a node.
+  - interval: 15s
+    input_series:
+      - { series: 'ringleader_ready{job="ringleader", instance="p"}', values: "1x200" }
+      - { series: 'ringleader_build_info{job="ringleader", instance="a"}', values: "1x8 stale" }
       - { series: 'ringleader_ready{job="ringleader", instance="a"}', values: "1x8 stale" }
       - { series: 'ringleader_node_reached{job="ringleader", instance="a", node="2"}', values: "0x8 stale" }
       - { series: 'ringleader_raft_leader{job="ringleader", instance="a", partition="1"}', values: "1x8 stale" }
       - { series: 'ringleader_raft_leader{job="ringleader", instance="a", partition="2"}', values: "0x8 stale" }
     promql_expr_test:
-      - expr: '1 + (max(count by (instance) (ringleader_node_reached{job="ringleader"})) or max(count by (instance) (last_over_time(ringleader_node_reached{job="ringleader"}[1d]))) or vector(0)) - (sum(ringleader_ready{job="ringleader"}) or vector(0))'
+      - expr: '1 + (max(count by (instance) (ringleader_node_reached{job="ringleader"})) or max(count by (instance) (last_over_time(ringleader_node_reached{job="ringleader"}[1d]))) or vector(0)) - (sum(ringleader_ready{job="ringleader"} and on (instance) ringleader_build_info{job="ringleader"}) or vector(0))'
         eval_time: 1m
         exp_samples: [{ value: 1 }]
       - expr: 'count(count by (partition) (last_over_time(ringleader_raft_leader{job="ringleader"}[1d]))) - (count(count by (partition) (ringleader_raft_leader{job="ringleader"} == 1)) or vector(0))'
         eval_time: 1m
         exp_samples: [{ value: 1 }]
-      - expr: '1 + (max(count by (instance) (ringleader_node_reached{job="ringleader"})) or max(count by (instance) (last_over_time(ringleader_node_reached{job="ringleader"}[1d]))) or vector(0)) - (sum(ringleader_ready{job="ringleader"}) or vector(0))'
+      - expr: '1 + (max(count by (instance) (ringleader_node_reached{job="ringleader"})) or max(count by (instance) (last_over_time(ringleader_node_reached{job="ringleader"}[1d]))) or vector(0)) - (sum(ringleader_ready{job="ringleader"} and on (instance) ringleader_build_info{job="ringleader"}) or vector(0))'
         eval_time: 50m
         exp_samples: [{ value: 2 }]
       - expr: 'count(count by (partition) (last_over_time(ringleader_raft_leader{job="ringleader"}[1d]))) - (count(count by (partition) (ringleader_raft_leader{job="ringleader"} == 1)) or vector(0))'

@@ -5,7 +5,7 @@ groups:
   - name: ringleader
     rules:
       - alert: RingleaderAllDown
-        expr: count by (job) (last_over_time(ringleader_build_info[1d])) unless on (job) ringleader_build_info or max by (job) (up{job=~"ringleader.*"}) == 0
+        expr: count by (job) (last_over_time(ringleader_build_info[1d])) unless on (job) ringleader_build_info or max by (job) (up{job=~"ringleader.*"} unless on (job, instance) last_over_time(ringleader_proxy_build_info[1d])) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: "Partition {{ $labels.partition }} of {{ $labels.job }} has no leader: its keys can be neither read nor written."
       - alert: RingleaderNodeDown
-        expr: up{job=~"ringleader.*"} == 0 or up == 0 and on (job, instance) last_over_time(ringleader_build_info[1d])
+        expr: up{job=~"ringleader.*"} == 0 unless on (job, instance) last_over_time(ringleader_proxy_build_info[1d]) or up == 0 and on (job, instance) last_over_time(ringleader_build_info[1d])
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -34,6 +34,20 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} runs and serves no clients."
+      # A proxy that has left service discovery has no series "up", so this rule ignores it.
+      - alert: RingleaderProxyDown
+        expr: up == 0 and on (job, instance) last_over_time(ringleader_proxy_build_info[1d])
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The proxy {{ $labels.instance }} does not answer, so its application may have no database."
+      # A missing link is no reason for this alert, because a dead node or a load balancer also causes one.
+      - alert: RingleaderProxyRefused
+        expr: ringleader_proxy_links_refused > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Nodes refuse the proxy {{ $labels.instance }}. Restart no other node, or the proxy may lose its last link."
       - alert: RingleaderCommandsFail
         expr: sum by (job, instance) (rate(ringleader_commands_total{outcome="failed"}[5m]) > 0 or (ringleader_commands_total{outcome="failed"} unless ringleader_commands_total{outcome="failed"} offset 5m) and on (job, instance) up offset 5m == 1)
         for: 2m

@@ -15,7 +15,13 @@ scrape_configs:
     #   - { action: keep, source_labels: [__meta_kubernetes_pod_container_port_name], regex: http }
     #   - { target_label: job, source_labels: [__meta_kubernetes_namespace], replacement: ringleader-$1 }
 
-  # The name of a job for proxies must not begin with "ringleader". Otherwise the rules take a stopped proxy for a stopped node.
+  # The name of a job for proxies must not begin with "ringleader". Otherwise the rules take a proxy that has not answered for a day for a node.
   # - job_name: proxies
   #   static_configs:
   #     - targets: ["10.0.1.1:15211"] # --http of each proxy
+  #
+  # For the sidecars in Kubernetes, write this instead of static_configs. Finished pods are dropped, or they would count as dead proxies.
+  #   kubernetes_sd_configs: [{ role: pod }]
+  #   relabel_configs:
+  #     - { action: keep, source_labels: [__meta_kubernetes_pod_container_port_name], regex: proxy-http }
+  #     - { action: drop, source_labels: [__meta_kubernetes_pod_phase], regex: Succeeded|Failed }

@@ -148,6 +148,7 @@ final class Metrics {
                 facts.others(),
                 other -> Labels.of("node", text(other.node())),
                 other -> other.reached() ? 1 : 0);
+        gauge("proxies", "Proxies that have a link to this node.", facts.proxies());
     }
 
     private void commands(

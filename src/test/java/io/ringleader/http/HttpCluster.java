@@ -2,6 +2,7 @@ package io.ringleader.http;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.tcp.NetStats;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.status.NodeFacts;
@@ -22,7 +23,11 @@ final class HttpCluster extends OneThreadCluster {
     private final Map<Integer, Site> sites = new HashMap<>();
 
     HttpCluster(long seed) {
-        super(seed);
+        this(seed, options -> {});
+    }
+
+    HttpCluster(long seed, Consumer<ClusterOptions> choices) {
+        super(seed, choices);
         start();
         for (int id : nodes()) {
             List<NodeConfig> nodes = config().nodes().stream()

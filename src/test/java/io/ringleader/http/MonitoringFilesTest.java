@@ -3,6 +3,7 @@ package io.ringleader.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.browser.JsonReader;
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Checks that the dashboard and the alerts in {@code deploy} use only metrics that a node has, and that each alert
+ * Checks that the dashboard and the alerts in {@code deploy} use only metrics that a node or a proxy has, and that each alert
  * fires when it should.
  */
 class MonitoringFilesTest {
@@ -34,12 +35,12 @@ class MonitoringFilesTest {
 
     private final String metrics;
 
-    MonitoringFilesTest() {
+    MonitoringFilesTest() throws InterruptedException {
         HttpCluster cluster = new HttpCluster(3);
         int leader = cluster.leaderOf(0);
         TextClient client = cluster.client(leader);
         client.ask("get a");
-        metrics = cluster.get(leader, "/metrics", 200);
+        metrics = cluster.get(leader, "/metrics", 200) + ProxySiteTest.metrics(cluster, new SimProxy(cluster, 1));
     }
 
     @Test
@@ -106,7 +107,7 @@ class MonitoringFilesTest {
         }
     }
 
-    /** Requires that a node has all metrics and labels of the expression. */
+    /** Requires that a node or a proxy has all metrics and labels of the expression. */
     private void requireAnswer(String expression) {
         Matcher named = METRIC.matcher(expression);
         List<String> labels = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.node.OneThreadCluster;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ProxySiteTest {
-    private static String metrics(OneThreadCluster cluster, SimProxy proxy) throws InterruptedException {
+    static String metrics(OneThreadCluster cluster, SimProxy proxy) throws InterruptedException {
         ProxySite.Surroundings surroundings = new ProxySite.Surroundings(
                 answer -> answer.accept(proxy.proxy.facts()),
                 10,
@@ -47,6 +48,47 @@ class ProxySiteTest {
                         .map(MatchResult::group)
                         .filter(name -> metrics.lines().anyMatch(line -> line.matches(name + "[ {].*"))))
                 .containsOnly(
-                        "ringleader_ready", "ringleader_commands_total", "ringleader_client_connections_refused_total");
+                        "ringleader_ready",
+                        "ringleader_commands_total",
+                        "ringleader_client_connections_refused_total",
+                        "ringleader_proxy_build_info",
+                        "ringleader_proxy_links_refused");
+    }
+
+    @Test
+    void eachNodeCountsTheProxiesThatHaveALinkToIt() {
+        HttpCluster cluster =
+                new HttpCluster(1, options -> options.settings = options.settings.with(Schema.ALLOW_PROXIES, true));
+        new SimProxy(cluster, 1).awaitReady();
+        SimProxy second = new SimProxy(cluster, 2).awaitReady();
+        requireProxies(cluster, 2);
+        second.stop();
+        requireProxies(cluster, 1);
+    }
+
+    private static void requireProxies(HttpCluster cluster, int count) {
+        cluster.runMillis(1_000);
+        for (int node : cluster.nodes()) {
+            assertThat(cluster.stats(node, "stats")).containsEntry("proxies", Integer.toString(count));
+            assertThat(cluster.get(node, "/metrics", 200)).contains("\nringleader_proxies " + count + ".0\n");
+        }
+    }
+
+    /** The tests of the alerts assume these values. */
+    @Test
+    void aDeadOrRestartingNodeDoesNotCountAsARefusal() throws InterruptedException {
+        OneThreadCluster cluster = OneThreadCluster.forProxies(1, options -> {});
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        for (int step = 0; step < 90; step++) {
+            int node = 1 + step / 30;
+            if (step % 30 == 0) {
+                cluster.stop(node);
+            } else if (step % 30 == 15) {
+                cluster.start(node);
+            }
+            cluster.runMillis(100);
+            assertThat(proxy.proxy.facts().refusedLinks()).isZero();
+        }
+        assertThat(metrics(cluster, proxy)).contains("\nringleader_proxy_links_refused 0.0\n");
     }
 }

@@ -1,6 +1,7 @@
 package io.ringleader.cli.admin;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What {@code ringleader status --json} prints.
@@ -28,6 +29,7 @@ public record ClusterFacts(
      * @param leads how many partitions the node leads
      * @param version release of the node, for example 0.2.0; empty if the node is down
      * @param commit the commit from which the node's program was built; empty if the node is down or does not tell it
+     * @param proxies how many proxies have a link to the node; null in JSON if the node is down or does not tell it
      */
     record Node(
             int id,
@@ -37,7 +39,8 @@ public record ClusterFacts(
             long replicas,
             long leads,
             String version,
-            String commit) {}
+            String commit,
+            Optional<Long> proxies) {}
 
     /**
      * The state of a partition, as its leader has reported it.

@@ -227,7 +227,8 @@ public final class ClusterReport {
                         replicas(node),
                         leads(node),
                         node.version(),
-                        node.commit()))
+                        node.commit(),
+                        node.proxies()))
                 .toList();
     }
 
@@ -316,6 +317,17 @@ public final class ClusterReport {
         long trashBytes = nodes.stream().mapToLong(NodeReport::trashBytes).max().orElse(0);
         if (trashBytes > 0) {
             out.println("The trash takes up to " + (trashBytes + MIB - 1) / MIB + " MiB on a node");
+        }
+        proxies(out);
+    }
+
+    /** Prints a line and not a column, because programs read the table of nodes. Prints nothing if no node has a proxy. */
+    private void proxies(PrintWriter out) {
+        if (nodes.stream().anyMatch(node -> node.proxies().orElse(0L) > 0)) {
+            out.println(nodes.stream()
+                    .filter(NodeReport::isUp)
+                    .map(node -> node.proxies().map(String::valueOf).orElse("unknown") + " at node " + node.id())
+                    .collect(Collectors.joining(", ", "Links of proxies: ", "")));
         }
     }
 

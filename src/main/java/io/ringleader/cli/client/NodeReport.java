@@ -172,6 +172,11 @@ public record NodeReport(
         return general("files_gone", 0) > 0;
     }
 
+    /** Returns how many proxies have a link to the node; empty if the node is down, or runs a release before 0.9.0. */
+    public Optional<Long> proxies() {
+        return Optional.ofNullable(general.get("proxies")).map(Long::valueOf);
+    }
+
     public long trashBytes() {
         return general("trash_bytes", 0);
     }

@@ -159,6 +159,7 @@ public final class Inspection {
                         stores.counters().get(Counter.ITEMS_EVICTED)),
                 transactions(stores),
                 facts.moves(),
-                facts.replicas());
+                facts.replicas(),
+                parts.proxies().getAsInt());
     }
 }

@@ -29,6 +29,7 @@ import java.util.Optional;
  *     replicas
  * @param moves the partitions that this node leads and that still have to move to other nodes
  * @param replicas this node's replicas, by partition
+ * @param proxies how many proxies have a link to this node
  */
 public record NodeFacts(
         int node,
@@ -50,7 +51,8 @@ public record NodeFacts(
         Items items,
         Transactions transactions,
         Moves moves,
-        List<ReplicaFacts> replicas) {
+        List<ReplicaFacts> replicas,
+        int proxies) {
 
     public NodeFacts withQueues(List<Queue> all) {
         return new NodeFacts(
@@ -73,7 +75,8 @@ public record NodeFacts(
                 items,
                 transactions,
                 moves,
-                replicas);
+                replicas,
+                proxies);
     }
 
     /**

@@ -18,6 +18,7 @@ import io.ringleader.storage.trash.Trash;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param formerMembers by node: the peer address of a refused process that has missed the last recovery
  * @param peerAddresses by node: the peer address of its newest process. Any thread may ask for them
  * @param file what this node's file says about the settings of the cluster; empty if that may be out of date
+ * @param proxies how many proxies have a link to this node
  */
 public record NodeParts(
         ClusterConfig config,
@@ -49,4 +51,5 @@ public record NodeParts(
         Supplier<Map<Integer, String>> formerMembers,
         Supplier<Map<Integer, HostPort>> peerAddresses,
         Supplier<SettingsInForce> settings,
-        Supplier<Optional<FileSettings>> file) {}
+        Supplier<Optional<FileSettings>> file,
+        IntSupplier proxies) {}

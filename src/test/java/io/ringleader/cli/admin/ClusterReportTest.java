@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.http.Json;
 import io.ringleader.lab.sim.ClusterOptions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -127,6 +128,23 @@ class ClusterReportTest {
     }
 
     @Test
+    void theProxiesOfEachNodeAreShownEvenBesideAnOlderNode() {
+        NodeReport[] nodes = {with(leaderOfThree(), Map.of("proxies", "2")), with(second, Map.of("proxies", "0")), third
+        };
+
+        assertThat(print(nodes)).contains("\nLinks of proxies: 2 at node 1, 0 at node 2, unknown at node 3\n");
+        assertThat(Json.of(new ClusterReport(List.of(nodes), Optional.empty()).facts(Optional.empty())))
+                .containsSubsequence("\"proxies\":2}", "\"proxies\":0}", "\"proxies\":null}");
+        assertThat(isWell(nodes)).isTrue();
+    }
+
+    @Test
+    void aClusterWithoutProxiesGetsNoLineAboutThem() {
+        assertThat(print(with(leaderOfThree(), Map.of("proxies", "0")), second, third))
+                .isEqualTo(print(leaderOfThree(), second, third));
+    }
+
+    @Test
     void programsReceiveTheSameReport() {
         NodeReport dead = NodeReport.silent(3, "node-3", "Connection refused");
 
@@ -137,9 +155,10 @@ class ClusterReportTest {
         assertThat(facts.well()).isFalse();
         assertThat(facts.nodes())
                 .containsExactly(
-                        new ClusterFacts.Node(1, "node-1", true, "up", 1, 1, "0.2.0", "1a2b3c4"),
-                        new ClusterFacts.Node(2, "node-2", true, "up", 1, 0, "", ""),
-                        new ClusterFacts.Node(3, "node-3", false, "down: Connection refused", 0, 0, "", ""));
+                        new ClusterFacts.Node(1, "node-1", true, "up", 1, 1, "0.2.0", "1a2b3c4", Optional.empty()),
+                        new ClusterFacts.Node(2, "node-2", true, "up", 1, 0, "", "", Optional.empty()),
+                        new ClusterFacts.Node(
+                                3, "node-3", false, "down: Connection refused", 0, 0, "", "", Optional.empty()));
         assertThat(facts.partitions())
                 .containsExactly(new ClusterFacts.Partition(
                         0,

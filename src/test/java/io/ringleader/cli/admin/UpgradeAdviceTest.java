@@ -7,6 +7,7 @@ import io.ringleader.cli.admin.ClusterFacts.Node;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 is upgraded already. Node 2 leads the only partition. */
@@ -20,7 +21,8 @@ class UpgradeAdviceTest {
     private boolean whole = true;
 
     private static Node node(int id, String version, String commit) {
-        return new Node(id, "node-" + id, !version.isEmpty(), "", 1, id == 2 ? 1 : 0, version, commit);
+        return new Node(
+                id, "node-" + id, !version.isEmpty(), "", 1, id == 2 ? 1 : 0, version, commit, Optional.empty());
     }
 
     private String advice(boolean mayGoOn) {

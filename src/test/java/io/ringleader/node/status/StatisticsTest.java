@@ -107,6 +107,7 @@ class StatisticsTest {
                         null,
                         null,
                         null,
+                        null,
                         null),
                 null,
                 new Ledger(List.of()));
