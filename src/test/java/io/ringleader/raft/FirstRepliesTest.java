@@ -102,6 +102,15 @@ class FirstRepliesTest {
         assertThat(node.raft().describe(node.now())).isNotEqualTo(other.raft().describe(other.now()));
     }
 
+    @Test
+    void theDescriptionCapsTheSilenceOfAVoterThatNeverReplies() {
+        winAfter(2 * TIMEOUT_MIN);
+        node.advance(20 * TIMEOUT_MIN);
+        String before = node.raft().describe(node.now());
+        node.advance(TIMEOUT_MIN);
+        assertThat(node.raft().describe(node.now())).isEqualTo(before);
+    }
+
     /** Node 2 votes after this time. Node 3 never answers. */
     private void winAfter(long nanos) {
         node.campaign();

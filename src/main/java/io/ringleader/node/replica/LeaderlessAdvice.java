@@ -31,7 +31,8 @@ final class LeaderlessAdvice {
                 + " run \"ringleader recover --config FILE\""),
         DISKS(", although a majority is connected. Check the disks of the nodes: they are slow, full or hang"),
         LATE_ANSWERS(", although a majority is connected. The other nodes answer late. Check the network and the"
-                + " processor time of the nodes, or raise the election timeouts");
+                + " processor time of the nodes, or raise the election timeouts"),
+        UNKNOWN(", although a majority is connected. This node is only a learner. See the logs of the voters");
 
         final String text;
 
@@ -103,6 +104,14 @@ final class LeaderlessAdvice {
     private Cause causeIn(PartitionGroup group, long nowNanos) {
         if (group.raft.configuration().equals(Configuration.NONE)) {
             return Cause.NO_MAJORITY; // this replica has no data, and knows no voters
+        }
+        if (!group.raft.isVoter() && !group.isReverted()) {
+            // A learner gets no requests for votes, so it cannot tell whether the connected voters have their data.
+            // A voter on this node is an earlier replica, whose data is lost.
+            int self = Servers.nodeOf(group.raft.id());
+            LongPredicate isConnected =
+                    voter -> Servers.nodeOf(voter) != self && health.isConnected(Servers.nodeOf(voter));
+            return group.raft.configuration().isMajority(isConnected) ? Cause.UNKNOWN : Cause.NO_MAJORITY;
         }
         LongPredicate takesPart = voter ->
                 voter == group.raft.id() ? !group.isReverted() : heard.containsKey(new Replica(group.partition, voter));

@@ -6,7 +6,13 @@ import io.ringleader.net.CapturedLog;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.replica.Health.Syncs;
+import io.ringleader.raft.Created;
+import io.ringleader.raft.HardState;
 import io.ringleader.raft.Message;
+import io.ringleader.raft.PersistentState;
+import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.store.PartitionStore;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +68,16 @@ class SlowNodeTest extends RaftHostHarness {
         becomeLeader();
         BatchRequest write = askDuringPause(800);
         acknowledge();
+        assertThat(statusOf(write)).isEqualTo(Status.OK);
+    }
+
+    /** No pause has ever deposed an only voter. If it refused, repeated long pauses would stop all its writes. */
+    @Test
+    void anOnlyVoterTakesTheWritesThatHaveWaitedDuringALongPause() {
+        onLoop(() -> host.continueAlone(group, 7, 0, () -> {}));
+        world.runMillis(1_000);
+        BatchRequest write = askDuringPause(5_000);
+        world.runMillis(1);
         assertThat(statusOf(write)).isEqualTo(Status.OK);
     }
 
@@ -194,6 +210,25 @@ class SlowNodeTest extends RaftHostHarness {
     }
 
     @Test
+    void aLearnerThatReachesAMajorityDoesNotAdviseToRecover() {
+        addLearner();
+        repeatForSeconds(12, () -> deliver("2>1 Heartbeat t5 commit 0 round 0"));
+        assertThat(advice.warnings())
+                .singleElement()
+                .asString()
+                .contains("See the logs of the voters")
+                .doesNotContain(RECOVER);
+    }
+
+    @Test
+    void aLearnerThatReachesNoMajorityAdvisesToRecover() {
+        addLearner();
+        disconnected = List.of(3);
+        repeatForSeconds(12, () -> deliver("2>1 Heartbeat t5 commit 0 round 0"));
+        assertThat(advice.warnings()).singleElement().asString().contains(RECOVER);
+    }
+
+    @Test
     void aRevertedReplicaIsNoPartOfAMajority() {
         onLoop(() -> host.setReverted(group, true));
         repeatForSeconds(12, () -> deliver("2>1 PreVoteReply t0 no"));
@@ -216,6 +251,18 @@ class SlowNodeTest extends RaftHostHarness {
                 .asString()
                 .contains("Check the disks")
                 .doesNotContain(RECOVER);
+    }
+
+    /** Adds a learner that knows the voters. One of them is a lost replica of this node. */
+    private void addLearner() {
+        int partition = preferring1(1);
+        Created created = Created.learner(1 + FURTHER_SERVER);
+        wal.append(partition, created);
+        store.add(partition, new PartitionStore(partition), 0);
+        host.add(
+                partition,
+                new PersistentState(
+                        created.server(), new HardState(1, HardState.NOBODY), SnapshotPoint.NONE, VOTERS, List.of()));
     }
 
     private void pause(int millis) {
