@@ -114,6 +114,22 @@ public final class Children {
         Await.until("process " + process.pid() + " goes on", PATIENCE, () -> !isPaused(process));
     }
 
+    /**
+     * Stops a process again and again, as a limit on its processor time does. Returns a shell that sends the signals. When
+     * you close the input of this shell, or when this program ends, the shell lets the process run, and exits.
+     *
+     * @param runMillis how long the process runs between two stops
+     * @param stopMaxMillis each stop lasts a random time up to this limit
+     */
+    public static Process starve(long pid, int runMillis, int stopMaxMillis) throws IOException {
+        // The status of read is above 128 after a timeout, and 1 at the end of the input.
+        String script = """
+                pass() { printf -v seconds %d.%03d $(($1 / 1000)) $(($1 % 1000)); read -rt $seconds; (($? > 128)); }
+                while kill -STOP $0 && pass $((1 + RANDOM % $2)) && kill -CONT $0 && pass $1; do :; done
+                kill -CONT $0""";
+        return new ProcessBuilder("bash", "-c", script, "" + pid, "" + runMillis, "" + stopMaxMillis).start();
+    }
+
     /** Returns whether SIGSTOP has stopped all threads of the process. */
     public static boolean isPaused(Process process) {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {

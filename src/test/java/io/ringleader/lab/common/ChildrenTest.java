@@ -1,5 +1,6 @@
 package io.ringleader.lab.common;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -17,5 +18,21 @@ class ChildrenTest {
         Throwable violation = catchThrowable(() -> Invariant.require(false, "a rule"));
         Process process = Children.start(List.of("echo", violation.toString()), Map.of(), folder.resolve("log"));
         assertThatThrownBy(() -> Children.awaitExit(process)).hasMessageContaining("a rule");
+    }
+
+    @Test
+    void aStarvedProcessStopsAndRunsInTurnUntilTheShellEnds() throws IOException {
+        Process process = Children.start(new ProcessBuilder("cat"));
+        try {
+            Process shell = Children.starve(process.pid(), 30, 100);
+            for (boolean isPaused : List.of(true, false, true)) {
+                Await.until("paused is " + isPaused, Children.PATIENCE, () -> Children.isPaused(process) == isPaused);
+            }
+            shell.getOutputStream().close();
+            assertThat(Children.awaitExit(shell)).isZero();
+            assertThat(Children.isPaused(process)).isFalse();
+        } finally {
+            Children.kill(process);
+        }
     }
 }

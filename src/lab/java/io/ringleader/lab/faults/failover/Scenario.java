@@ -60,6 +60,7 @@ record Scenario(
     static List<Scenario> faults() {
         List<Scenario> all = new ArrayList<>(processes());
         all.addAll(oneMachine());
+        all.addAll(slowness());
         all.addAll(links());
         all.add(new Scenario("two of five nodes killed (-9) and started again", 5, Goal.OF_KILL, stage -> {
             int leader = stage.leader();
@@ -143,6 +144,28 @@ record Scenario(
                                 new Fault.StalledDisk(
                                         stage.cluster().others(stage.leader()).get(0)),
                                 List.of())));
+    }
+
+    /** A cluster with little processor time or slow links must get slow, but continue to serve. */
+    private static List<Scenario> slowness() {
+        Goal goal = new Goal(10_000, false, false);
+        return List.of(
+                new Scenario("slow nodes: all run for 30 ms, and stop for up to 800 ms", 3, goal, stage -> {
+                    List<Fault> starved = stage.cluster().ids().stream()
+                            .<Fault>map(node -> new Fault.Starved(node, 30, 800))
+                            .toList();
+                    stage.slowly(starved, List.of());
+                }),
+                new Scenario(
+                        "slow links: 300 ms each way, and the leader of all is killed",
+                        3,
+                        Set.of(Feature.RELAYS),
+                        0,
+                        goal,
+                        stage -> {
+                            int leader = stage.leader();
+                            stage.slowly(List.of(new Fault.SlowLinks(300), new Fault.Killed(leader)), List.of(leader));
+                        }));
     }
 
     private static List<Scenario> links() {

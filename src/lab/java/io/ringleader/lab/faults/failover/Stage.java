@@ -22,6 +22,9 @@ final class Stage {
 
     private static final Duration CAUGHT_UP = Duration.ofSeconds(60);
 
+    /** In a shorter run, a slow cluster could not be told from a cluster that serves nothing. */
+    private static final Duration SLOW_MIN = Duration.ofSeconds(20);
+
     /** A time in which the node could not serve, because it was down or had no majority. */
     record Excuse(int node, long fromNanos, long toNanos) {}
 
@@ -100,12 +103,22 @@ final class Stage {
         during(List.of(fault), excused, Duration.ZERO);
     }
 
+    /**
+     * Like {@link #during}, for faults that make the whole cluster slow. A slow node may not answer in time, so this method
+     * asks for the terms only before and after the fault. All new terms count.
+     */
+    void slowly(List<Fault> faults, Collection<Integer> excused) throws IOException {
+        Standings before = cluster.standings();
+        long fromNanos = inject(faults);
+        pause(hold.compareTo(SLOW_MIN) < 0 ? SLOW_MIN : hold);
+        heal(faults, excused, fromNanos);
+        long terms = growth(before, cluster.standings());
+        growth = new Growth(terms, terms, 0);
+    }
+
     private void during(List<Fault> faults, Collection<Integer> excused, Duration time) throws IOException {
         Standings before = cluster.standings();
-        long fromNanos = System.nanoTime();
-        for (Fault fault : faults) {
-            cluster.inject(fault);
-        }
+        long fromNanos = inject(faults);
         Duration first = time.compareTo(SETTLED.multipliedBy(2)) < 0 ? time.dividedBy(2) : SETTLED;
         pause(first);
         if (!time.isZero()) {
@@ -114,6 +127,19 @@ final class Stage {
             Standings after = cluster.standings();
             growth = new Growth(growth(before, after), settledGrowth(settled, after), moved(settled, after));
         }
+        heal(faults, excused, fromNanos);
+    }
+
+    /** Returns the time at which the first fault began. */
+    private long inject(List<Fault> faults) throws IOException {
+        long fromNanos = System.nanoTime();
+        for (Fault fault : faults) {
+            cluster.inject(fault);
+        }
+        return fromNanos;
+    }
+
+    private void heal(List<Fault> faults, Collection<Integer> excused, long fromNanos) throws IOException {
         for (Fault fault : faults) {
             cluster.heal(fault);
         }

@@ -29,6 +29,12 @@ public sealed interface Fault {
     /** All packets from a node are late, including those to clients. */
     record Delay(int node, int millis) implements Fault {}
 
+    /** All messages between nodes are late by this time, each way. Only for clusters with relays. */
+    record SlowLinks(int millis) implements Fault {}
+
+    /** The node runs for {@code runMillis}, then stops for a random time up to {@code stopMaxMillis}, and so on. */
+    record Starved(int node, int runMillis, int stopMaxMillis) implements Fault {}
+
     /** The node receives SIGKILL. To repair this, the cluster starts the node again. */
     record Killed(int node) implements Fault {}
 

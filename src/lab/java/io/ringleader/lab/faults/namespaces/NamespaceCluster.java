@@ -1,14 +1,18 @@
 package io.ringleader.lab.faults.namespaces;
 
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
+import io.ringleader.lab.common.Relays;
 import io.ringleader.ring.Ring;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +38,13 @@ public final class NamespaceCluster implements AutoCloseable {
          * Each node has a small file system of its own, which can be {@linkplain Fault.FullDisk filled} and {@linkplain
          * Fault.StalledDisk stopped}.
          */
-        OWN_DISKS
+        OWN_DISKS,
+        /**
+         * The nodes reach each other through relays in this process, which can {@linkplain Fault.SlowLinks delay} their
+         * messages. The relays have one host, so one node leads all partitions. Other faults of links are not possible, and
+         * no node can move to another machine.
+         */
+        RELAYS
     }
 
     /** Enough for the default configuration: twice the memory for items, and the buffers of clients. */
@@ -54,8 +64,11 @@ public final class NamespaceCluster implements AutoCloseable {
     private final Path directory;
     private final Network network;
     private final Map<Integer, NamespaceNode> nodes = new TreeMap<>();
+    private final Relays relays = new Relays();
     private final RingFiles files;
     private final List<Fault> active = new ArrayList<>();
+    /** The shells that stop and continue the starved nodes. */
+    private final Map<Fault.Starved, Process> starvers = new HashMap<>();
 
     /**
      * Creates the namespaces and the configuration, and starts no node.
@@ -84,11 +97,24 @@ public final class NamespaceCluster implements AutoCloseable {
                 int machine = features.contains(Feature.ONE_MACHINE) ? 1 : id;
                 nodes.put(id, new NamespaceNode(id, machine, network, directory, heapMiB, changedClasses));
             }
-            files = new RingFiles(directory, settings, nodes());
+            files = new RingFiles(directory, settings, nodes(), startRelays());
         } catch (IOException e) {
+            relays.close();
             network.close();
             throw new IOException("The cluster cannot be set up: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the address of each node's relay, by the id of the node. Without {@link Feature#RELAYS}, there are none. */
+    private Map<Integer, InetSocketAddress> startRelays() throws IOException {
+        Map<Integer, InetSocketAddress> addresses = new TreeMap<>();
+        if (features.contains(Feature.RELAYS)) {
+            for (NamespaceNode node : nodes.values()) {
+                addresses.put(
+                        node.id(), relays.add(new InetSocketAddress(network.bridgeHost(), 0), node.peerAddress()));
+            }
+        }
+        return addresses;
     }
 
     /** A cluster that serves clients. */
@@ -272,9 +298,11 @@ public final class NamespaceCluster implements AutoCloseable {
     }
 
     private void begin(Fault fault) throws IOException {
-        if (features.contains(Feature.ONE_MACHINE)
+        if ((features.contains(Feature.ONE_MACHINE) || features.contains(Feature.RELAYS))
                 && (fault instanceof Fault.Cut || fault instanceof Fault.Loss || fault instanceof Fault.Delay)) {
-            throw new IllegalArgumentException("Nodes on one machine have no links for " + fault + ".");
+            throw new IllegalArgumentException("Nodes with " + features + " have no direct links for " + fault + ".");
+        } else if (fault instanceof Fault.SlowLinks && !features.contains(Feature.RELAYS)) {
+            throw new IllegalArgumentException(fault + " needs a cluster with the feature " + Feature.RELAYS + ".");
         }
         if (fault instanceof Fault.Cut cut) {
             for (Link link : cut.links()) {
@@ -289,6 +317,11 @@ public final class NamespaceCluster implements AutoCloseable {
         } else if (fault instanceof Fault.Delay delay) {
             network.delay(delay.node(), delay.millis());
             requireDelay(delay.node(), delay.millis());
+        } else if (fault instanceof Fault.SlowLinks slow) {
+            relays.delayBy(Duration.ofMillis(slow.millis()).toNanos());
+        } else if (fault instanceof Fault.Starved starved) {
+            long pid = node(starved.node()).pid();
+            starvers.put(starved, Children.starve(pid, starved.runMillis(), starved.stopMaxMillis()));
         } else if (fault instanceof Fault.Killed killed) {
             node(killed.node()).kill();
         } else if (fault instanceof Fault.Stopped stopped) {
@@ -333,6 +366,10 @@ public final class NamespaceCluster implements AutoCloseable {
             }
         } else if (fault instanceof Fault.Delay delay) {
             network.delay(delay.node(), 0);
+        } else if (fault instanceof Fault.SlowLinks) {
+            relays.delayBy(0);
+        } else if (fault instanceof Fault.Starved starved) {
+            endStarving(starved);
         } else if (fault instanceof Fault.Killed killed) {
             node(killed.node()).start();
         } else if (fault instanceof Fault.Stopped stopped) {
@@ -345,6 +382,14 @@ public final class NamespaceCluster implements AutoCloseable {
             node(full.node()).disk().empty();
         } else if (fault instanceof Fault.StalledDisk stalled) {
             node(stalled.node()).disk().resume();
+        }
+    }
+
+    private void endStarving(Fault.Starved starved) throws IOException {
+        Process shell = starvers.remove(starved);
+        shell.getOutputStream().close();
+        if (Children.awaitExit(shell) != 0) {
+            throw new IOException("Node " + starved.node() + " has ended while it was starved; see its log.");
         }
     }
 
@@ -419,6 +464,7 @@ public final class NamespaceCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         files.close();
+        relays.close();
         for (NamespaceNode node : nodes.values()) {
             node.disk().resume(); // otherwise its process could not end
             if (node.isAlive()) {

@@ -6,6 +6,7 @@ import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.ring.Ring;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,8 @@ final class RingFiles implements AutoCloseable {
     private static final Duration MOVED = Duration.ofMinutes(5);
 
     private final Path directory;
+    /** For each node that has a relay, the address at which the other nodes reach it. */
+    private final Map<Integer, InetSocketAddress> relays;
     /** All settings that differ from their defaults, by their names in the file. */
     private final Map<String, Object> settings = new TreeMap<>(
             Map.of("cluster.name", "\"namespaces\"", "cluster.peer_secret", "\"known to all of these nodes\""));
@@ -33,8 +36,14 @@ final class RingFiles implements AutoCloseable {
     private Process change;
 
     /** Writes the first file. */
-    RingFiles(Path directory, Map<String, Object> settings, Collection<NamespaceNode> nodes) throws IOException {
+    RingFiles(
+            Path directory,
+            Map<String, Object> settings,
+            Collection<NamespaceNode> nodes,
+            Map<Integer, InetSocketAddress> relays)
+            throws IOException {
         this.directory = directory;
+        this.relays = Map.copyOf(relays);
         this.settings.putAll(settings);
         this.settings.put("ring.version", 1);
         write(nodes);
@@ -64,7 +73,11 @@ final class RingFiles implements AutoCloseable {
     private void write(Collection<NamespaceNode> nodes) throws IOException {
         ClusterSetup setup = new ClusterSetup(settings);
         for (NamespaceNode node : nodes) {
-            setup.node(node.id(), node.clientAddress(), node.peerAddress(), node.data());
+            setup.node(
+                    node.id(), node.clientAddress(), relays.getOrDefault(node.id(), node.peerAddress()), node.data());
+            if (relays.containsKey(node.id())) {
+                setup.and("peer_listen", node.peerAddress());
+            }
             if (Boolean.TRUE.equals(settings.get("cluster.allow_proxies"))) {
                 setup.and("zone", node.zone()); // so that proxies can read at followers
             }

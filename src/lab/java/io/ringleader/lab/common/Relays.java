@@ -1,0 +1,123 @@
+package io.ringleader.lab.common;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Passes TCP connections on, and delays all bytes in both directions. This works for any program, and needs neither root nor
+ * the kernel's netem. Any thread may use this class.
+ */
+public final class Relays implements AutoCloseable {
+    private static final int READ_BYTES = 64 << 10;
+    private static final int PIECES_MAX = 1_024;
+
+    /** @param bytes empty at the end of the connection */
+    private record Piece(long dueNanos, byte[] bytes) {}
+
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+    private volatile long delayNanos;
+
+    /** Sets the delay each way, also for open connections. At first, there is no delay. */
+    public void delayBy(long nanos) {
+        delayNanos = nanos;
+    }
+
+    /**
+     * Listens at {@code from}, and connects each caller to {@code to}. Returns the address at which it listens.
+     *
+     * @param from with port 0 for any free port
+     */
+    public InetSocketAddress add(InetSocketAddress from, InetSocketAddress to) throws IOException {
+        ServerSocket listener = new ServerSocket();
+        listeners.add(listener);
+        listener.setReuseAddress(true);
+        listener.bind(from);
+        inBackground(() -> {
+            while (!listener.isClosed()) {
+                connect(listener.accept(), to);
+            }
+        });
+        return new InetSocketAddress(from.getAddress(), listener.getLocalPort());
+    }
+
+    private void connect(Socket near, InetSocketAddress to) throws IOException {
+        try {
+            Socket far = new Socket(to.getAddress(), to.getPort());
+            pass(near, far);
+            pass(far, near);
+        } catch (IOException e) {
+            near.close(); // the node does not run
+        }
+    }
+
+    private void pass(Socket source, Socket target) throws IOException {
+        target.setTcpNoDelay(true);
+        BlockingQueue<Piece> pieces = new LinkedBlockingQueue<>(PIECES_MAX);
+        inBackground(() -> {
+            byte[] buffer = new byte[READ_BYTES];
+            try {
+                for (int length; (length = source.getInputStream().read(buffer)) > 0; ) {
+                    pieces.put(new Piece(System.nanoTime() + delayNanos, Arrays.copyOf(buffer, length)));
+                }
+            } finally {
+                pieces.put(new Piece(System.nanoTime() + delayNanos, new byte[0]));
+            }
+        });
+        inBackground(() -> {
+            try (source;
+                    target) {
+                for (Piece piece = pieces.take(); piece.bytes().length > 0; piece = pieces.take()) {
+                    while (piece.dueNanos() - System.nanoTime() > 0) {
+                        LockSupport.parkNanos(piece.dueNanos() - System.nanoTime());
+                    }
+                    target.getOutputStream().write(piece.bytes());
+                }
+            }
+        });
+    }
+
+    private static void inBackground(Work work) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        work.run();
+                    } catch (IOException | InterruptedException e) {
+                        // a socket was closed, which ends this work
+                    }
+                },
+                "delayed-link");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Refuses connections to the address that was added last, as the host of a dead process does. */
+    public void refuseLast() throws IOException {
+        listeners.get(listeners.size() - 1).close();
+    }
+
+    /** Accepts no more connections. Open connections end when their servers end. */
+    @Override
+    public void close() {
+        for (ServerSocket listener : listeners) {
+            try {
+                listener.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        listeners.clear();
+    }
+}
