@@ -235,7 +235,7 @@ bench-micro: ## Measure single parts with JMH: time and bytes allocated per oper
 	@java -cp target/bench-micro-classes:target/classes:$$(cat target/bench-micro.classpath) org.openjdk.jmh.Main '$(MICRO)' \
 		-bm avgt -tu ns -prof gc -foe true $(MICRO_ARGS)
 
-test-failover: build ## Measure what clients notice of faults, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: table into docs)
+test-failover: build ## Measure what clients notice of faults, at nodes and behind proxies, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: tables into docs)
 	@$(LAB).faults.failover.Failover --only=$(call typed,ONLY) --seconds $(or $(SECONDS),15) $(ARGS)
 
 ##@ Release

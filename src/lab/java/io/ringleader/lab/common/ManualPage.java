@@ -9,8 +9,21 @@ import java.util.jar.JarFile;
 public final class ManualPage {
     private ManualPage() {}
 
-    /** Replaces the lines between {@code <!-- name: begin -->} and {@code <!-- name: end -->}. */
+    /** The text of a page, divided at the two marks of a name. The marks belong to the outer parts. */
+    private record Parts(String before, String between, String after) {}
+
+    /** Returns the lines between {@code <!-- name: begin -->} and {@code <!-- name: end -->}. */
+    public static String read(Path page, String name) throws IOException {
+        return parts(page, name).between();
+    }
+
+    /** Replaces the lines that {@link #read} returns. */
     public static void write(Path page, String name, String lines) throws IOException {
+        Parts parts = parts(page, name);
+        Files.writeString(page, parts.before() + lines + parts.after());
+    }
+
+    private static Parts parts(Path page, String name) throws IOException {
         String text = Files.readString(page);
         String begin = "<!-- " + name + ": begin -->\n";
         String end = "<!-- " + name + ": end -->";
@@ -19,7 +32,8 @@ public final class ManualPage {
         if (from < 0 || to < from) {
             throw new IOException(page + " needs the lines " + begin.strip() + " and " + end + ".");
         }
-        Files.writeString(page, text.substring(0, from + begin.length()) + lines + text.substring(to));
+        int first = from + begin.length();
+        return new Parts(text.substring(0, first), text.substring(first, to), text.substring(to));
     }
 
     /** Returns the version of the jar that the benchmarks measure. */

@@ -2,6 +2,7 @@ package io.ringleader.lab.faults.failover;
 
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,13 +25,18 @@ final class Failover implements Callable<Integer> {
     /** The longest wait varies severalfold, so the manual shows the median and the range of this many runs. */
     private static final int RUNS_FOR_THE_MANUAL = 3;
 
-    @Option(names = "--only", description = "A part of the names of faults, or overload, fairness or kubernetes.")
+    private static final Path PAGE = Path.of("docs/failover.md");
+
+    @Option(
+            names = "--only",
+            description =
+                    "A part of the names of faults, such as proxies or slow, or overload, fairness or kubernetes.")
     private Pattern only = Pattern.compile("");
 
     @Option(names = "--seconds", description = "How long each fault lasts.")
     private int seconds = 15;
 
-    @Option(names = "--write", description = "Runs each fault three times, and writes a table into docs/failover.md.")
+    @Option(names = "--write", description = "Runs each fault three times, and renews its row in docs/failover.md.")
     private boolean writes;
 
     public static void main(String[] arguments) {
@@ -43,21 +50,30 @@ final class Failover implements Callable<Integer> {
                 .toList();
     }
 
+    /** With {@code --write}, renews the rows of a table that this run has measured. */
+    private void write(String table, List<Scenario> faults, List<Noticed> measured) throws IOException {
+        if (writes && measured.stream().map(Noticed::scenario).anyMatch(faults::contains)) {
+            String note = "Ringleader " + ManualPage.release() + ". All processes shared one machine: "
+                    + ManualPage.machine() + ".\n";
+            ManualPage.write(PAGE, table, Noticed.summary(faults, measured, ManualPage.read(PAGE, table), note));
+        }
+    }
+
     @Override
     public Integer call() throws Exception {
         Predicate<String> isChosen = only.asPredicate();
+        List<Scenario> proxied = Scenario.behindProxies();
+        List<Scenario> direct = Scenario.faults();
+        List<Scenario> rings = Scenario.rings();
 
         List<String> failures = new ArrayList<>();
         try {
             try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
-                failures.addAll(tables.run(repeated(Scenario.faults())));
-                failures.addAll(tables.run(Scenario.rings()));
-                if (writes && !tables.measured().isEmpty()) {
-                    String machine = "\nRingleader " + ManualPage.release() + ". Nodes and clients shared one machine: "
-                            + ManualPage.machine() + ".\n";
-                    ManualPage.write(
-                            Path.of("docs/failover.md"), "failover", Noticed.summary(tables.measured()) + machine);
-                }
+                failures.addAll(tables.run(repeated(proxied)));
+                write("failover-proxies", proxied, tables.measured());
+                failures.addAll(tables.run(repeated(direct)));
+                failures.addAll(tables.run(rings));
+                write("failover", Stream.concat(direct.stream(), rings.stream()).toList(), tables.measured());
             }
             if (isChosen.test("overload")) {
                 failures.addAll(Overload.run());

@@ -1,18 +1,19 @@
 package io.ringleader.lab.faults.failover;
 
 import io.ringleader.lab.common.SocketClient;
-import io.ringleader.lab.faults.namespaces.NamespaceNode;
 import io.ringleader.lab.protocol.ReplyLine;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
- * A client of one node, which counts, appends and reads. It does one operation at a time, with pauses, and reconnects
+ * A client of one node or proxy, which counts, appends and reads. It does one operation at a time, with pauses, and reconnects
  * after a lost connection. Runs in its own thread.
  */
 final class FaultClient {
@@ -23,7 +24,8 @@ final class FaultClient {
     private static final long RECONNECT_NANOS = 20_000_000L;
 
     private final int number;
-    private final NamespaceNode node;
+    private final int node;
+    private final Supplier<InetSocketAddress> address;
     private final Ledger ledger;
     private final Random random;
     private final Samples samples = new Samples();
@@ -33,9 +35,11 @@ final class FaultClient {
     private SocketClient connection;
     private volatile boolean stopping;
 
-    FaultClient(int number, NamespaceNode node, Ledger ledger) {
+    /** @param address of the node, or of the proxy in its place. It changes if the node moves to another machine */
+    FaultClient(int number, int node, Supplier<InetSocketAddress> address, Ledger ledger) {
         this.number = number;
         this.node = node;
+        this.address = address;
         this.ledger = ledger;
         random = new Random(number);
     }
@@ -45,7 +49,7 @@ final class FaultClient {
     }
 
     int node() {
-        return node.id();
+        return node;
     }
 
     Samples samples() {
@@ -78,7 +82,7 @@ final class FaultClient {
     private boolean isConnected() {
         if (connection == null) {
             try {
-                connection = new SocketClient(node.clientAddress(), PATIENCE);
+                connection = new SocketClient(address.get(), PATIENCE);
             } catch (IOException e) {
                 return false;
             }

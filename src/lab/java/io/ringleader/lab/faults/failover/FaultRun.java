@@ -3,6 +3,7 @@ package io.ringleader.lab.faults.failover;
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster;
 import io.ringleader.lab.faults.namespaces.NamespaceNode;
+import io.ringleader.lab.faults.namespaces.Proxies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Runs clients of all nodes during a {@link Scenario}, and reports the effects on them. */
+/** Runs clients of all nodes, or of all proxies, during a {@link Scenario}, and reports the effects on them. */
 final class FaultRun {
     static final int CLIENTS_PER_NODE = 6;
     /**
@@ -30,14 +31,16 @@ final class FaultRun {
 
     private final Scenario scenario;
     private final NamespaceCluster cluster;
+    private final Proxies proxies;
     private final Duration hold;
     private final Ledger ledger;
     private final List<FaultClient> clients = new ArrayList<>();
 
     /** @param number different for each run on one cluster, so that the keys differ */
-    FaultRun(int number, Scenario scenario, NamespaceCluster cluster, Duration hold) {
+    FaultRun(int number, Scenario scenario, NamespaceCluster cluster, Proxies proxies, Duration hold) {
         this.scenario = scenario;
         this.cluster = cluster;
+        this.proxies = proxies;
         this.hold = hold;
         ledger = new Ledger("run" + number + "-");
     }
@@ -95,7 +98,7 @@ final class FaultRun {
     /** Successes per nanosecond of all clients whose nodes had to serve all the time. */
     private double rate(Stage stage, long fromNanos, long toNanos) {
         long done = clients.stream()
-                .filter(client -> isCounted(stage.excuses(), client.node()))
+                .filter(client -> isCounted(excuses(stage), client.node()))
                 .flatMap(client -> client.samples().endedBetween(fromNanos, toNanos).stream())
                 .filter(sample -> sample.outcome() == Outcome.DONE)
                 .count();
@@ -121,7 +124,7 @@ final class FaultRun {
         List<Thread> threads = new ArrayList<>();
         for (NamespaceNode node : cluster.nodes()) {
             for (int i = 0; i < CLIENTS_PER_NODE; i++) {
-                FaultClient client = new FaultClient(clients.size(), node, ledger);
+                FaultClient client = new FaultClient(clients.size(), node.id(), () -> proxies.addressFor(node), ledger);
                 clients.add(client);
                 Thread thread = new Thread(client::run, "client-" + client.number());
                 thread.setDaemon(true);
@@ -138,11 +141,11 @@ final class FaultRun {
         Map<Outcome, Integer> errors = new TreeMap<>();
         for (FaultClient client : clients) {
             long gap = -1;
-            for (long[] span : spans(stage.excuses(), client.node(), fromNanos, stoppedNanos)) {
+            for (long[] span : spans(excuses(stage), client.node(), fromNanos, stoppedNanos)) {
                 gap = Math.max(gap, client.samples().longestGapNanos(span[0], span[1]));
             }
             // commands that were under way when the clients stopped also count
-            for (long[] span : spans(stage.excuses(), client.node(), fromNanos, System.nanoTime())) {
+            for (long[] span : spans(excuses(stage), client.node(), fromNanos, System.nanoTime())) {
                 for (Samples.Sample sample : client.samples().between(span[0], span[1])) {
                     latencies.add(sample.nanos());
                     if (sample.outcome() != Outcome.DONE) {
@@ -151,11 +154,16 @@ final class FaultRun {
                 }
             }
             // clients of an excused node may wait for long, so their waits do not count
-            if (isCounted(stage.excuses(), client.node())) {
+            if (isCounted(excuses(stage), client.node())) {
                 gaps.add(gap);
             }
         }
         return new Noticed(scenario, millis(gaps), millis(latencies), rateShare, errors, verdict, stage.growth());
+    }
+
+    /** A proxy must serve even while a node fails. So behind proxies, all clients count all the time. */
+    private List<Stage.Excuse> excuses(Stage stage) {
+        return scenario.proxiedReads().isPresent() ? List.of() : stage.excuses();
     }
 
     /**

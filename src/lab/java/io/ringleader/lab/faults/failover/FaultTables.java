@@ -1,7 +1,9 @@
 package io.ringleader.lab.faults.failover;
 
+import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster.Feature;
+import io.ringleader.lab.faults.namespaces.Proxies;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -18,12 +21,14 @@ import java.util.function.Predicate;
  */
 final class FaultTables implements AutoCloseable {
     /** Scenarios with an equal shape use the same cluster. */
-    private record Shape(int nodes, int replicas, Set<Feature> features, int fillMiB) {}
+    private record Shape(
+            int nodes, int replicas, Set<Feature> features, int fillMiB, Optional<ReadPolicy.Mode> proxiedReads) {}
 
     private final Predicate<String> isChosen;
     private final Duration hold;
     private final List<Noticed> measured = new ArrayList<>();
     private NamespaceCluster cluster;
+    private Proxies proxies;
     private Shape shape;
     /** The longest wait in the scenario without a fault; 0 if that scenario was not chosen. */
     private long nothingMillis;
@@ -39,19 +44,23 @@ final class FaultTables implements AutoCloseable {
         return List.copyOf(measured);
     }
 
-    /** Removes the cluster. */
+    /** Removes the proxies and the cluster. */
     @Override
     public void close() throws IOException {
         if (cluster != null) {
-            cluster.close();
-            cluster = null;
+            try {
+                proxies.close();
+            } finally {
+                cluster.close();
+                cluster = null;
+            }
         }
     }
 
     /** Returns what failed. */
     List<String> run(List<Scenario> scenarios) throws Exception {
         List<Scenario> chosen = scenarios.stream()
-                .filter(scenario -> isChosen.test(scenario.name()))
+                .filter(scenario -> isChosen.test(scenario.toString()))
                 .toList();
         if (chosen.isEmpty()) {
             return List.of();
@@ -70,7 +79,7 @@ final class FaultTables implements AutoCloseable {
         try {
             NamespaceCluster before = cluster;
             prepare(scenario);
-            Noticed noticed = new FaultRun(number, scenario, cluster, hold).run(cluster != before);
+            Noticed noticed = new FaultRun(number, scenario, cluster, proxies, hold).run(cluster != before);
             measured.add(noticed);
             failures.addAll(noticed.violations());
             cluster.awaitReady();
@@ -89,7 +98,12 @@ final class FaultTables implements AutoCloseable {
 
     /** Gives every node a replica of every partition, so that a majority of nodes is a majority of each partition. */
     private void prepare(Scenario scenario) throws IOException {
-        Shape needed = new Shape(scenario.nodes(), scenario.replicas(), scenario.features(), scenario.fillMiB());
+        Shape needed = new Shape(
+                scenario.nodes(),
+                scenario.replicas(),
+                scenario.features(),
+                scenario.fillMiB(),
+                scenario.proxiedReads());
         if (cluster != null && needed.equals(shape)) {
             return;
         }
@@ -101,7 +115,13 @@ final class FaultTables implements AutoCloseable {
             // more than the items need, because each partition has the same share of the memory, but not of the keys
             settings.put("limits.memory_bytes", (long) needed.fillMiB() * 3 / 2 << 20);
         }
+        needed.proxiedReads().ifPresent(reads -> {
+            settings.put("cluster.allow_proxies", true);
+            settings.put("cluster.reads", '"' + reads.word() + '"');
+        });
+        proxies = new Proxies();
         cluster = NamespaceCluster.started(needed.nodes(), settings, needed.features());
+        proxies.start(needed.proxiedReads().isPresent() ? needed.nodes() : 0, cluster, cluster.directory());
         shape = needed;
     }
 }

@@ -1,7 +1,6 @@
 package io.ringleader.lab.faults.failover;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,7 +8,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The effects of a fault on clients of nodes that were up and connected to a majority.
+ * The effects of a fault on clients of nodes that were up and connected to a majority, or on all clients behind proxies.
  *
  * @param gapMillis the longest time that each client had no successful answer: the median, the 99th percentile and the
  *     maximum of all clients, and the number of clients
@@ -33,22 +32,36 @@ record Noticed(
 
     private static final int SHOWN_MAX = 10;
 
-    /** The table for the manual. Each fault has one row, with the median and the range of its runs. */
-    static String summary(List<Noticed> all) {
+    /**
+     * Returns a table for the manual. Each fault has one row, with the median and the range of its runs. A fault without runs
+     * keeps its earlier row, but only if the note is the same: a table must not mix releases or machines.
+     *
+     * @param earlier the earlier table with its note
+     * @param note names the release and the machine
+     */
+    static String summary(List<Scenario> faults, List<Noticed> all, String earlier, String note) {
         StringBuilder table = new StringBuilder("""
                 | fault | runs | longest wait, ms: median (range) | errors | lost, doubled or stale |
                 | --- | ---: | ---: | ---: | ---: |
                 """);
-        Map<String, List<Noticed>> byFault = all.stream()
-                .collect(Collectors.groupingBy(run -> run.scenario.name(), LinkedHashMap::new, Collectors.toList()));
-        byFault.forEach((fault, runs) -> table.append("| %s | %s | %s | %s | %s |\n"
-                .formatted(
-                        fault,
-                        runs.size(),
-                        medianAndRange(runs, run -> Math.round(run.gapMillis[2])),
-                        medianAndRange(runs, Noticed::errorCount),
-                        medianAndRange(runs, Noticed::violationCount))));
-        return table.toString();
+        for (Scenario fault : faults) {
+            List<Noticed> runs =
+                    all.stream().filter(run -> run.scenario.equals(fault)).toList();
+            if (!runs.isEmpty()) {
+                table.append("| %s | %s | %s | %s | %s |\n"
+                        .formatted(
+                                fault,
+                                runs.size(),
+                                medianAndRange(runs, run -> Math.round(run.gapMillis[2])),
+                                medianAndRange(runs, Noticed::errorCount),
+                                medianAndRange(runs, Noticed::violationCount)));
+            } else if (earlier.endsWith(note)) {
+                earlier.lines()
+                        .filter(row -> row.startsWith("| " + fault + " |"))
+                        .forEach(row -> table.append(row).append('\n'));
+            }
+        }
+        return table + "\n" + note;
     }
 
     private static String medianAndRange(List<Noticed> runs, ToLongFunction<Noticed> figure) {
@@ -80,7 +93,7 @@ record Noticed(
 
     /** @param nothingMillis the longest time without an answer in the scenario without a fault */
     String row(long nothingMillis) {
-        return "| " + scenario.name() + " | " + show(gapMillis) + " | " + (long) latencyMillis[3] + " | "
+        return "| " + scenario + " | " + show(gapMillis) + " | " + (long) latencyMillis[3] + " | "
                 + Math.round(rateShare * 100) + " % | "
                 + show(latencyMillis) + " | " + outcomes() + " | +" + growth.inAll() + ", +" + growth.settled() + " | "
                 + goals(nothingMillis)

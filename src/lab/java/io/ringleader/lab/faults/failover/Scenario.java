@@ -1,12 +1,15 @@
 package io.ringleader.lab.faults.failover;
 
+import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.faults.namespaces.Fault;
 import io.ringleader.lab.faults.namespaces.Link;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster.Feature;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A fault or a change of the ring, whose effects on clients are measured.
@@ -15,6 +18,7 @@ import java.util.Set;
  * @param replicas the number of replicas of each partition at first
  * @param fillMiB the amount of data before the fault
  * @param goal the allowed effects on clients of nodes that are up and connected to a majority
+ * @param proxiedReads the value of {@code cluster.reads} if all clients use proxies; empty if they use the nodes
  */
 record Scenario(
         String name,
@@ -24,7 +28,20 @@ record Scenario(
         Set<Feature> features,
         int fillMiB,
         Goal goal,
-        Course course) {
+        Course course,
+        Optional<ReadPolicy.Mode> proxiedReads) {
+    Scenario(
+            String name,
+            int nodes,
+            int members,
+            int replicas,
+            Set<Feature> features,
+            int fillMiB,
+            Goal goal,
+            Course course) {
+        this(name, nodes, members, replicas, features, fillMiB, goal, course, Optional.empty());
+    }
+
     Scenario(String name, int nodes, Set<Feature> features, int fillMiB, Goal goal, Course course) {
         this(name, nodes, nodes, nodes, features, fillMiB, goal, course);
     }
@@ -59,6 +76,7 @@ record Scenario(
 
     static List<Scenario> faults() {
         List<Scenario> all = new ArrayList<>(processes());
+        all.addAll(restartsAndDisks());
         all.addAll(oneMachine());
         all.addAll(slowness());
         all.addAll(links());
@@ -79,6 +97,21 @@ record Scenario(
         return all;
     }
 
+    /** The failures of one node, with all clients behind proxies, for each value of {@code cluster.reads}. */
+    static List<Scenario> behindProxies() {
+        List<Scenario> faults = new ArrayList<>(processes());
+        faults.add(leaderCutOff());
+        return Stream.of(ReadPolicy.Mode.INDEX, ReadPolicy.Mode.LOCAL, ReadPolicy.Mode.LEASE)
+                .flatMap(reads -> faults.stream().map(fault -> fault.behindProxies(reads)))
+                .toList();
+    }
+
+    private Scenario behindProxies(ReadPolicy.Mode reads) {
+        // With leases, clients must also wait until the leases of the failed node have ended.
+        Goal proxied = reads == ReadPolicy.Mode.INDEX ? goal : new Goal(1500, true, goal.stableTerms());
+        return new Scenario(name, nodes, members, replicas, features, fillMiB, proxied, course, Optional.of(reads));
+    }
+
     private static List<Scenario> processes() {
         return List.of(
                 new Scenario(NOTHING, 3, new Goal(0, true, false), Stage::nothing),
@@ -93,7 +126,11 @@ record Scenario(
                 new Scenario("leader stopped politely and started again", 3, Goal.OF_POLITE_STOP, stage -> {
                     int leader = stage.leader();
                     stage.during(new Fault.Stopped(leader), List.of(leader));
-                }),
+                }));
+    }
+
+    private static List<Scenario> restartsAndDisks() {
+        return List.of(
                 new Scenario("rolling restart of all nodes", 3, Goal.OF_POLITE_STOP, stage -> {
                     for (int node : stage.cluster().ids()) {
                         stage.briefly(new Fault.Stopped(node), List.of(node));
@@ -168,12 +205,16 @@ record Scenario(
                         }));
     }
 
+    private static Scenario leaderCutOff() {
+        return new Scenario("leader cut off from its peers", 3, new Goal(1500, true, true), stage -> {
+            int leader = stage.leader();
+            stage.during(Fault.split(List.of(leader), stage.cluster().others(leader)), List.of(leader));
+        });
+    }
+
     private static List<Scenario> links() {
         return List.of(
-                new Scenario("leader cut off from its peers", 3, new Goal(1500, true, true), stage -> {
-                    int leader = stage.leader();
-                    stage.during(Fault.split(List.of(leader), stage.cluster().others(leader)), List.of(leader));
-                }),
+                leaderCutOff(),
                 new Scenario("leader hears nobody (one way)", 3, new Goal(0, false, true), stage -> {
                     int leader = stage.leader();
                     stage.during(Fault.oneWay(stage.cluster().others(leader), List.of(leader)), List.of(leader));
@@ -259,8 +300,9 @@ record Scenario(
                         stage -> stage.replaceMachine(stage.leader())));
     }
 
+    /** The full name, by which {@code --only} chooses scenarios. It is also the first cell of a row. */
     @Override
     public String toString() {
-        return name;
+        return proxiedReads.map(reads -> "proxies, " + reads.word() + ": ").orElse("") + name;
     }
 }

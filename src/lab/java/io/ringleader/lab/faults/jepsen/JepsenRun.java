@@ -7,6 +7,7 @@ import io.ringleader.lab.faults.jepsen.Nemesis.Attack;
 import io.ringleader.lab.faults.namespaces.Fault;
 import io.ringleader.lab.faults.namespaces.NamespaceCluster;
 import io.ringleader.lab.faults.namespaces.NamespaceNode;
+import io.ringleader.lab.faults.namespaces.Proxies;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
 import io.ringleader.lab.linearizability.History;
 import java.io.IOException;

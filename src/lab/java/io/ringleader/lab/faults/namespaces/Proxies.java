@@ -1,9 +1,6 @@
-package io.ringleader.lab.faults.jepsen;
+package io.ringleader.lab.faults.namespaces;
 
 import io.ringleader.lab.common.Children;
-import io.ringleader.lab.faults.namespaces.BridgeProxy;
-import io.ringleader.lab.faults.namespaces.NamespaceCluster;
-import io.ringleader.lab.faults.namespaces.NamespaceNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -12,13 +9,13 @@ import java.util.List;
 import java.util.Random;
 
 /** The proxies of one run, and their faults. A run may have no proxies. */
-final class Proxies implements AutoCloseable {
+public final class Proxies implements AutoCloseable {
     private final List<BridgeProxy> all = new ArrayList<>();
 
     /** The proxy that is killed or paused now; null if there is none. */
     private BridgeProxy harmed;
 
-    void start(int count, NamespaceCluster cluster, Path logs) throws IOException {
+    public void start(int count, NamespaceCluster cluster, Path logs) throws IOException {
         for (int number = 1; number <= count; number++) {
             BridgeProxy proxy = cluster.newProxy(number, logs.resolve("proxy" + number + ".log"));
             proxy.start();
@@ -28,14 +25,14 @@ final class Proxies implements AutoCloseable {
     }
 
     /** Returns the address for the clients that would otherwise use this node. */
-    InetSocketAddress addressFor(NamespaceNode node) {
+    public InetSocketAddress addressFor(NamespaceNode node) {
         return all.isEmpty()
                 ? node.clientAddress()
                 : all.get(node.id() % all.size()).address();
     }
 
     /** In half of the calls, kills or pauses a proxy. Returns an addition to the description of the attack. */
-    String harmSometimes(Random random) throws IOException {
+    public String harmSometimes(Random random) throws IOException {
         if (all.isEmpty() || random.nextBoolean()) {
             return "";
         }
@@ -49,7 +46,7 @@ final class Proxies implements AutoCloseable {
         return ", " + harmed + " is paused";
     }
 
-    void heal() throws IOException {
+    public void heal() throws IOException {
         if (harmed != null && harmed.process().isAlive()) {
             Children.resume(harmed.process());
         } else if (harmed != null) {
@@ -58,7 +55,7 @@ final class Proxies implements AutoCloseable {
         harmed = null;
     }
 
-    void awaitReady() {
+    public void awaitReady() {
         all.forEach(BridgeProxy::awaitReady);
     }
 
