@@ -270,6 +270,11 @@ final class Handshake {
         return version;
     }
 
+    /** Returns whether this side has sent PROOF, its last message. The acceptor reads all later bytes as frames. */
+    boolean awaitsWelcome() {
+        return expectedType == TYPE_WELCOME;
+    }
+
     /** Returns HELLO, the first message of the dialler. */
     byte[] opening() {
         return introduction(TYPE_HELLO);

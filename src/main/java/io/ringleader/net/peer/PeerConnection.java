@@ -282,18 +282,33 @@ final class PeerConnection implements ConnectionHandler {
             if (silentNanos > HANDSHAKE_TIMEOUT_NANOS) {
                 fail("there was no complete handshake within " + TimeUnit.NANOSECONDS.toMillis(HANDSHAKE_TIMEOUT_NANOS)
                         + " ms");
+            } else if (handshake.awaitsWelcome()) {
+                // The acceptor counts the silence from the arrival of the proof. Suppose a round trip takes longer than
+                // the liveness timeout: without these pings, the acceptor would close every new connection.
+                pingIfIdle(nowNanos);
             }
         } else if (silentNanos > limits.livenessTimeoutNanos()) {
             // Suppose the link returns: the kernel would deliver old writes, whose clients may have given up.
             connection.resetOnClose();
             fail("the other side was silent for " + TimeUnit.NANOSECONDS.toMillis(limits.livenessTimeoutNanos())
                     + " ms");
+        } else if (dialled) {
+            ping();
         } else {
-            // While output is pending, no ping is needed: when this output arrives, it shows that this side is alive.
-            boolean due = dialled || nowNanos - lastWroteNanos >= limits.livenessTimeoutNanos() / PINGS_PER_LIFETIME;
-            if (due && connection.pendingOutputBytes() == 0) {
-                write(PING);
-            }
+            pingIfIdle(nowNanos);
+        }
+    }
+
+    private void pingIfIdle(long nowNanos) {
+        if (nowNanos - lastWroteNanos >= owner.limits().livenessTimeoutNanos() / PINGS_PER_LIFETIME) {
+            ping();
+        }
+    }
+
+    /** While output is pending, no ping is needed: when this output arrives, it shows that this side is alive. */
+    private void ping() {
+        if (connection.pendingOutputBytes() == 0) {
+            write(PING);
         }
     }
 
