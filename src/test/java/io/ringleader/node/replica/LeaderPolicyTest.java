@@ -38,6 +38,9 @@ class LeaderPolicyTest {
             LEADING   | nothing else                                                | always | WAIT
             LEADING   | an entry waits                                              | 6 T    | STEP_DOWN
             LEADING   | an entry waits; it has stepped down before without a commit | 12 T   | STEP_DOWN
+            LEADING   | an entry waits; its election has taken 1 T                  | 6 T    | STEP_DOWN
+            LEADING   | an entry waits; its election has taken 4 T                  | 16 T   | STEP_DOWN
+            LEADING   | an entry waits; its election has taken 9 T                  | 20 T   | STEP_DOWN
             LEADING   | an entry waits; the other voters are behind                 | 20 T   | STEP_DOWN
             LEADING   | an entry waits; a disk is slow                              | 80 T   | STEP_DOWN
             LEADING   | an entry waits; the other disks do not work                 | always | WAIT
@@ -56,6 +59,9 @@ class LeaderPolicyTest {
             "its vote has taken 1 T",
             "it has stepped down",
             "an entry waits",
+            "its election has taken 1 T",
+            "its election has taken 4 T",
+            "its election has taken 9 T",
             "it has stepped down before without a commit",
             "the other voters are behind",
             "a disk is slow",
@@ -105,6 +111,13 @@ class LeaderPolicyTest {
             policy.onRoleChange(true, nowNanos);
             while (policy.decide(commits(true), successors(), true, nowNanos).action() != Action.STEP_DOWN) {
                 nowNanos += T;
+            }
+        }
+        for (int timeouts : List.of(1, 4, 9)) {
+            if (facts.contains("its election has taken " + timeouts + " T")) {
+                policy.onVote();
+                policy.onVoteWritten(0, true, 1, nowNanos);
+                nowNanos += timeouts * T;
             }
         }
         boolean leads = state == State.LEADING || state == State.PROVING;
