@@ -57,7 +57,8 @@ final class PutBack implements Callable<Integer> {
             "partitions-lose-the-time-of-each-election",
             "reads-fill-the-memory-of-a-new-leader",
             "restarted-node-says-too-soon-that-it-is-caught-up",
-            "results-of-gat-fill-the-memory");
+            "results-of-gat-fill-the-memory",
+            "starved-nodes-lose-their-leaders");
 
     @Spec
     private CommandSpec command;

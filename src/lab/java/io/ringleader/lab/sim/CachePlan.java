@@ -27,7 +27,7 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode, boolea
     /** Draws the prefixes, and puts them into the options of the plan. May also make its memory small. */
     static CachePlan draw(Random random, Plan plan) {
         ClusterOptions options = plan.cluster;
-        if (plan.mode == Mode.ORDINARY_DAY) {
+        if (plan.mode == Mode.ORDINARY_DAY || plan.mode == Mode.SLOW_CLUSTER) {
             return ofOrdinaryDay(options);
         }
         boolean keepsRing = !plan.faults.changeRing();

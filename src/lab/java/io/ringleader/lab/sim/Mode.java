@@ -6,6 +6,8 @@ enum Mode {
     ORDINARY_DAY,
     /** Too many clients, and no fault. Errors are allowed, but successes have a floor, and errors end with the load. */
     OVERLOAD,
+    /** See {@link SlowCluster}. */
+    SLOW_CLUSTER,
     /** All faults and sizes. Any documented error is allowed if it comes in time. A healed majority must serve. */
     STORM
 }

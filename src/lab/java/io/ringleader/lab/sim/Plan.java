@@ -46,6 +46,9 @@ final class Plan {
     /** All other runs are short. They take about half of the time. */
     private static final int LONG_ONE_IN = 5;
 
+    /** One of this many seeds is a short run with a slow cluster. */
+    private static final int SLOW_ONE_IN = 4 * LONG_ONE_IN;
+
     private static final long MIB = 1 << 20;
     /** About the heap that a store takes in addition to its items. */
     private static final long EMPTY_STORE_BYTES = 16 << 10;
@@ -58,13 +61,15 @@ final class Plan {
     }
 
     final Mode mode;
-    /** A short run is a storm in a small cluster, without the expensive clients and phases. */
+    /** A short run has a small cluster, and omits the expensive clients and phases. */
     final boolean isShort;
 
     final Theme theme;
     final OrdinaryDay.Victims victims;
     /** The fault that hits the victims; null if there are none. */
     final Fault faultOfDay;
+    /** Null in all other modes than {@link Mode#SLOW_CLUSTER}. */
+    final SlowCluster slow;
 
     final ClusterOptions cluster = new ClusterOptions();
     /**
@@ -107,18 +112,19 @@ final class Plan {
     Plan(long seed) {
         Random random = Draws.randomOf(seed);
         isShort = Math.floorMod(seed, LONG_ONE_IN) != 1;
-        mode = isShort ? Mode.STORM : LONG_RUNS.get(Math.floorMod(seed / LONG_ONE_IN, LONG_RUNS.size()));
+        mode = isShort ? shortMode(seed) : LONG_RUNS.get(Math.floorMod(seed / LONG_ONE_IN, LONG_RUNS.size()));
+        slow = mode == Mode.SLOW_CLUSTER ? SlowCluster.draw(random) : null;
         boolean isLongStorm = mode == Mode.STORM && !isShort;
         theme = mode == Mode.STORM ? Theme.draw(random, isShort) : Theme.ANYTHING;
         victims =
                 mode == Mode.ORDINARY_DAY ? pick(random, NOBODY, MINORITY, MINORITY, MINORITY, QUORUM, QUORUM) : NOBODY;
-        tempo = theme == Theme.GROWTH ? 6 : mode == Mode.STORM ? pick(random, 1, 1, isShort ? 3 : 6) : 1;
-        faultMillis = theme == Theme.SECOND_PROCESSES
-                ? 6_000
-                : 1_000L * pick(random, 1, 2, mode == Mode.STORM ? 4 : 2) * tempo;
+        tempo = theme == Theme.GROWTH || slow != null
+                ? 6
+                : mode == Mode.STORM ? pick(random, 1, 1, isShort ? 3 : 6) : 1;
+        faultMillis = drawFaultMillis(random);
         faults = switch (mode) {
             case ORDINARY_DAY -> Faults.ofOrdinaryDay(random, faultMillis);
-            case OVERLOAD -> Faults.none(random);
+            case OVERLOAD, SLOW_CLUSTER -> Faults.none(random);
             case STORM -> Faults.ofStorm(random, theme.faults, faultMillis, tempo);
         };
         downMeanMillis = pick(random, 50, 300, 1_500);
@@ -132,6 +138,8 @@ final class Plan {
         boolean isFast = true;
         if (mode == Mode.ORDINARY_DAY) {
             drawRealFile(random);
+        } else if (slow != null) {
+            drawFileOfSlowCluster(random);
         } else {
             drawLimits(random);
             isFast = drawSpeed(random);
@@ -158,6 +166,19 @@ final class Plan {
         proxies = ProxyPlan.draw(random, this);
     }
 
+    private static Mode shortMode(long seed) {
+        return Math.floorMod(seed, SLOW_ONE_IN) == SLOW_ONE_IN - 1 ? Mode.SLOW_CLUSTER : Mode.STORM;
+    }
+
+    private long drawFaultMillis(Random random) {
+        if (slow != null) {
+            return SlowCluster.MILLIS;
+        }
+        return theme == Theme.SECOND_PROCESSES
+                ? 6_000
+                : 1_000L * pick(random, 1, 2, mode == Mode.STORM ? 4 : 2) * tempo;
+    }
+
     private long valueMaxBytes() {
         return Stream.of(steady, greedy)
                 .filter(Objects::nonNull)
@@ -167,7 +188,9 @@ final class Plan {
 
     /** Returns whether any fault of the nodes has this trait. */
     boolean has(Fault.Trait trait) {
-        return faults.has(trait) || (faultOfDay != null && faultOfDay.is(trait));
+        return faults.has(trait)
+                || (faultOfDay != null && faultOfDay.is(trait))
+                || (slow != null && slow.slowness().is(trait));
     }
 
     private void drawCluster(Random random) {
@@ -190,6 +213,9 @@ final class Plan {
             cluster.partitions = pick(random, 1, 1, 2);
         } else if (theme == Theme.TRANSACTIONS) {
             cluster.partitions = Math.max(2, cluster.partitions);
+        } else if (slow != null) {
+            cluster.nodes = pick(random, 2, 3, 3, 3, 3, 4, 5);
+            cluster.replicas = pick(random, 3, 3, 5);
         } else if (victims != NOBODY) { // only with more nodes than replicas can other partitions keep their quorum
             cluster.nodes = victims == QUORUM ? pick(random, 4, 5) : pick(random, 3, 3, 4, 5);
             cluster.replicas = victims == QUORUM ? pick(random, 1, 3, 3) : pick(random, 3, 3, 5);
@@ -236,6 +262,16 @@ final class Plan {
         cluster.readNanosPerByte = Math.min(cluster.readNanosPerByte, 2);
         cluster.writeNanosPerByte = Math.min(cluster.writeNanosPerByte, 2);
         syncMillis = pick(random, 0, 0, 1, 4);
+    }
+
+    /** Values are small, because a simulated connection has at most 64 KiB in flight, whatever its delay. */
+    private void drawFileOfSlowCluster(Random random) {
+        cluster.settings = cluster.settings
+                .with(Schema.ITEM_MAX, pick(random, 1L, 2L) << 10)
+                .with(Schema.SNAPSHOT_LOG, pick(random, 16L, 64L) << 10);
+        heapBytes = 512 * MIB;
+        cluster.useDefaults(heapBytes);
+        cluster.commandTimeoutMillis = SlowCluster.COMMAND_TIMEOUT_MILLIS;
     }
 
     /** Returns null if the run has no such clients. */
@@ -365,7 +401,8 @@ final class Plan {
 
     @Override
     public String toString() {
-        return (isShort ? "short " : "") + mode + " of " + (mode == Mode.ORDINARY_DAY ? victims : theme) + ": "
+        return (isShort ? "short " : "") + mode + " of "
+                + (slow != null ? slow : mode == Mode.ORDINARY_DAY ? victims : theme) + ": "
                 + Draws.describe(cluster) + ", " + cluster.spares + " spare machines, "
                 + (heapBytes > 0
                         ? "heaps of " + heapBytes / MIB + " MiB"

@@ -49,6 +49,7 @@ public enum Sight {
     MINORITY_MASKED("ordinary day: a fault hit a minority"),
     QUORUM_LOST("ordinary day: a fault hit the quorum of a partition"),
     OVERLOAD_ENDED("overload: the errors ended with the load"),
+    SLOW_CLUSTER_SERVED("slow cluster: it kept its leaders, and served"),
     ANOTHER_RING("another ring in force, and all replicas where it wants them"),
     CLONE_STARTED("mistakes: a copy of a node started with the real addresses"),
     RECOVERY_PRACTISED("mistakes: recover ran on a copy"),

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * phases:
  *
  * <ol>
- *   <li>Work: clients work. In a storm, faults begin and end meanwhile.
+ *   <li>Work: clients work. In a storm, faults begin and end meanwhile. A {@link SlowCluster} must keep serving.
  *   <li>The verdict of the {@link Mode}: one fault hits an {@link OrdinaryDay}, an overload ends, or only a majority is
  *       healed after a storm, see {@link Progress}. Short runs omit this phase, or only look for leaks.
  *   <li>Rest: all nodes are healed, and the clients stop. All replicas must become equal, a leader must be able to
@@ -167,6 +167,7 @@ public final class Simulation {
                 switch (plan.mode) {
                     case ORDINARY_DAY -> runOrdinaryDay();
                     case OVERLOAD -> runOverload();
+                    case SLOW_CLUSTER -> runSlowCluster();
                     case STORM -> runStorm();
                 }
                 requireRest();
@@ -240,6 +241,16 @@ public final class Simulation {
         cluster.runMillis(CONNECTED_MILLIS);
         regulars.finish();
         coverage.saw(Sight.OVERLOAD_ENDED);
+    }
+
+    private void runSlowCluster() {
+        startClients();
+        plan.faults.begin(scene, coverage);
+        plan.slow.requireFewTerms(cluster, plan.faults);
+        stopClients();
+        cluster.runMillis(plan.cluster.commandTimeoutMillis); // for the commands of clients that have left
+        SlowCluster.requireService(cluster, random);
+        coverage.saw(Sight.SLOW_CLUSTER_SERVED);
     }
 
     private void runStorm() {

@@ -174,7 +174,7 @@ final class VirtualConnection implements Connection, Keeper {
      */
     private void arrive(Runnable what) {
         long now = world.monotonicNanos();
-        long arrival = now + world.latencyNanos();
+        long arrival = now + world.latencyNanos() + world.delayNanos(process, other.process);
         lastArrivalNanos = lastArrivalNanos == 0 || arrival - lastArrivalNanos > 0 ? arrival : lastArrivalNanos;
         world.at(lastArrivalNanos - now, null, () -> {
             if (lostPacket || !stuck.isEmpty() || world.holdsBack(process, other.process)) {

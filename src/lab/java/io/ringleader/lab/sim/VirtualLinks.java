@@ -15,6 +15,9 @@ final class VirtualLinks {
     static final class Link {
         boolean isCut;
         long clogUntilNanos;
+        /** Each packet takes this much longer than the latency of the world. */
+        long delayNanos;
+
         int packetMaxBytes = Integer.MAX_VALUE;
         /** Whether a firewall resets and refuses all connections, although both processes run. */
         boolean rejects;

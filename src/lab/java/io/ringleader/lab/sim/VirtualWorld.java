@@ -264,6 +264,15 @@ public final class VirtualWorld implements Clock, World {
         return latencyMinNanos + random.nextLong(latencyMaxNanos - latencyMinNanos + 1);
     }
 
+    /** Lets each packet from the first host to the second host take this much longer. A time of 0 ends the delay. */
+    public void delayLink(String from, String to, long millis) {
+        links.of(from, to).delayNanos = millis * MILLI;
+    }
+
+    long delayNanos(VirtualProcess from, VirtualProcess to) {
+        return links.of(from.host(), to.host()).delayNanos;
+    }
+
     /** Cuts the link from the first host to the second. The other direction still works. */
     public void cutLink(String from, String to) {
         links.setCut(from, to, true);
@@ -350,7 +359,11 @@ public final class VirtualWorld implements Clock, World {
     }
 
     void connect(InetSocketAddress address, Endpoint dialler) {
-        at(latencyNanos(), null, () -> connectNow(address, dialler, CONNECT_TRIES));
+        Endpoint listener = listeners.get(address);
+        long roundTripNanos = listener == null
+                ? 0
+                : delayNanos(dialler.process(), listener.process()) + delayNanos(listener.process(), dialler.process());
+        at(latencyNanos() + roundTripNanos, null, () -> connectNow(address, dialler, CONNECT_TRIES));
     }
 
     private void connectNow(InetSocketAddress address, Endpoint dialler, int triesLeft) {
