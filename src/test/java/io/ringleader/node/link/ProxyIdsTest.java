@@ -64,10 +64,19 @@ class ProxyIdsTest {
     }
 
     @Test
-    void aProxyThatAsksAllNodesDuringAnElectionGetsOnlyOneId() {
+    void aProxyThatHasAskedAllNodesDuringALongElectionGetsOnlyOneId() {
         start(5);
-        cluster.crashSilently(cluster.leaderOf(0));
-        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        int leader = cluster.leaderOf(0);
+        int follower = cluster.nodes().stream()
+                .filter(node -> node != leader && !cluster.rafts(node).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        cluster.kill(leader);
+        cluster.kill(follower);
+        SimProxy proxy = new SimProxy(cluster, 1);
+        cluster.runMillis(2_000);
+        cluster.start(follower);
+        proxy.awaitReady();
         cluster.runMillis(2_000);
         assertThat(reservedAt(cluster.leaderOf(0))).containsExactly(idOf(proxy));
     }
