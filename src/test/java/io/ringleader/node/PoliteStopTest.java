@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.loop.Clock;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.session.ClientDrain;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -58,6 +62,23 @@ class PoliteStopTest {
         return server == Server.NODE
                 ? cluster.options().stopMillis * 5 / 12
                 : cluster.config().timeouts().commandTimeoutMillis() * 3L / 4;
+    }
+
+    private static String quietSet(String key, String value) {
+        return TextClient.noreply(TextClient.set(key, 0, value)) + "\r\n";
+    }
+
+    @Test
+    void writesThatWaitInTheKernelAreExecuted() {
+        TextClient known = client(Server.PROXY);
+        cluster.runMillis(1_100);
+        proxy.process.standStill(50 * Clock.NANOS_PER_MILLI);
+        proxy.stop();
+        List<TextClient> jobs = List.of(known, proxy.client(), proxy.client());
+        IntStream.range(0, 3).forEach(job -> jobs.get(job).sendOnly(quietSet("k" + job, "v")));
+        assertThat(stop(Server.PROXY)).isLessThan(50 + PROMPT_MILLIS);
+        assertThat(TextClient.items(cluster.client(1).ask("get k0 k1 k2"))).hasSize(3);
+        assertThat(log.warnings()).isEmpty();
     }
 
     @ParameterizedTest

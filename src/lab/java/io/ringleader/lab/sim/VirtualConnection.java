@@ -280,6 +280,11 @@ final class VirtualConnection implements Connection, Keeper {
     }
 
     @Override
+    public boolean hasUnreadInput() {
+        return !closing && !received.isEmpty();
+    }
+
+    @Override
     public void setReading(boolean on) {
         if (on == reading) {
             return;
